@@ -1256,7 +1256,7 @@ function _picocli_vantage_evaluate() {
 
   local commands=""
   local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--topology' '--replicas' '--at' '--scenario' '--trace' '--strategy' '--partitions' '--balance' '--spacing' '--interval' '--injections' '--seeds' '--seed' '--log' '--out'"
+  local arg_opts="'--topology' '--replicas' '--at' '--scenario' '--trace' '--jitter' '--strategy' '--partitions' '--balance' '--spacing' '--interval' '--injections' '--seeds' '--seed' '--log' '--out'"
   local NAME_option_args=("all" "native" "rtt-only" "seer-ols" "seer-en" "seer-ann" "vantage" "seer-ols-p0" "seer-ols-h0" "seer-ols-p0-h0" "seer-en-p0" "seer-en-h0" "seer-en-p0-h0" "seer-ann-p0" "seer-ann-h0" "seer-ann-p0-h0") # --strategy values
   local LEVEL_option_args=("OFF" "ERROR" "WARN" "INFO" "DEBUG" "TRACE") # --log values
 
@@ -1276,6 +1276,9 @@ function _picocli_vantage_evaluate() {
       return
       ;;
     '--trace')
+      return
+      ;;
+    '--jitter')
       return
       ;;
     '--strategy')

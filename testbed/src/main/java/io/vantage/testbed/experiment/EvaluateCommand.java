@@ -61,12 +61,14 @@ public final class EvaluateCommand extends LocalCommand {
               directory.ifPresent(EvaluationFiles::checkWritable);
               return options.cells(warnings);
             });
+    RecordedJitter jitter = checked(options::jitter);
     warnings.forEach(each -> err().println("warning: " + each));
     ProgressLine progress = new ProgressLine(err());
     int runs = cells.stream().mapToInt(Cell::runs).sum();
     List<CellResult> results;
     try (Scratch scratch = SimulatedCluster.scratch(Runtime.getRuntime().availableProcessors())) {
-      Runner runner = VirtualRun.in(scratch.path(), TaskCosts::nanos).showing(progress, runs);
+      Runner runner =
+          VirtualRun.in(scratch.path(), TaskCosts::nanos, jitter).showing(progress, runs);
       results = run(cells, runner, progress);
     }
     if (results.isEmpty()) {

@@ -8,6 +8,7 @@ import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
 final class EvaluateOptions {
   private static final int MOST_REPLICAS = 25;
   private static final int MOST_SEEDS = 1_000;
+  private static final int MOST_MEGABYTES = 16;
   private static final Set<String> ALWAYS = Set.of(Trial.NATIVE, Trial.BEST_FIXED, Trial.ORACLE);
 
   @Option(
@@ -66,6 +68,14 @@ final class EvaluateOptions {
           "Injections from a file instead of a scenario: CSV time_s,kind,replica,value with kinds"
               + " delay_ms, cpu_percent, limit_percent and replicas r1, r2, ...")
   private Optional<Path> trace = Optional.empty();
+
+  @Option(
+      names = "--jitter",
+      paramLabel = "FILE",
+      description =
+          "Replays the jitter of a real network on all links between replicas: the output of"
+              + " 'ping -i 0.2 HOST'.")
+  private Optional<Path> jitter = Optional.empty();
 
   @Option(
       names = "--strategy",
@@ -256,14 +266,9 @@ final class EvaluateOptions {
   private Map<String, LongFunction<Trace>> traces(int count) {
     if (trace.isPresent()) {
       Path file = trace.get();
-      try {
-        // Comments may be in any encoding. Excel puts a byte order mark before the head.
-        String text = new String(Files.readAllBytes(file), UTF_8).replace("\uFEFF", "");
-        Trace read = Trace.parse(file.toString(), text.lines().toList(), count, interval);
-        return Map.of("trace", any -> read);
-      } catch (IOException e) {
-        throw new IllegalArgumentException("trace file '" + file + "' cannot be read", e);
-      }
+      Trace read =
+          Trace.parse(file.toString(), text("trace", file).lines().toList(), count, interval);
+      return Map.of("trace", any -> read);
     }
     Map<String, LongFunction<Trace>> traces = new LinkedHashMap<>();
     for (String name : scenarios.isEmpty() ? List.of("delay", "cpu", "limit") : scenarios) {
@@ -271,6 +276,33 @@ final class EvaluateOptions {
       traces.put(Cell.word(scenario), drawn -> scenario.trace(count, injections, interval, drawn));
     }
     return traces;
+  }
+
+  /**
+   * Returns the jitter that these options select.
+   *
+   * @throws IllegalArgumentException with a message that names the file and the rule
+   */
+  RecordedJitter jitter() {
+    return jitter
+        .map(file -> RecordedJitter.parse(file.toString(), text("jitter", file)))
+        .orElse(RecordedJitter.NONE);
+  }
+
+  private static String text(String kind, Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes((MOST_MEGABYTES << 20) + 1);
+      checkArgument(
+          bytes.length <= MOST_MEGABYTES << 20,
+          "%s file '%s' must be at most %s MB",
+          kind,
+          file,
+          MOST_MEGABYTES);
+      // Comments may be in any encoding. Excel puts a byte order mark before the head.
+      return new String(bytes, UTF_8).replace("\uFEFF", "");
+    } catch (IOException e) {
+      throw new IllegalArgumentException(kind + " file '" + file + "' cannot be read", e);
+    }
   }
 
   /** Returns the paper's mean time between two requests of a client, in milliseconds. */

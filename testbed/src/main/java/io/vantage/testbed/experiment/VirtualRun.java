@@ -18,9 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -44,6 +46,13 @@ final class VirtualRun {
   private final SimulatedCluster cluster;
   private final List<Lead> leads = new ArrayList<>();
   private final double[] delaysMillis;
+
+  /** Injected delay of everything that is sent to a replica. */
+  private final double[] injectedMillis;
+
+  /** Present jitter of each link, by sender and receiver. */
+  private final double[][] jitterMillis;
+
   private long begin;
   private int answered;
   private int failures;
@@ -58,6 +67,8 @@ final class VirtualRun {
     this.simulation = simulation;
     this.cluster = cluster;
     this.delaysMillis = new double[experiment.requests().size()];
+    this.injectedMillis = new double[experiment.rotations()];
+    this.jitterMillis = new double[experiment.rotations()][experiment.rotations()];
   }
 
   /** Returns the command of a client: an update of an entry in the partition of its request. */
@@ -75,6 +86,11 @@ final class VirtualRun {
    * @param taskNanos CPU time of a task, by the name of its thread
    */
   static Runner in(Path scratch, ToLongFunction<String> taskNanos) {
+    return in(scratch, taskNanos, RecordedJitter.NONE);
+  }
+
+  /** Returns the same, with jitter on all links. */
+  static Runner in(Path scratch, ToLongFunction<String> taskNanos, RecordedJitter jitter) {
     return (experiment, rotation, strategy) -> {
       SimulatedCluster.Shape shape =
           new SimulatedCluster.Shape(
@@ -88,7 +104,8 @@ final class VirtualRun {
         return simulation.run(
             () -> {
               SimulatedCluster cluster = new SimulatedCluster(simulation, shape, directory);
-              return new VirtualRun(experiment, rotation, simulation, cluster).serve(strategy);
+              return new VirtualRun(experiment, rotation, simulation, cluster)
+                  .serve(strategy, jitter);
             });
       } finally {
         Scratch.delete(directory);
@@ -96,7 +113,7 @@ final class VirtualRun {
     };
   }
 
-  private Run serve(String strategy) {
+  private Run serve(String strategy, RecordedJitter jitter) {
     List<ReplicaId> ids = cluster.ids();
     for (int i = 0; i < ids.size(); i++) {
       disturb(new Injection(0, Injection.Kind.DELAY_MS, i, 0));
@@ -120,6 +137,7 @@ final class VirtualRun {
     for (Injection injection : experiment.trace().injections()) {
       simulation.at(begin + (long) (injection.timeSeconds() * 1e9), () -> disturb(injection));
     }
+    replay(jitter);
     arrive(0);
     watch();
     simulation.sleep(Duration.ofNanos((long) (experiment.trace().endSeconds() * 1e9)));
@@ -177,15 +195,37 @@ final class VirtualRun {
     ReplicaId id = cluster.ids().get(to);
     switch (injection.kind()) {
       case DELAY_MS -> {
+        injectedMillis[to] = injection.value();
         for (int from = 0; from < cluster.ids().size(); from++) {
-          double millis = experiment.delays()[from][to] + injection.value();
-          Duration delay = Duration.ofNanos((long) (millis * 1e6));
-          cluster.network().delay(cluster.ids().get(from), id, delay);
+          setDelay(from, to);
         }
       }
       case CPU_PERCENT -> cluster.machine(id).contention(injection.value());
       case LIMIT_PERCENT -> cluster.machine(id).limit(injection.value());
     }
+  }
+
+  private void replay(RecordedJitter jitter) {
+    SplittableRandom random = simulation.random("recorded jitter");
+    for (int from = 0; from < cluster.ids().size(); from++) {
+      for (int to = 0; to < cluster.ids().size(); to++) {
+        if (from != to) {
+          replay(jitter.replay(random), from, to);
+        }
+      }
+    }
+  }
+
+  private void replay(Iterator<Double> millis, int from, int to) {
+    jitterMillis[from][to] = millis.next();
+    setDelay(from, to);
+    simulation.at(simulation.now() + RecordedJitter.STEP.toNanos(), () -> replay(millis, from, to));
+  }
+
+  private void setDelay(int from, int to) {
+    double millis = experiment.delays()[from][to] + injectedMillis[to] + jitterMillis[from][to];
+    Duration delay = Duration.ofNanos((long) (millis * 1e6));
+    cluster.network().delay(cluster.ids().get(from), cluster.ids().get(to), delay);
   }
 
   // ---- requests

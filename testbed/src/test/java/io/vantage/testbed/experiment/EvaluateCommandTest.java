@@ -98,6 +98,18 @@ class EvaluateCommandTest {
     assertThat(again.resolve("results.json")).hasContent(json);
   }
 
+  /** Each message takes 5 ms longer on average, and a commit needs two to four in a row. */
+  @Test
+  void shouldAddRecordedJitterToTheDelays(@TempDir Path files) throws IOException {
+    Path pings = Files.writeString(files.resolve("pings"), "time=30.0 ms\ntime=50.0 ms\n");
+
+    JsonNode with = new ObjectMapper().readTree(run("--json", "--jitter", pings.toString()));
+
+    JsonNode without = new ObjectMapper().readTree(json);
+    assertThat(with.at("/0/meanMs").asDouble() - without.at("/0/meanMs").asDouble())
+        .isBetween(10.0, 25.0);
+  }
+
   @Test
   void shouldWriteTheCommandTheFiguresAndPlots() throws Exception {
     assertThat(Files.readString(directory.resolve("command.txt")))
