@@ -71,10 +71,12 @@ public final class Replacements {
           entry("java/io/File", Set.of("lastModified")),
           entry("java/lang/Math", Set.of("random")),
           entry("java/lang/Object", Set.of("wait")),
+          entry("java/lang/StrictMath", Set.of("random")),
           entry("java/lang/Thread", Set.of("join", "sleep(JI")),
+          entry("java/lang/management/RuntimeMXBean", Set.of("getStartTime", "getUptime")),
           entry("java/nio/file/Files", Set.of("getLastModifiedTime")),
           entry("java/nio/file/attribute/BasicFileAttributes", Set.of("creation", "last")),
-          entry("java/security/SecureRandom", Set.of("getInstance")),
+          entry("java/security/SecureRandom", Set.of("generateSeed", "getInstance", "getSeed")),
           entry("java/time/Clock", Set.of("tick")),
           entry("java/time/InstantSource", Set.of("system")),
           entry("java/time/temporal/TemporalAccessor", Set.of("now")),
@@ -84,6 +86,7 @@ public final class Replacements {
           entry("java/util/Collections", Set.of("shuffle(Ljava/util/List;)")),
           entry("java/util/Date", Set.of("<init>()")),
           entry("java/util/GregorianCalendar", Set.of("<init>()", "<init>(Ljava/util/")),
+          entry("java/util/Random", Set.of("<init>()")), // by a subclass; see TYPES
           entry("java/util/SplittableRandom", Set.of("<init>()")),
           entry("java/util/Timer", Set.of("schedule")),
           entry(
@@ -151,9 +154,10 @@ public final class Replacements {
         : Instant.ofEpochMilli(EPOCH_MILLIS).plusNanos(simulation.here().wallNanos());
   }
 
+  /** Returns a clock that shows the time of whoever reads it, wherever it was created. */
   public static Clock Clock_systemUTC() {
     InstantSource simulated = Replacements::Instant_now;
-    return here() == null ? Clock.systemUTC() : simulated.withZone(ZoneOffset.UTC);
+    return simulated.withZone(ZoneOffset.UTC);
   }
 
   // ---- randomness, and what differs between JVMs

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -194,6 +196,25 @@ class SimulationTest {
     assertRefused("LocalDateTime.now", () -> called(LocalDateTime::now));
     assertRefused("Date.<init>", () -> called(Date::new));
     assertRefused("CompletableFuture.runAsync", () -> passed(CompletableFuture::runAsync));
+  }
+
+  @Test
+  void shouldNotLetRealityInBySideDoors() {
+    assertRefused("Random.<init>", () -> new Random() {}.nextInt());
+    assertRefused("StrictMath.random", () -> StrictMath.random());
+    assertRefused("SecureRandom.generateSeed", () -> new SecureRandom().generateSeed(4));
+    assertRefused(
+        "RuntimeMXBean.getUptime", () -> ManagementFactory.getRuntimeMXBean().getUptime());
+  }
+
+  /** As that of a static field is, if a test in real time has loaded its class. */
+  @Test
+  void shouldShowVirtualTimeOnAClockThatWasCreatedOutside() throws Exception {
+    try (Simulation simulation = new Simulation(1)) {
+      Clock clock = called(() -> Clock.systemUTC());
+
+      assertThat(simulation.run(clock::instant)).isEqualTo("2023-11-14T22:13:20Z");
+    }
   }
 
   private static <T> T called(Supplier<T> reference) {
