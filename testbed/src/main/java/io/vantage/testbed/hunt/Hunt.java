@@ -94,14 +94,17 @@ final class Hunt {
    *
    * @param scratch parent of a temporary directory, preferably in memory
    * @param steps receives all events, a line each
+   * @throws IllegalStateException if this JVM cannot simulate
    */
   static Outcome run(Plan plan, Path scratch, Optional<Consumer<String>> steps) throws Exception {
     Path directory = Files.createTempDirectory(scratch, "hunt-");
     try (Simulation simulation = new Simulation(plan.seed())) {
       steps.ifPresent(simulation::record);
-      return simulation.run(() -> new Hunt(plan, simulation, directory).live());
-    } catch (RuntimeException | Error stuck) {
-      return Outcome.stuck(plan, stuck);
+      try {
+        return simulation.run(() -> new Hunt(plan, simulation, directory).live());
+      } catch (RuntimeException | Error stuck) {
+        return Outcome.stuck(plan, stuck);
+      }
     } finally {
       Scratch.delete(directory);
     }

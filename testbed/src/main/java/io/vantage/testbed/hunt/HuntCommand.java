@@ -139,7 +139,7 @@ public final class HuntCommand extends LocalCommand {
       return seed.isPresent()
           ? tell(seed.get(), scratch.path(), file)
           : hunt(tried, scratch.path());
-    } catch (IOException | ExecutionException e) {
+    } catch (IOException | ExecutionException | IllegalStateException e) {
       throw new CliException(TROUBLE, Throwables.getRootCause(e).toString(), e);
     }
   }
@@ -195,7 +195,8 @@ public final class HuntCommand extends LocalCommand {
   private int tell(long number, Path scratch, Optional<PrintWriter> file) throws Exception {
     Hunt.Outcome found = Hunt.run(Plan.of(number, replicas), scratch, Optional.empty());
     if (!found.isClean()) {
-      err().println("looking for the fewest faults that cause it ...");
+      err().println("with all faults: " + found.violations().get(0).strip());
+      err().println("looking for the fewest faults that cause a violation ...");
       found = Shrinking.shrink(found, less -> Hunt.run(less, scratch, Optional.empty()));
     }
     if (file.isPresent() || log != LogLevel.OFF) {
@@ -262,15 +263,18 @@ public final class HuntCommand extends LocalCommand {
         progress.clear();
         print(outcome);
       }
-      progress.show(lives + " seeds, " + bad + " with a violation");
+      progress.show(counts());
+    }
+
+    private String counts() {
+      return lives + (lives == 1 ? " seed, " : " seeds, ") + bad + " with a violation";
     }
 
     String summary(double real) {
       return String.format(
           Locale.ROOT,
-          "%d seeds, %d with a violation; %.2f hours of clusters in %.0f s%nfaults: %s",
-          lives,
-          bad,
+          "%s; %.2f hours of clusters in %.0f s%nfaults: %s",
+          counts(),
           seconds / 3600,
           real,
           faults);

@@ -65,7 +65,7 @@ final class InvariantChecker {
 
   void violation(String what) {
     if (violations.size() < MAX_VIOLATIONS) {
-      violations.add(String.format("%9.3f s  %s", simulation.now() / 1e9, what));
+      violations.add(Story.line(simulation, what));
     }
   }
 

@@ -3,6 +3,7 @@ package io.vantage.testbed.hunt;
 import io.vantage.simulator.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,7 +18,12 @@ final class Story {
   }
 
   void tell(String what) {
-    lines.add(String.format("%9.3f s  %s", simulation.now() / 1e9, what));
+    lines.add(line(simulation, what));
+  }
+
+  /** Returns the text after the present time. */
+  static String line(Simulation simulation, String what) {
+    return String.format(Locale.ROOT, "%9.3f s  %s", simulation.now() / 1e9, what);
   }
 
   void tell(Fault.Kind kind, String what) {
