@@ -131,7 +131,7 @@ final class EvaluateOptions {
   @Option(
       names = "--injections",
       paramLabel = "N",
-      description = "Injections per run (default: ${DEFAULT-VALUE}).")
+      description = "Injections per run of a scenario (default: ${DEFAULT-VALUE}).")
   private int injections = 12;
 
   @Option(
@@ -169,11 +169,6 @@ final class EvaluateOptions {
     checkArgument(interval > 0, "--interval must be more than 0, not %s", interval);
     checkArgument(
         injections * interval <= 3_600, "--injections times --interval must be at most an hour");
-    checkArgument(
-        spacing <= 1_000 * interval,
-        "--spacing must be at most the --interval of %s s, not %s ms",
-        interval,
-        spacing);
     checkArgument(
         trace.isEmpty() || scenarios.isEmpty(), "--trace and --scenario cannot be combined");
     List<String> compared = compared(strategies);
@@ -244,6 +239,12 @@ final class EvaluateOptions {
           "the number of replicas must be from 2 to %s, not %s",
           MOST_REPLICAS,
           count);
+      double millis = spacing > 0 ? spacing : spacingOfThePaper(count);
+      checkArgument(
+          millis <= 1_000 * interval,
+          "--spacing must be at most the --interval of %s s, not %s ms",
+          interval,
+          millis);
       int[] places = sites.places(count, at);
       traces(count)
           .forEach(
@@ -255,7 +256,7 @@ final class EvaluateOptions {
                           name,
                           one(Cell.Partitioning.class, "--partitions", partitions),
                           one(Cell.Balance.class, "--balance", balance),
-                          spacing > 0 ? spacing : spacingOfThePaper(count),
+                          millis,
                           drawn,
                           compared,
                           LongStream.range(seed, seed + seeds).boxed().toList())));

@@ -110,6 +110,7 @@ class EvaluateOptionsTest {
         "--interval=0; --interval must be more than 0",
         "--spacing=-1; --spacing must not be negative",
         "--injections=0; --injections must be at least 1",
+        "--interval=0.001; --spacing must be at most the --interval of 0.001 s, not 50.0 ms",
         "--injections=1000; at most an hour",
         "--at=Chicago,Atlantis; no place of that name",
         "--trace=missing.csv; trace file 'missing.csv' cannot be read",
