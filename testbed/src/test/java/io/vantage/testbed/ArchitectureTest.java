@@ -37,6 +37,7 @@ class ArchitectureTest {
               "io.vantage.model..",
               "io.vantage.network..",
               "io.vantage.path..",
+              "com.google.auto.service",
               "org.slf4j..",
               "java..");
 

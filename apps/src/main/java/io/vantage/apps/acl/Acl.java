@@ -1,5 +1,6 @@
 package io.vantage.apps.acl;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.fragments.FragmentRules;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
@@ -24,6 +25,7 @@ import java.util.Set;
  * <p>A switch with a single table cannot continue after an allow. There, only the denials before
  * the first allow are in force; the switch rejects that allow, which shows as failed.
  */
+@AutoService(App.class)
 public final class Acl implements App {
   /** Priority of the first rule: above manually added rules, below those that catch probes. */
   static final int FIRST_PRIORITY = 30_000;

@@ -1,5 +1,6 @@
 package io.vantage.apps.dhcp;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  *
  * <p>Handles each packet on the event loop of its switch, without a lock.
  */
+@AutoService(App.class)
 public final class DhcpServer implements App {
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:44");
 

@@ -1,5 +1,6 @@
 package io.vantage.apps.limits;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleReconciler;
@@ -27,6 +28,7 @@ import java.util.Optional;
  *
  * <p>A switch with a single table rejects the rules, which show as failed.
  */
+@AutoService(App.class)
 public final class Limits implements App {
   /** Meters from this id on belong to this app. */
   static final int FIRST_METER = 60_001;

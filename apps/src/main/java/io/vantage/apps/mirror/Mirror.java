@@ -1,5 +1,6 @@
 package io.vantage.apps.mirror;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleReconciler;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>A switch with a single table rejects the rules, which show as failed.
  */
+@AutoService(App.class)
 public final class Mirror implements App {
   /**
    * Not used by other policies: on a switch with a single table, rules with equal keys would

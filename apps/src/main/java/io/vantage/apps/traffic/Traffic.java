@@ -1,5 +1,6 @@
 package io.vantage.apps.traffic;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.counters.PortRates;
 import io.vantage.apps.counters.PortWatch;
 import io.vantage.apps.forwarding.Pair;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * at a time. A move leaves only rules behind: they take precedence over those of forwarding, follow
  * the network in the same way, and expire when the pair is silent.
  */
+@AutoService(App.class)
 public final class Traffic implements App {
   private static final Logger LOG = LoggerFactory.getLogger(Traffic.class);
 
