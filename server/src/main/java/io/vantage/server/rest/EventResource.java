@@ -9,6 +9,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Tag;
 import jakarta.servlet.ServletOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import java.util.concurrent.locks.LockSupport;
  * when a full socket becomes writable again; a pool of blocking writers would need one thread per
  * stalled socket.
  */
+@Tag(name = "events", description = "Events as they happen.")
 final class EventResource implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 

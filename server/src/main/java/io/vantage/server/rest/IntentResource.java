@@ -16,6 +16,7 @@ import io.vantage.network.StateKey;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Tag;
 import io.vantage.server.rest.IntentJson.IntentAnswer;
 import io.vantage.server.rest.IntentJson.IntentSent;
 import java.time.Duration;
@@ -26,6 +27,9 @@ import java.util.Optional;
  * Intents: connections between hosts or ports that the controller keeps up. They are in the
  * replicated state of the intents app.
  */
+@Tag(
+    name = "intents",
+    description = "Connections between hosts or ports that the controller keeps up.")
 record IntentResource(ApiContext backend) {
   private static final IntentTexts TEXTS = new IntentJson();
   private static final String MAP = StateKey.ofMap(Intents.MAP);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
+import com.google.common.reflect.ClassPath;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.vantage.cluster.Replica;
@@ -11,10 +12,17 @@ import io.vantage.server.config.NodeSettings.HttpSettings;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Document;
 import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Tag;
 import io.vantage.server.page.WebPage;
 import io.vantage.server.rest.Problem.ProblemAnswer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Constructor;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +37,7 @@ public final class RestServer implements AutoCloseable {
           + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
 
   /** The documentation of all operations. */
+  @Tag(name = "description", description = "Documentation of this API.")
   record DocumentResource(Supplier<ObjectNode> document) {
     @Route(value = "GET docs", answers = "text/html", replicated = false)
     @Description("Returns this documentation as an interactive page")
@@ -80,34 +89,33 @@ public final class RestServer implements AutoCloseable {
     WebPage.register(routes);
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
     Api api = new Api(routes, document, Optional.of(backend));
-    api.add(
-        "cluster",
-        "Replicas, partitions and their leaders.",
-        new ClusterResource(backend, url),
-        new MetricsResource(backend));
-    api.add("network", "Switches, ports, links, hosts and paths.", new NetworkResource(backend));
-    api.add(
-        "statistics", "Port counters of switches, and alarms.", new StatisticsResource(backend));
-    api.add("flows", "Flow rules and their state on the switches.", new FlowResource(backend));
-    api.add("groups", "Groups of switches.", new GroupResource(backend));
-    api.add("meters", "Meters of switches.", new MeterResource(backend));
-    api.add(
-        "intents",
-        "Connections between hosts or ports that the controller keeps up.",
-        new IntentResource(backend));
-    api.add(
-        "configuration",
-        "Configuration values that all replicas share.",
-        new ConfigurationResource(backend));
-    api.add("seer", "Leader placement.", new SeerResource(backend));
-    api.add(
-        "apps",
-        "Apps and their status on each replica.",
-        new AppResource(backend.apps(), backend.view()));
-    api.add("wan", "The emulated wide-area network, if there is one.", new WideAreaProxy(backend));
-    api.add("events", "Events as they happen.", events);
-    DocumentResource described = new DocumentResource(Suppliers.memoize(document::toJson));
-    api.add("description", "Documentation of this API.", described);
+    List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));
+    resources.add(new DocumentResource(Suppliers.memoize(document::toJson)));
+    resources.addAll(plainResources(backend));
+    resources.sort(Comparator.comparing(each -> each.getClass().getAnnotation(Tag.class).name()));
+    for (Object resource : resources) {
+      Tag tag = resource.getClass().getAnnotation(Tag.class);
+      api.add(tag.name(), tag.description(), resource);
+    }
+  }
+
+  /** Creates every class of this package that has a {@link Tag} and needs only the context. */
+  private static List<Object> plainResources(ApiContext backend) {
+    URL[] module = {RestServer.class.getProtectionDomain().getCodeSource().getLocation()};
+    List<Object> resources = new ArrayList<>();
+    try (URLClassLoader alone = new URLClassLoader(module, null)) { // the whole class path is slow
+      for (var each : ClassPath.from(alone).getTopLevelClasses(RestServer.class.getPackageName())) {
+        Class<?> type = Class.forName(each.getName(), false, RestServer.class.getClassLoader());
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+          if (type.isAnnotationPresent(Tag.class) && constructor.getParameterCount() == 1) {
+            resources.add(constructor.newInstance(backend));
+          }
+        }
+      }
+    } catch (IOException | ReflectiveOperationException e) {
+      throw new IllegalStateException("the resources of the API cannot be created", e);
+    }
+    return resources;
   }
 
   /** Returns the bound port, also if port 0 was requested. */

@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.net.UrlEscapers;
+import io.vantage.server.openapi.Tag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * page and other clients can reach it through this API. Uses {@link HttpURLConnection}, because
  * creating the newer HTTP client would take a tenth of a replica's startup time.
  */
+@Tag(name = "wan", description = "The emulated wide-area network, if there is one.")
 final class WideAreaProxy implements WideArea {
   private static final int PATIENCE_MILLIS = 3000;
 
