@@ -21,11 +21,16 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_ENGINE_FREE_OF_THE_NETWORK =
-      mayUse("cluster.atomix..", "cluster", "cluster.transport");
+      mayUse("cluster.atomix..", "cluster", "cluster.codec", "cluster.transport");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_WORKAROUNDS_BELOW_WHAT_USES_THEM =
-      mayUse("cluster.atomix.engine", "cluster", "cluster.transport", "cluster.atomix.storage");
+      mayUse(
+          "cluster.atomix.engine",
+          "cluster",
+          "cluster.codec",
+          "cluster.transport",
+          "cluster.atomix.storage");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_FILES_OF_THE_ENGINE_APART =
@@ -49,7 +54,15 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SHOULD_DISPATCH_WITHOUT_THE_ENGINE =
-      mayUse("dispatch", "model..", "cluster", "network", "path", "northbound", "southbound");
+      mayUse(
+          "dispatch",
+          "model..",
+          "cluster",
+          "cluster.codec",
+          "network",
+          "path",
+          "northbound",
+          "southbound");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_ATOMIX_AND_KRYO_BELOW_THE_CLUSTER =

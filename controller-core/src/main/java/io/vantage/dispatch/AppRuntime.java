@@ -160,7 +160,8 @@ final class AppRuntime implements AutoCloseable {
     if (!isolated) {
       return handle(packet, from);
     }
-    boolean taken = thread.packet(new AppThread.Waiting(packet, from, dispatcher.time.nanos()));
+    boolean taken =
+        thread.packet(new AppThread.Waiting(packet, from, dispatcher.nanoTime.getAsLong()));
     if (!taken) {
       passedBy.increment();
     }
@@ -187,7 +188,7 @@ final class AppRuntime implements AutoCloseable {
 
   private boolean handle(PacketIn packet, SwitchHandle from) {
     packets.increment();
-    long start = dispatcher.time.nanos();
+    long start = dispatcher.nanoTime.getAsLong();
     try {
       for (PacketHandler handler : context.handlers) {
         if (handler.handle(packet, from)) {
@@ -197,7 +198,7 @@ final class AppRuntime implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       caught("a packet-in", e);
     } finally {
-      took(dispatcher.time.nanos() - start);
+      took(dispatcher.nanoTime.getAsLong() - start);
     }
     return false;
   }
@@ -214,13 +215,13 @@ final class AppRuntime implements AutoCloseable {
    * @param what the reason, such as "a task"
    */
   void guarded(String what, Runnable code) {
-    long start = dispatcher.time.nanos();
+    long start = dispatcher.nanoTime.getAsLong();
     try {
       code.run();
     } catch (RuntimeException | Error e) {
       caught(what, e);
     } finally {
-      took(dispatcher.time.nanos() - start);
+      took(dispatcher.nanoTime.getAsLong() - start);
     }
   }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * The thread of one app. Every app's tasks run on its own thread; an isolated app also gets its
@@ -43,7 +44,7 @@ final class AppThread {
   private static final long IDLE = 0;
 
   private final AppRuntime app;
-  private final TimeSource time;
+  private final LongSupplier nanoTime;
   private final ScheduledExecutorService worker;
   private final BlockingQueue<Waiting> packets = new ArrayBlockingQueue<>(MAX_PACKETS);
 
@@ -68,7 +69,7 @@ final class AppThread {
    */
   AppThread(AppRuntime app, TimeSource time) {
     this.app = app;
-    this.time = time;
+    this.nanoTime = time.nanoTime();
     this.worker =
         time.threads()
             .apply(
@@ -145,13 +146,13 @@ final class AppThread {
   /** Returns how long the current call has been running; 0 if there is none. */
   long currentNanos() {
     long since = busySinceNanos;
-    return since == IDLE ? 0 : time.nanos() - since;
+    return since == IDLE ? 0 : nanoTime.getAsLong() - since;
   }
 
   /** Returns whether a packet has waited longer than the budget, even if each call is short. */
   private boolean headIsLate() {
     Waiting head = packets.peek();
-    return head != null && time.nanos() - head.sinceNanos() > BUDGET_NANOS;
+    return head != null && nanoTime.getAsLong() - head.sinceNanos() > BUDGET_NANOS;
   }
 
   /**
@@ -267,7 +268,7 @@ final class AppThread {
   }
 
   private void timed(Runnable code) {
-    busySinceNanos = time.nanos() | 1;
+    busySinceNanos = nanoTime.getAsLong() | 1;
     try {
       code.run();
     } finally {

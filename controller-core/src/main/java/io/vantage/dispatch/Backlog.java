@@ -57,7 +57,7 @@ final class Backlog {
 
   /** Adds a packet, unless it has waited too long or there is no room. */
   synchronized void add(Waiting waiting) {
-    if (queue.size() < CAPACITY && !waiting.isOver(dispatcher.time.nanos())) {
+    if (queue.size() < CAPACITY && !waiting.isOver(dispatcher.nanoTime.getAsLong())) {
       queue.putIfAbsent(waiting.key(), waiting);
     }
   }
@@ -68,7 +68,7 @@ final class Backlog {
    * @param mustWait must not block
    */
   void retry(Predicate<ForwardedPacket> mustWait, Consumer<Waiting> onwards) {
-    long now = dispatcher.time.nanos();
+    long now = dispatcher.nanoTime.getAsLong();
     for (Waiting waiting : take(each -> each.isOver(now) || !mustWait.test(each.forwarded()))) {
       if (mustWait.test(waiting.forwarded())) {
         add(waiting);

@@ -1,7 +1,7 @@
 package io.vantage.dispatch;
 
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.Leadership;
 import io.vantage.dispatch.Backlog.OtherLeaderAction;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
@@ -15,9 +15,9 @@ import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.WarningLimiter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +39,7 @@ public final class Dispatcher implements AutoCloseable {
   final NetworkView view;
   final Edges edges;
   final TimeSource time;
+  final LongSupplier nanoTime;
   final AppSettingsReader settings;
   final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
   final PacketInterceptors interceptors = new PacketInterceptors();
@@ -66,6 +67,7 @@ public final class Dispatcher implements AutoCloseable {
     this.view = network.view();
     this.edges = new Edges(view::topology, paths, discovery);
     this.time = time;
+    this.nanoTime = time.nanoTime();
     this.settings = settings;
     this.timer = time.threads().apply(task -> daemon("dispatch", task));
     this.router = new PacketRouter(this);
@@ -123,14 +125,12 @@ public final class Dispatcher implements AutoCloseable {
 
   /**
    * Records that this replica leads the switch's partition and is its master on this connection.
+   *
+   * @param confirmed the leadership for which the switch has confirmed this replica as its master;
+   *     apps act on the switch only while it lasts
    */
-  public void mastered(SwitchChannel channel) {
-    Optional<PartitionLog> log = router.logOf(channel.device());
-    if (log.isEmpty()) {
-      LOG.warn("master of switch {}, which has no partition", channel.device());
-      return;
-    }
-    SwitchHandle now = new SwitchHandle(this, channel, log.get());
+  public void mastered(SwitchChannel channel, Leadership confirmed) {
+    SwitchHandle now = new SwitchHandle(this, channel, confirmed);
     SwitchHandle before = router.switches.put(channel.device(), now);
     if (before != null) {
       before.retire();

@@ -37,7 +37,7 @@ final class HostLearning {
 
   HostLearning(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    this.moved = new ExpiringSet<>(MAX_UNDER_WAY, SETTLING, dispatcher.time.nanoTime());
+    this.moved = new ExpiringSet<>(MAX_UNDER_WAY, SETTLING, dispatcher.nanoTime);
   }
 
   void learn(Host seen) {

@@ -1,11 +1,12 @@
 package io.vantage.dispatch;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
-import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
@@ -13,7 +14,6 @@ import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.northbound.ExpiringSet;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -37,6 +37,7 @@ final class HostProbes {
   private static final Duration TAKEOVER = Duration.ofSeconds(1);
   private static final Duration DEADLINE = PATIENCE.multipliedBy(3);
   private static final String SUBJECT = "hosts";
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Host.class);
   private static final int MAX_OPEN = 4096;
   private static final int MAX_SEARCHES = 100;
   private static final Duration SEARCH = Duration.ofSeconds(30);
@@ -57,8 +58,8 @@ final class HostProbes {
 
   HostProbes(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH, dispatcher.time.nanoTime());
-    this.tests = new ExpiringSet<>(MAX_OPEN, TESTING, dispatcher.time.nanoTime());
+    this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH, dispatcher.nanoTime);
+    this.tests = new ExpiringSet<>(MAX_OPEN, TESTING, dispatcher.nanoTime);
   }
 
   /**
@@ -73,28 +74,12 @@ final class HostProbes {
     dispatcher.cluster.messaging().handle(SUBJECT, (from, message) -> received(message));
   }
 
-  /** Encodes the question whether a host is where it was seen and has this address. */
-  private static byte[] encode(Host host, InetAddress address) {
-    byte[] rest = address.getAddress();
-    return ByteBuffer.allocate(8 + 4 + 8 + 4 + rest.length)
-        .putLong(host.location().device().value())
-        .putInt(host.location().port())
-        .putLong(host.mac().value())
-        .putInt(host.vlan())
-        .put(rest)
-        .array();
-  }
-
   private CompletableFuture<byte[]> received(byte[] message) {
-    ByteBuffer in = ByteBuffer.wrap(message);
-    ConnectPoint place = new ConnectPoint(new DatapathId(in.getLong()), in.getInt());
-    MacAddress mac = new MacAddress(in.getLong());
-    int vlan = in.getInt();
-    InetAddress address = IpPrefix.address(ForwardedPacket.rest(in));
+    Host question = CODEC.decode(message, Host.class);
     return dispatcher
         .router
-        .acting(place.device())
-        .map(near -> ask(new Host(mac, vlan, Set.of(address), place, 0), address, near))
+        .acting(question.location().device())
+        .map(near -> ask(question, Iterables.getOnlyElement(question.addresses()), near))
         .orElseGet(() -> CompletableFuture.completedFuture(false))
         .thenApply(there -> there ? YES : NO);
   }
@@ -113,16 +98,17 @@ final class HostProbes {
 
   /** Completes with whether the host has answered in time; never exceptionally. */
   CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
+    Host question = host.with(Set.of(address)).since(0);
     DatapathId device = host.location().device();
     Optional<SwitchHandle> near = dispatcher.router.acting(device);
     if (near.isPresent()) {
-      return ask(host.with(Set.of(address)).since(0), address, near.get());
+      return ask(question, address, near.get());
     }
-    byte[] question = encode(host, address);
+    byte[] message = CODEC.encode(question);
     return dispatcher
         .router
         .otherLeader(device)
-        .map(to -> dispatcher.cluster.messaging().request(to, SUBJECT, question, DEADLINE))
+        .map(to -> dispatcher.cluster.messaging().request(to, SUBJECT, message, DEADLINE))
         .orElseGet(() -> CompletableFuture.completedFuture(NO))
         .handle((answer, error) -> error == null && Arrays.equals(answer, YES));
   }

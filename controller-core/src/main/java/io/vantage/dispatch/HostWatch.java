@@ -41,7 +41,7 @@ final class HostWatch {
 
   HostWatch(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    this.nextRoundNanos = dispatcher.time.nanos() + ROUND.toNanos();
+    this.nextRoundNanos = dispatcher.nanoTime.getAsLong() + ROUND.toNanos();
   }
 
   /** Takes note of a host that answers, with the address that it has; called by any thread. */
@@ -69,7 +69,7 @@ final class HostWatch {
   }
 
   private boolean beginRound() {
-    long now = dispatcher.time.nanos();
+    long now = dispatcher.nanoTime.getAsLong();
     if (now - nextRoundNanos < 0) {
       return false;
     }

@@ -108,7 +108,7 @@ final class PacketRouter {
   }
 
   private Waiting waiting(ForwardedPacket forwarded, Duration limit, OtherLeaderAction action) {
-    return new Waiting(forwarded, dispatcher.time.nanos() + limit.toNanos(), action);
+    return new Waiting(forwarded, dispatcher.nanoTime.getAsLong() + limit.toNanos(), action);
   }
 
   private void keep(Waiting waiting) {
@@ -130,7 +130,7 @@ final class PacketRouter {
   }
 
   private void placeOrKeep(Waiting waiting) {
-    if (waiting.isOver(dispatcher.time.nanos())) {
+    if (waiting.isOver(dispatcher.nanoTime.getAsLong())) {
       return;
     }
     ForwardedPacket forwarded = waiting.forwarded();
@@ -163,7 +163,7 @@ final class PacketRouter {
 
   private void carry(Waiting waiting, ReplicaId leader) {
     Duration left =
-        Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - dispatcher.time.nanos()));
+        Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - dispatcher.nanoTime.getAsLong()));
     request(leader, waiting.forwarded().encode(), left)
         .whenComplete(
             (answer, error) -> {

@@ -95,7 +95,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public long nanoTime() {
-    return dispatcher.time.nanos();
+    return dispatcher.nanoTime.getAsLong();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vantage.dispatch;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
@@ -54,12 +55,12 @@ final class SwitchHandle implements Switch {
   private final AtomicInteger unconfirmed = new AtomicInteger();
   private final AtomicBoolean clearing = new AtomicBoolean();
 
-  SwitchHandle(Dispatcher dispatcher, SwitchChannel channel, PartitionLog log) {
+  SwitchHandle(Dispatcher dispatcher, SwitchChannel channel, Leadership confirmed) {
     this.dispatcher = dispatcher;
     this.channel = channel;
-    this.log = log;
+    this.log = dispatcher.cluster.partition(confirmed.partition());
     this.ports = new PortLists(channel.device(), dispatcher.edges);
-    this.term = log.leadership().term();
+    this.term = confirmed.term();
   }
 
   /** Runs code on the event loop of the switch. */
@@ -76,12 +77,12 @@ final class SwitchHandle implements Switch {
    * the term of this handle: a leader that was away for a while must become master again.
    */
   boolean acts() {
-    return retiredAt.get() == null && log.isSettledLeader() && log.leadership().term() == term;
+    return retiredAt.get() == null && log.leadsIn(term);
   }
 
   /** Ends this handle permanently. */
   void retire() {
-    retiredAt.compareAndSet(null, dispatcher.time.nanos());
+    retiredAt.compareAndSet(null, dispatcher.nanoTime.getAsLong());
   }
 
   /**
@@ -90,7 +91,7 @@ final class SwitchHandle implements Switch {
    */
   boolean isOrWasJustMaster() {
     Long at = retiredAt.get();
-    return at == null || dispatcher.time.nanos() - at < HAND_OVER.toNanos();
+    return at == null || dispatcher.nanoTime.getAsLong() - at < HAND_OVER.toNanos();
   }
 
   @Override

@@ -21,8 +21,4 @@ public record TimeSource(
   public static TimeSource real(Clock clock) {
     return new TimeSource(clock, System::nanoTime, Executors::newSingleThreadScheduledExecutor);
   }
-
-  long nanos() {
-    return nanoTime.getAsLong();
-  }
 }

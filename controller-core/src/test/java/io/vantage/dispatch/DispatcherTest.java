@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.VirtualTime;
@@ -131,7 +132,7 @@ class DispatcherTest {
   @Test
   void shouldHandAPacketToTheAppsAtOnceOnTheMaster() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     dispatcher.packetIn(channel.channel(), packet(1, 5));
 
@@ -147,7 +148,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 6));
     assertThat(recorder.seen).isEmpty();
 
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     assertThat(recorder.seen).hasSize(2);
   }
@@ -171,7 +172,8 @@ class DispatcherTest {
                 (packet, from) -> {
                   if (packet.device().equals(device)) {
                     dispatcher.packetIn(later.channel(), twice);
-                    dispatcher.mastered(later.channel());
+                    dispatcher.mastered(
+                        later.channel(), network.leadership(later.channel().device()));
                   }
                   return false;
                 });
@@ -181,7 +183,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     dispatcher.packetIn(later.channel(), twice);
 
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     assertThat(recorder.seen).extracting(PacketIn::device).containsExactly(other, device);
   }
@@ -190,7 +192,7 @@ class DispatcherTest {
   void shouldCarryPacketsOfAFormerMasterToTheLeaderOnce() {
     answerAtR2((byte) 1);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     network.cluster().lead(P1, Optional.of(R2));
 
     dispatcher.packetIn(channel.channel(), packet(1, 5));
@@ -205,7 +207,7 @@ class DispatcherTest {
 
   @Test
   void shouldSplitAMessageThatNamesMoreThanAFewThousandPorts() {
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     List<Action> actions = new ArrayList<>();
     IntStream.rangeClosed(1, 3_000).forEach(port -> actions.add(new Action.Output(port)));
     actions.add(new Action.PopVlan());
@@ -228,7 +230,7 @@ class DispatcherTest {
   @Test
   void shouldGiveASwitchNoMoreEphemeralRulesThanItCanConfirmInTime() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     dispatcher.packetIn(channel.channel(), packet(1, 5));
 
     long taken =
@@ -245,7 +247,7 @@ class DispatcherTest {
   void shouldCarryPacketsOfAFormerMasterOnlyForAWhile() {
     answerAtR2((byte) 1);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     network.cluster().lead(P1, Optional.of(R2));
     dispatcher.unmastered(channel.channel());
 
@@ -257,6 +259,21 @@ class DispatcherTest {
     nanos.addAndGet(1);
     dispatcher.packetIn(channel.channel(), packet(1, 6));
     assertThat(atR2).hasSize(1);
+  }
+
+  @Test
+  void shouldNotActInALaterTermThanTheSwitchHasConfirmed() {
+    dispatcher.start(List.of(recorder));
+    Leadership confirmed = network.leadership(device);
+    network.cluster().lead(P1, Optional.of(R2));
+    network.cluster().lead(P1, Optional.of(R1));
+
+    dispatcher.mastered(channel.channel(), confirmed);
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    assertThat(recorder.seen).isEmpty();
+
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    assertThat(recorder.seen).hasSize(1);
   }
 
   @Test
@@ -275,7 +292,7 @@ class DispatcherTest {
     answerAtR2((byte) 1);
     undecided.add(new ConnectPoint(device, 1));
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     byte[] frame = Frames.announcement(new MacAddress(5), InetAddresses.forString("10.0.0.1"), 0);
     dispatcher.packetIn(
         channel.channel(),
@@ -293,7 +310,7 @@ class DispatcherTest {
     answerAtR2((byte) 1);
     RecordingChannel old = RecordingChannel.to(device, OpenFlowVersion.OF_1_0);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(old.channel());
+    dispatcher.mastered(old.channel(), network.leadership(device));
     dispatcher.packetIn(old.channel(), packet(1, 5));
     network.cluster().lead(P1, Optional.of(R2));
 
@@ -309,7 +326,7 @@ class DispatcherTest {
   @Test
   void shouldHoldAPacketWhileNobodyLeadsAndGiveItUpInTime() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     network.cluster().lead(P1, Optional.empty());
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     recorder.context.send(new ConnectPoint(device, 2), packet(1, 6).data());
@@ -317,7 +334,7 @@ class DispatcherTest {
     assertThat(channel.sent()).isEmpty();
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     assertThat(recorder.seen).hasSize(1);
     assertThat(channel.sent()).hasSize(1);
 
@@ -325,7 +342,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 7));
     nanos.addAndGet(PacketRouter.HOLD.toNanos());
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     assertThat(recorder.seen).hasSize(1);
   }
 
@@ -333,13 +350,13 @@ class DispatcherTest {
   void shouldTryAgainWhenTheLeaderHasMovedOn() {
     answerAtR2((byte) 0);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     network.cluster().lead(P1, Optional.of(R2));
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     assertThat(atR2).isNotEmpty();
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     assertThat(recorder.seen).hasSize(1);
   }
@@ -347,7 +364,7 @@ class DispatcherTest {
   @Test
   void shouldRefuseWhatItDoesNotLeadAndTakeWhatItLeads() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     byte[] message = new ForwardedPacket.Arrival(packet(3, 5)).encode();
 
     assertThat(request(message)).containsExactly(1);
@@ -369,7 +386,7 @@ class DispatcherTest {
     network.cluster().addMember(R2);
     try (Dispatcher pair = dispatcher(network.cluster())) {
       pair.start(List.of(recorder));
-      pair.mastered(channel.channel());
+      pair.mastered(channel.channel(), network.leadership(device));
       DatapathId other = network.connect(2, P1, 2);
       ConnectPoint near = new ConnectPoint(device, 1);
       ConnectPoint far = new ConnectPoint(other, 1);
@@ -394,7 +411,7 @@ class DispatcherTest {
   @Test
   void shouldSendNoBroadcastByALinkThatHasTurnedOutToBeDirect() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     ConnectPoint near = new ConnectPoint(device, 1);
     ConnectPoint far = new ConnectPoint(network.connect(2, P1, 2), 1);
     network.apply(new NetworkCommand.UpdateLink(new Link(near, far)));
@@ -419,7 +436,7 @@ class DispatcherTest {
     recorder.context.broadcast(frame, new ConnectPoint(new DatapathId(9), 1));
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     assertThat(channel.sent())
         .singleElement()
@@ -441,7 +458,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 5));
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     assertThat(recorder.seen).hasSize(1);
   }
@@ -468,7 +485,7 @@ class DispatcherTest {
           }
         };
     dispatcher.start(List.of(broken, recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
 
     for (int i = 1; i <= 100; i++) {
       dispatcher.packetIn(channel.channel(), packet(1, i));
@@ -482,7 +499,7 @@ class DispatcherTest {
   @Test
   void shouldUseTheBufferOfThePacketIn() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
     PacketIn buffered = new PacketIn(device, 1, 77, PacketIn.NO_MATCH, 0, -1, packet(1, 5).data());
     dispatcher.packetIn(channel.channel(), buffered);
 

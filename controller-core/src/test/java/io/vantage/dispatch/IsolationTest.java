@@ -104,7 +104,7 @@ class IsolationTest {
     App keeper =
         app("last", context -> context.onPacketIn((packet, from) -> last.add(number(packet))));
     dispatcher.start(List.of(keeper));
-    dispatcher.mastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(device));
   }
 
   @AfterEach

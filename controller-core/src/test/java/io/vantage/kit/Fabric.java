@@ -163,7 +163,8 @@ public final class Fabric implements AutoCloseable {
 
   /** Tells of mastership (again). */
   public void master(long number) {
-    dispatcher.mastered(switches.get(new DatapathId(number)));
+    DatapathId id = new DatapathId(number);
+    dispatcher.mastered(switches.get(id), network.leadership(id));
   }
 
   /**

@@ -47,7 +47,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   final Network network;
-  final Consumer<SwitchChannel> mastered;
+  final BiConsumer<SwitchChannel, Leadership> mastered;
   final Consumer<SwitchChannel> unmastered;
   final Clock clock;
   final Mastership mastership;
@@ -56,6 +56,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private final Cluster cluster;
   private final NetworkView view;
   private final BiConsumer<SwitchChannel, PacketIn> packets;
+  private final Consumer<DatapathId> counted;
   private final LinkDiscovery discovery;
   private final Reach reach;
   private final ConnectionKeeper connections;
@@ -72,7 +73,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    *     switch, whether or not this replica is the switch's master; where every replica gets a copy
    *     (OpenFlow 1.0, switches without slaves, and any switch before it has a partition), one of
    *     them passes it on, but all do while no leader is known, since any may be the next
-   * @param mastered called when this replica has become the master of a switch; must not block
+   * @param counted gets the switch of each of these packets
+   * @param mastered called when this replica has become the master of a switch, with the leadership
+   *     that the switch has confirmed; must not block
    * @param unmastered called when this replica is no longer the master of a switch on this
    *     connection, or not yet again in a new term; must not block
    * @param timers for what concerns all switches; a single thread
@@ -83,7 +86,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       Network network,
       LinkDiscovery discovery,
       BiConsumer<SwitchChannel, PacketIn> packets,
-      Consumer<SwitchChannel> mastered,
+      Consumer<DatapathId> counted,
+      BiConsumer<SwitchChannel, Leadership> mastered,
       Consumer<SwitchChannel> unmastered,
       ScheduledExecutorService timers,
       Clock clock,
@@ -94,6 +98,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.view = network.view();
     this.discovery = discovery;
     this.packets = packets;
+    this.counted = counted;
     this.mastered = mastered;
     this.unmastered = unmastered;
     this.clock = clock;
@@ -187,6 +192,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (EthernetHeader.isDiscovery(packet.data())) {
       with(channel, session -> session.discovery.packetIn(packet));
     } else if (isOurs(channel)) {
+      counted.accept(channel.device());
       packets.accept(channel, packet);
     }
   }
@@ -194,11 +200,14 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   /** Returns whether to pass on packets from the switch. */
   private boolean isOurs(SwitchChannel channel) {
     DatapathId device = channel.device();
+    SwitchSession session = sessions.get(device);
+    if (session != null && session.role.isSoleReceiver()) {
+      return true;
+    }
     ReplicaId local = cluster.local();
     if (view.partitionOf(device).isEmpty()) {
       return reach.of(device).stream().findFirst().equals(Optional.of(local));
     }
-    SwitchSession session = sessions.get(device);
     return session != null
         && (!session.role.isWithoutSlaves() || leaderOf(device).orElse(local).equals(local));
   }

@@ -127,10 +127,8 @@ public final class Controller implements AutoCloseable {
             cluster,
             network,
             discovery,
-            (channel, packet) -> {
-              traffic.packetIn(channel.device());
-              dispatcher.packetIn(channel, packet);
-            },
+            dispatcher::packetIn,
+            traffic.packetInCounter(),
             dispatcher::mastered,
             dispatcher::unmastered,
             timers,

@@ -2,9 +2,6 @@ package io.vantage.cluster.atomix;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.io.ByteArrayDataInput;
-import com.google.common.io.ByteArrayDataOutput;
-import com.google.common.io.ByteStreams;
 import com.google.common.primitives.Longs;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
@@ -21,8 +18,7 @@ import io.vantage.cluster.TransferOutcome.Reason;
 import io.vantage.cluster.atomix.engine.RaftReplica;
 import io.vantage.cluster.atomix.engine.ReplicaMessaging;
 import io.vantage.cluster.atomix.engine.StaticMembership;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.vantage.cluster.codec.RecordCodec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +35,12 @@ final class LeadershipTransfer {
   private static final Duration STEP = Duration.ofMillis(1);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
   private static final long LARGEST_LAG = 5000;
+
+  private static final RecordCodec CODEC =
+      RecordCodec.forMessages(Request.class, TransferOutcome.class);
+
+  /** A transfer that a follower passes to the leader. */
+  private record Request(ReplicaId target, long limitMillis) {}
 
   private final RaftReplica replica;
   private final ClusterSettings settings;
@@ -126,56 +128,17 @@ final class LeadershipTransfer {
 
   private CompletableFuture<TransferOutcome> askLeader(
       ReplicaId leader, ReplicaId target, Duration limit) {
-    byte[] name = target.name().getBytes(StandardCharsets.UTF_8);
-    byte[] payload =
-        ByteBuffer.allocate(Long.BYTES + name.length).putLong(limit.toMillis()).put(name).array();
+    byte[] payload = CODEC.encode(new Request(target, limit.toMillis()));
     Duration deadline = limit.multipliedBy(2).plus(settings.timing().command());
     return messaging
         .requestInternal(leader, "transfer/" + id, payload, deadline)
-        .thenApply(this::decode);
+        .thenApply(answer -> CODEC.decode(answer, TransferOutcome.class));
   }
 
   /** Runs on the leader. Performs a transfer that another replica requested. */
   private CompletableFuture<byte[]> lead(byte[] payload) {
-    Duration limit = Duration.ofMillis(ByteBuffer.wrap(payload).getLong());
-    int nameBytes = payload.length - Long.BYTES;
-    String target = new String(payload, Long.BYTES, nameBytes, StandardCharsets.UTF_8);
-    return move(new ReplicaId(target), limit).thenApply(LeadershipTransfer::encode);
-  }
-
-  private static byte[] encode(TransferOutcome outcome) {
-    ByteArrayDataOutput out = ByteStreams.newDataOutput();
-    if (outcome instanceof Moved moved) {
-      out.writeByte('M');
-      out.writeUTF(moved.from().name());
-      out.writeUTF(moved.to().name());
-      out.writeLong(moved.term());
-      out.writeLong(moved.pauseNanos());
-    } else if (outcome instanceof AlreadyThere there) {
-      out.writeByte('T');
-      out.writeUTF(there.leader().name());
-      out.writeLong(there.term());
-    } else if (outcome instanceof Aborted aborted) {
-      out.writeByte('A');
-      out.writeUTF(aborted.reason().name());
-      out.writeUTF(aborted.detail());
-    }
-    return out.toByteArray();
-  }
-
-  private TransferOutcome decode(byte[] bytes) {
-    ByteArrayDataInput in = ByteStreams.newDataInput(bytes);
-    return switch (in.readByte()) {
-      case 'M' ->
-          new Moved(
-              id,
-              new ReplicaId(in.readUTF()),
-              new ReplicaId(in.readUTF()),
-              in.readLong(),
-              in.readLong());
-      case 'T' -> new AlreadyThere(id, new ReplicaId(in.readUTF()), in.readLong());
-      default -> new Aborted(id, Reason.valueOf(in.readUTF()), in.readUTF());
-    };
+    Request request = CODEC.decode(payload, Request.class);
+    return move(request.target, Duration.ofMillis(request.limitMillis)).thenApply(CODEC::encode);
   }
 
   /**

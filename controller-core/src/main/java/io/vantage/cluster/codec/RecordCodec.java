@@ -6,10 +6,12 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.vantage.cluster.IncompatibleUpdateException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A codec between records and bytes, for what is replicated, stored or told to others. Each message
@@ -57,6 +59,22 @@ public final class RecordCodec {
       byClass.put(type.type, type);
       byId.put(type.id, Encoding.ofRecord(type.type, this::anyOf));
     }
+  }
+
+  /**
+   * Returns a codec for messages between running replicas, which are never stored. Replicas connect
+   * only if they speak the same version of the peer protocol; raise that when such a record
+   * changes.
+   *
+   * @param kinds records, or sealed interfaces of records; type IDs follow from their order
+   */
+  public static RecordCodec forMessages(Class<?>... kinds) {
+    List<Type> types = new ArrayList<>();
+    Stream.of(kinds)
+        .flatMap(
+            kind -> kind.isSealed() ? Stream.of(kind.getPermittedSubclasses()) : Stream.of(kind))
+        .forEach(kind -> types.add(new Type(FIRST_FREE_ID + types.size(), kind)));
+    return new RecordCodec(1, types);
   }
 
   /** A record class and its type ID. */

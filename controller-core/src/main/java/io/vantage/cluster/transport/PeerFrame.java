@@ -24,7 +24,10 @@ sealed interface PeerFrame {
   int LIMIT = 32 << 20;
 
   int MAGIC = 0x56414E54;
-  byte VERSION = 1;
+
+  /** Version of these frames and of all messages in them. */
+  byte VERSION = 2;
+
   int NAME_LIMIT = 255;
 
   /** The first frame on every connection, from the replica that opened it. */

@@ -3,7 +3,6 @@ package io.vantage.openflow.role;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -33,12 +32,8 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
     return leadership(device).filter(now -> !view.isReleased(device) && isSettled(now));
   }
 
-  /** The term is read again, since the log may have settled in a later one. */
   private boolean isSettled(Leadership now) {
-    PartitionLog log = cluster.partition(now.partition());
-    return now.isLedBy(cluster.local())
-        && log.isSettledLeader()
-        && log.leadership().term() == now.term();
+    return now.isLedBy(cluster.local()) && cluster.partition(now.partition()).leadsIn(now.term());
   }
 
   /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Counts requests as they pass and times some of them. Thread-safe. Costs a packet-in one counter,
@@ -46,9 +47,9 @@ public final class RequestCounters {
   private final BlockingQueue<CommitReport> reports = new LinkedBlockingQueue<>();
   private final AtomicLong requests = new AtomicLong();
 
-  /** Counts a packet-in from a switch whose master is this replica. */
-  public void packetIn(DatapathId device) {
-    packetIns.count(device);
+  /** Returns the counter of packet-ins from switches whose master is this replica. */
+  public Consumer<DatapathId> packetInCounter() {
+    return packetIns::count;
   }
 
   /** Wraps a state machine to count its commits. */

@@ -13,7 +13,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkView;
 import io.vantage.seer.elector.SeerStatus.Counters;
-import io.vantage.seer.elector.UnreadTelemetry.TelemetryMessage;
+import io.vantage.seer.elector.TelemetryAssembler.TelemetryMessage;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Placement;
@@ -63,14 +63,13 @@ public final class Seer implements AutoCloseable {
   private final TransferRequestHandler transfers;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
-  private final TelemetryAssembler board;
+  private final TelemetryAssembler inbox;
   private final Placement placement;
   private final Moves moves;
   private final Handover handover;
   private final ManualTransfers manualTransfers = new ManualTransfers();
   private final Reachability reachability;
 
-  private final UnreadTelemetry unread = new UnreadTelemetry();
   private long unreadableTelemetry;
   private OptionalLong latestTerm = OptionalLong.empty();
   private double listeningSince;
@@ -95,7 +94,7 @@ public final class Seer implements AutoCloseable {
     this.settings = settings;
     this.strategies = strategies;
     this.transfers = new TransferRequestHandler(cluster, failures);
-    this.board = new TelemetryAssembler(Set.copyOf(members()), cluster.partitions().keySet());
+    this.inbox = new TelemetryAssembler(Set.copyOf(members()), cluster.partitions().keySet());
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
             task -> Dispatcher.daemon("seer-elector-" + cluster.local(), task));
@@ -144,25 +143,25 @@ public final class Seer implements AutoCloseable {
   /** Queues a telemetry message from any replica, including this one. Thread-safe. */
   private void take(ReplicaId from, byte[] telemetry) {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
-    unread.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
+    inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
   }
 
   /** Reads all new telemetry. Returns whether there was any. */
   private boolean readAll() {
-    List<TelemetryMessage> letters = unread.take();
-    for (TelemetryMessage letter : letters) {
+    List<TelemetryMessage> messages = inbox.take();
+    for (TelemetryMessage message : messages) {
       try {
-        Telemetry telemetry = Wire.CODEC.decode(letter.telemetry(), Telemetry.class);
-        placement.observe(board.arrived(letter.from(), telemetry, letter.atMillis()));
-        board
-            .reports(telemetry, letter.atMillis())
-            .forEach(report -> placement.report(letter.from(), report));
+        Telemetry telemetry = Wire.CODEC.decode(message.telemetry(), Telemetry.class);
+        placement.observe(inbox.arrived(message.from(), telemetry, message.atMillis()));
+        inbox
+            .reports(telemetry, message.atMillis())
+            .forEach(report -> placement.report(message.from(), report));
       } catch (RuntimeException e) {
         unreadableTelemetry++;
-        failures.caught("telemetry of " + letter.from(), e);
+        failures.caught("telemetry of " + message.from(), e);
       }
     }
-    return !letters.isEmpty();
+    return !messages.isEmpty();
   }
 
   // ---- decisions
@@ -235,10 +234,7 @@ public final class Seer implements AutoCloseable {
   private OptionalLong office() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     Leadership now = system.leadership();
-    boolean mine =
-        now.isLedBy(cluster.local())
-            && system.isSettledLeader()
-            && system.leadership().term() == now.term();
+    boolean mine = now.isLedBy(cluster.local()) && system.leadsIn(now.term());
     return mine ? OptionalLong.of(now.term()) : OptionalLong.empty();
   }
 
@@ -300,7 +296,7 @@ public final class Seer implements AutoCloseable {
         settings.vantage(),
         new Counters(
             transfers.refused(),
-            unread.lost(),
+            inbox.lost(),
             unreadableTelemetry,
             failures.count(),
             failures.newest()));

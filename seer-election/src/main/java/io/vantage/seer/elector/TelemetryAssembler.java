@@ -1,5 +1,7 @@
 package io.vantage.seer.elector;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -13,8 +15,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Assembles the observations of replicas from their telemetry messages, each of which covers only
- * some switches. Ignores replicas and partitions that the cluster does not have. Not thread-safe.
+ * The telemetry that has arrived from all replicas. Keeps messages until somebody reads them, and
+ * assembles the observations of a replica from them, since each covers only some switches. Ignores
+ * replicas and partitions that the cluster does not have. Any thread may add; one thread reads.
  */
 final class TelemetryAssembler {
   /**
@@ -23,9 +26,14 @@ final class TelemetryAssembler {
    */
   private static final double KEPT_MILLIS = 7_000;
 
+  /** Unread messages per replica: ten seconds of them, at the usual rate. */
+  private static final int MOST = 100;
+
   private final Set<ReplicaId> members;
   private final Set<PartitionId> partitions;
   private final Map<ReplicaId, Map<DatapathId, Posted>> switches = new HashMap<>();
+  private final ListMultimap<ReplicaId, TelemetryMessage> bySender = LinkedListMultimap.create();
+  private long lost;
 
   TelemetryAssembler(Set<ReplicaId> members, Set<PartitionId> partitions) {
     this.members = members;
@@ -34,7 +42,38 @@ final class TelemetryAssembler {
 
   private record Posted(SwitchReading reading, double atMillis) {}
 
-  /** Adds a telemetry message and returns the complete observation of its sender. */
+  /**
+   * A telemetry message.
+   *
+   * @param atMillis arrival time
+   */
+  record TelemetryMessage(ReplicaId from, byte[] telemetry, double atMillis) {}
+
+  /**
+   * @param all whether earlier messages of the same replica are still needed
+   */
+  synchronized void add(TelemetryMessage message, boolean all) {
+    List<TelemetryMessage> kept = bySender.get(message.from);
+    kept.add(message);
+    while (kept.size() > (all ? MOST : 1)) {
+      kept.remove(0);
+      lost += all ? 1 : 0;
+    }
+  }
+
+  /** Removes and returns all messages, oldest first. */
+  synchronized List<TelemetryMessage> take() {
+    List<TelemetryMessage> all = List.copyOf(bySender.values());
+    bySender.clear();
+    return all;
+  }
+
+  /** Returns the number of messages dropped because they arrived too fast. */
+  synchronized long lost() {
+    return lost;
+  }
+
+  /** Reads a telemetry message and returns the complete observation of its sender. */
   Observation arrived(ReplicaId from, Telemetry telemetry, double nowMillis) {
     Map<DatapathId, Posted> known = switches.computeIfAbsent(from, id -> new HashMap<>());
     for (SwitchReading reading : telemetry.switches()) {

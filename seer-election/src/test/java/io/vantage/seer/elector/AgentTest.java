@@ -85,7 +85,7 @@ class AgentTest {
 
   private void serve(int millis) throws InterruptedException {
     for (int at = 0; at < millis; at += 50) {
-      traffic.packetIn(new DatapathId(1));
+      traffic.packetInCounter().accept(new DatapathId(1));
       Thread.sleep(50);
     }
   }

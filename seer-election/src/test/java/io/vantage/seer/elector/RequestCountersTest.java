@@ -52,8 +52,8 @@ class RequestCountersTest {
   @Test
   void shouldCountPacketIns() {
     assertThat(traffic.isQuiet()).isTrue();
-    traffic.packetIn(DEVICE);
-    traffic.packetIn(DEVICE);
+    traffic.packetInCounter().accept(DEVICE);
+    traffic.packetInCounter().accept(DEVICE);
 
     assertThat(traffic.isQuiet()).isFalse();
     assertThat(rounded(traffic.packetIns)).isEqualTo(Map.of(DEVICE, 2L));

@@ -6,6 +6,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.elector.Telemetry.SwitchReading;
+import io.vantage.seer.elector.TelemetryAssembler.TelemetryMessage;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
 import java.util.List;
@@ -21,13 +22,13 @@ class TelemetryAssemblerTest {
   private static final DatapathId ONE = new DatapathId(1);
   private static final DatapathId TWO = new DatapathId(2);
 
-  private final TelemetryAssembler board = new TelemetryAssembler(Set.of(R1), Set.of(P1));
+  private final TelemetryAssembler inbox = new TelemetryAssembler(Set.of(R1), Set.of(P1));
 
   @Test
   void shouldPutTheSwitchesOfSeveralTelemetryTogether() {
-    board.arrived(R1, telling(new SwitchReading(ONE, 5, 0)), 0);
+    inbox.arrived(R1, telling(new SwitchReading(ONE, 5, 0)), 0);
 
-    var observation = board.arrived(R1, telling(new SwitchReading(TWO, Double.NaN, 7)), 100);
+    var observation = inbox.arrived(R1, telling(new SwitchReading(TWO, Double.NaN, 7)), 100);
 
     assertThat(observation.atMillis()).isEqualTo(100);
     assertThat(observation.switchRtts()).isEqualTo(Map.of(ONE, 5.0));
@@ -36,9 +37,9 @@ class TelemetryAssemblerTest {
 
   @Test
   void shouldForgetSwitchesThatAreNotToldOfAnyMore() {
-    board.arrived(R1, telling(new SwitchReading(ONE, 5, 0)), 0);
+    inbox.arrived(R1, telling(new SwitchReading(ONE, 5, 0)), 0);
 
-    var observation = board.arrived(R1, telling(new SwitchReading(TWO, 6, 0)), 7_001);
+    var observation = inbox.arrived(R1, telling(new SwitchReading(TWO, 6, 0)), 7_001);
 
     assertThat(observation.switchRtts()).isEqualTo(Map.of(TWO, 6.0));
   }
@@ -57,11 +58,36 @@ class TelemetryAssemblerTest {
                 new CommitReport(2, NOWHERE, R1, 1, 5),
                 new CommitReport(3, P1, R1, 40, 5)));
 
-    var observation = board.arrived(R1, telemetry, 100);
+    var observation = inbox.arrived(R1, telemetry, 100);
 
     assertThat(observation.replicaRtts()).isEmpty();
     assertThat(observation.commandRates()).isEqualTo(Map.of(P1, 2.0));
-    assertThat(board.reports(telemetry, 100)).containsExactly(new CommitReport(3, P1, R1, 60, 5));
+    assertThat(inbox.reports(telemetry, 100)).containsExactly(new CommitReport(3, P1, R1, 60, 5));
+  }
+
+  @Test
+  void shouldKeepTheLatestMessageOfEachReplicaWhereNobodyDecides() {
+    add("r1", 1, false);
+    add("r2", 2, false);
+    add("r1", 3, false);
+
+    assertThat(inbox.take()).extracting(TelemetryMessage::atMillis).containsExactly(2.0, 3.0);
+    assertThat(inbox.take()).isEmpty();
+    assertThat(inbox.lost()).isZero();
+  }
+
+  @Test
+  void shouldKeepAllForTheElectorWithinABound() {
+    for (int i = 0; i < 150; i++) {
+      add("r1", i, true);
+    }
+
+    assertThat(inbox.take()).hasSize(100);
+    assertThat(inbox.lost()).isEqualTo(50);
+  }
+
+  private void add(String from, double atMillis, boolean all) {
+    inbox.add(new TelemetryMessage(new ReplicaId(from), new byte[0], atMillis), all);
   }
 
   private static Telemetry telling(SwitchReading... switches) {

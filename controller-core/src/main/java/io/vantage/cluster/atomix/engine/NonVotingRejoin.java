@@ -8,9 +8,8 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.atomix.storage.VoteGuard;
-import java.nio.ByteBuffer;
+import io.vantage.cluster.codec.RecordCodec;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,23 +56,9 @@ public final class NonVotingRejoin {
    * @param committed index up to which it has committed entries on its disk
    * @param yours the same index of the replica that asks, as far as known
    */
-  private record Past(boolean admitted, long term, long lastIndex, long committed, long yours) {
-    byte[] encode() {
-      return ByteBuffer.allocate(1 + 4 * Long.BYTES)
-          .put((byte) (admitted ? 1 : 0))
-          .putLong(term)
-          .putLong(lastIndex)
-          .putLong(committed)
-          .putLong(yours)
-          .array();
-    }
+  private record Past(boolean admitted, long term, long lastIndex, long committed, long yours) {}
 
-    /** Decodes a report; an earlier version sends fewer fields. */
-    static Past decode(byte[] bytes) {
-      ByteBuffer in = ByteBuffer.wrap(Arrays.copyOf(bytes, 1 + 4 * Long.BYTES));
-      return new Past(in.get() == 1, in.getLong(), in.getLong(), in.getLong(), in.getLong());
-    }
-  }
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Past.class);
 
   private final RaftReplica replica;
   private final VoteGuard guard;
@@ -114,13 +99,13 @@ public final class NonVotingRejoin {
     }
     replica.resetBackOff(newcomer);
     long last = lastIndex();
-    return new Past(
+    return CODEC.encode(
+        new Past(
             done.isDone(),
             replica.getTerm(),
             last,
             Math.min(last, replica.getCommitIndex()),
-            held.getOrDefault(newcomer, 0L))
-        .encode();
+            held.getOrDefault(newcomer, 0L)));
   }
 
   /** Returns the last index on the disk, which may have a snapshot and no entries after a crash. */
@@ -156,7 +141,8 @@ public final class NonVotingRejoin {
     for (ReplicaId other : others) {
       replica
           .ask(other, SUBJECT, new byte[0])
-          .thenAcceptAsync(answer -> heard(other, Past.decode(answer)), replica.getThreadContext());
+          .thenAcceptAsync(
+              answer -> heard(other, CODEC.decode(answer, Past.class)), replica.getThreadContext());
     }
   }
 
