@@ -21,20 +21,20 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_ENGINE_FREE_OF_THE_NETWORK =
-      mayUse("cluster.atomix..", "cluster", "cluster.codec", "cluster.transport");
+      mayUse("cluster.raft..", "cluster", "cluster.codec", "cluster.transport");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_WORKAROUNDS_BELOW_WHAT_USES_THEM =
       mayUse(
-          "cluster.atomix.engine",
+          "cluster.raft.engine",
           "cluster",
           "cluster.codec",
           "cluster.transport",
-          "cluster.atomix.storage");
+          "cluster.raft.storage");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_FILES_OF_THE_ENGINE_APART =
-      mayUse("cluster.atomix.storage", "cluster");
+      mayUse("cluster.raft.storage", "cluster");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_SOUTHBOUND_PORT_TO_THE_MODEL =
@@ -55,7 +55,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule SHOULD_DISPATCH_WITHOUT_THE_ENGINE =
       mayUse(
-          "dispatch",
+          "runtime",
           "model..",
           "cluster",
           "cluster.codec",
@@ -68,7 +68,7 @@ class ArchitectureTest {
   static final ArchRule SHOULD_KEEP_ATOMIX_AND_KRYO_BELOW_THE_CLUSTER =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.vantage.cluster.atomix..", "io.vantage.cluster.codec")
+          .resideOutsideOfPackages("io.vantage.cluster.raft..", "io.vantage.cluster.codec")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.atomix..", "com.esotericsoftware..");

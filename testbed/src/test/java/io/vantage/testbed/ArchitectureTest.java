@@ -51,7 +51,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              "io.vantage.cluster.atomix..",
+              "io.vantage.cluster.raft..",
               "io.vantage.cluster.transport..",
               "io.vantage.openflow..",
               "io.atomix..");
@@ -72,7 +72,7 @@ class ArchitectureTest {
           .resideInAPackage("..server.cli..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("..server.rest..", "io.vantage.network..", "io.vantage.dispatch..");
+          .resideInAnyPackage("..server.rest..", "io.vantage.network..", "io.vantage.runtime..");
 
   @ArchTest
   static final ArchRule SHOULD_DESCRIBE_OPERATIONS_WITHOUT_KNOWING_THE_SERVER =

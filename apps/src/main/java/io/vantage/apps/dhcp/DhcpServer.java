@@ -48,7 +48,7 @@ public final class DhcpServer implements App {
       return message.clientId();
     }
 
-    Optional<Long> wish() {
+    Optional<Long> requested() {
       return message.address(DhcpMessage.REQUESTED_ADDRESS).map(Address::number);
     }
 
@@ -161,7 +161,9 @@ public final class DhcpServer implements App {
       case REQUEST -> lease(request);
       case RELEASE -> request.current().ifPresent(mine -> leases.release(request.client(), mine));
       case DECLINE ->
-          request.wish().ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
+          request
+              .requested()
+              .ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
       case INFORM -> answer(request, Kind.ACK, Optional.empty());
       default -> {
         return false;
@@ -172,7 +174,8 @@ public final class DhcpServer implements App {
 
   private void offer(Request request) {
     leases
-        .offer(request.client(), request.wish(), request.pool(), other -> isUsed(other, request))
+        .offer(
+            request.client(), request.requested(), request.pool(), other -> isUsed(other, request))
         .ifPresent(address -> answer(request, Kind.OFFER, Optional.of(address)));
   }
 
@@ -183,7 +186,7 @@ public final class DhcpServer implements App {
             .address(DhcpMessage.SERVER)
             .filter(server -> Address.number(server) != request.pool().server())
             .isPresent();
-    Optional<Long> address = request.current().or(request::wish);
+    Optional<Long> address = request.current().or(request::requested);
     if (othersOffer || address.isEmpty()) {
       return;
     }

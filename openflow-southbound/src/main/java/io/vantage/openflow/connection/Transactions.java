@@ -5,10 +5,10 @@ import io.netty.channel.Channel;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.codec.Commands;
-import io.vantage.openflow.codec.Errors;
-import io.vantage.openflow.codec.MessageType;
-import io.vantage.openflow.codec.MultipartType;
+import io.vantage.openflow.protocol.Commands;
+import io.vantage.openflow.protocol.Errors;
+import io.vantage.openflow.protocol.MessageType;
+import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchMessage;
@@ -109,7 +109,7 @@ final class Transactions {
   }
 
   private final Channel channel;
-  private final OutboundQueue lane;
+  private final OutboundQueue queue;
   private final Duration deadline;
 
   /**
@@ -123,9 +123,9 @@ final class Transactions {
   private final AtomicInteger size = new AtomicInteger();
   private volatile Optional<String> closed = Optional.empty();
 
-  Transactions(Channel channel, OutboundQueue lane, Duration deadline) {
+  Transactions(Channel channel, OutboundQueue queue, Duration deadline) {
     this.channel = channel;
-    this.lane = lane;
+    this.queue = queue;
     this.deadline = deadline;
   }
 
@@ -135,7 +135,7 @@ final class Transactions {
    * @return false if the outbound queue is full or closed
    */
   boolean send(Writer writer) {
-    return lane.send(encode(nextXid.getAndIncrement(), writer));
+    return queue.send(encode(nextXid.getAndIncrement(), writer));
   }
 
   private ByteBuf encode(int xid, Writer writer) {
@@ -250,8 +250,8 @@ final class Transactions {
     }
     if (request.future.isDone()) {
       out.release();
-    } else if (!lane.send(out)) {
-      fail(xid, new OverloadedException("the outbound lane of the switch is full"));
+    } else if (!queue.send(out)) {
+      fail(xid, new OverloadedException("the outbound queue of the switch is full"));
     }
   }
 

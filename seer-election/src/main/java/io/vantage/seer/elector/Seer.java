@@ -8,12 +8,16 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.dispatch.Dispatcher;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkView;
+import io.vantage.runtime.Dispatcher;
 import io.vantage.seer.elector.SeerStatus.Counters;
-import io.vantage.seer.elector.TelemetryAssembler.TelemetryMessage;
+import io.vantage.seer.measurement.Agent;
+import io.vantage.seer.measurement.RequestCounters;
+import io.vantage.seer.measurement.Telemetry;
+import io.vantage.seer.measurement.TelemetryInbox;
+import io.vantage.seer.measurement.TelemetryInbox.TelemetryMessage;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Placement;
@@ -63,7 +67,7 @@ public final class Seer implements AutoCloseable {
   private final TransferRequestHandler transfers;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
-  private final TelemetryAssembler inbox;
+  private final TelemetryInbox inbox;
   private final Placement placement;
   private final Moves moves;
   private final Handover handover;
@@ -94,7 +98,7 @@ public final class Seer implements AutoCloseable {
     this.settings = settings;
     this.strategies = strategies;
     this.transfers = new TransferRequestHandler(cluster, failures);
-    this.inbox = new TelemetryAssembler(Set.copyOf(members()), cluster.partitions().keySet());
+    this.inbox = new TelemetryInbox(Set.copyOf(members()), cluster.partitions().keySet());
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
             task -> Dispatcher.daemon("seer-elector-" + cluster.local(), task));
@@ -103,7 +107,7 @@ public final class Seer implements AutoCloseable {
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
     this.handover = new Handover(cluster, placement, failures);
     this.reachability = new Reachability(cluster.local());
-    this.agent = new Agent(cluster, traffic, load, this::take, this::isOff, failures);
+    this.agent = new Agent(cluster, traffic, load, this::take, this::isOff, Wire.CODEC);
   }
 
   /** Starts to measure and, as elector, to decide. Must be called only once. */
@@ -117,7 +121,7 @@ public final class Seer implements AutoCloseable {
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
         failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);
-    agent.start(settings.period());
+    agent.start(settings.period(), task -> failures.guarded("measuring", task));
   }
 
   private void leadershipChanged(Leadership now) {

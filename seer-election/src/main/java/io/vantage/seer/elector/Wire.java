@@ -2,6 +2,7 @@ package io.vantage.seer.elector;
 
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
+import io.vantage.seer.measurement.Telemetry;
 import java.util.List;
 
 /**

@@ -2,11 +2,11 @@ package io.vantage.server.apps;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.vantage.dispatch.AppStatistics;
-import io.vantage.dispatch.Apps;
-import io.vantage.dispatch.Dispatcher;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.runtime.AppStatistics;
+import io.vantage.runtime.Apps;
+import io.vantage.runtime.Dispatcher;
 import io.vantage.server.apps.AppOnReplica.State;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import com.google.common.io.MoreFiles;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.runtime.Dispatcher;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;

@@ -15,7 +15,7 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
-import io.vantage.dispatch.AppSettingsReader;
+import io.vantage.runtime.AppSettingsReader;
 import io.vantage.server.text.Nearest;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.vantage.server.rest;
 
-import io.vantage.dispatch.Apps;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
+import io.vantage.runtime.Apps;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
