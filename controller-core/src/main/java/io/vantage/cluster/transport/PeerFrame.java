@@ -1,10 +1,10 @@
 package io.vantage.cluster.transport;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.netty.buffer.ByteBufUtil.getBytes;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.nio.charset.StandardCharsets;
@@ -76,9 +76,9 @@ sealed interface PeerFrame {
       byte kind = in.readByte();
       return switch (kind) {
         case 'H' -> readHello(in);
-        case 'R' -> new Request(in.readLong(), readName(in), rest(in));
-        case 'A' -> new Answer(in.readLong(), rest(in));
-        case 'F' -> new Failure(in.readLong(), new String(rest(in), StandardCharsets.UTF_8));
+        case 'R' -> new Request(in.readLong(), readName(in), getBytes(in));
+        case 'A' -> new Answer(in.readLong(), getBytes(in));
+        case 'F' -> new Failure(in.readLong(), new String(getBytes(in), StandardCharsets.UTF_8));
         default -> throw new CorruptedFrameException("frame of kind " + kind);
       };
     } catch (IndexOutOfBoundsException e) {
@@ -95,12 +95,6 @@ sealed interface PeerFrame {
 
   private static String readName(ByteBuf in) {
     return in.readCharSequence(in.readUnsignedByte(), StandardCharsets.UTF_8).toString();
-  }
-
-  private static byte[] rest(ByteBuf in) {
-    byte[] bytes = ByteBufUtil.getBytes(in);
-    in.skipBytes(in.readableBytes());
-    return bytes;
   }
 
   /** Returns a decoder that splits a byte stream into frames. */
