@@ -104,8 +104,8 @@ public record DhcpMessage(
     if (!ours) {
       return Optional.empty();
     }
-    byte[] hardware = new byte[6];
-    message.get(28, hardware);
+    byte[] bytes = message.array();
+    int at = message.arrayOffset();
     return options(message.position(FIXED + 4))
         .map(
             options ->
@@ -113,10 +113,10 @@ public record DhcpMessage(
                     operation == 2,
                     message.getInt(4),
                     (message.getShort(10) & BROADCAST_FLAG) != 0,
-                    address(message, 12),
-                    address(message, 16),
-                    address(message, 24),
-                    MacAddress.of(hardware, 0),
+                    HeaderReader.address(bytes, at + 12, 4),
+                    HeaderReader.address(bytes, at + 16, 4),
+                    HeaderReader.address(bytes, at + 24, 4),
+                    MacAddress.of(bytes, at + 28),
                     options));
   }
 
@@ -139,12 +139,6 @@ public record DhcpMessage(
       options.putIfAbsent(code, value);
     }
     return Optional.of(options);
-  }
-
-  private static InetAddress address(ByteBuffer message, int offset) {
-    byte[] raw = new byte[4];
-    message.get(offset, raw);
-    return HeaderReader.address(raw, 0, 4);
   }
 
   /** Returns the message as the payload of a UDP datagram. */
