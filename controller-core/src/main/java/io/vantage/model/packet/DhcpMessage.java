@@ -47,7 +47,6 @@ public record DhcpMessage(
   public static final int REBINDING_SECONDS = 59;
   public static final int CLIENT_ID = 61;
 
-  private static final int UDP_HEADER = 8;
   private static final int FIXED = 236;
   private static final int COOKIE = 0x6382_5363;
   private static final int MIN_LENGTH = 300;
@@ -80,7 +79,7 @@ public record DhcpMessage(
 
   /** Parses the DHCP message in a frame; returns empty if there is none or it is malformed. */
   public static Optional<DhcpMessage> parse(byte[] bytes, EthernetFrame frame) {
-    return HeaderReader.segment(frame, bytes, HeaderReader.UDP, UDP_HEADER)
+    return HeaderReader.segment(frame, bytes, HeaderReader.UDP, Frames.UDP_LENGTH)
         .filter(datagram -> isForDhcp(datagram.getShort(2)))
         .flatMap(DhcpMessage::read);
   }
@@ -91,10 +90,10 @@ public record DhcpMessage(
 
   private static Optional<DhcpMessage> read(ByteBuffer datagram) {
     int length = datagram.getShort(4) & 0xffff;
-    if (length > datagram.remaining() || length < UDP_HEADER + FIXED + 4) {
+    if (length > datagram.remaining() || length < Frames.UDP_LENGTH + FIXED + 4) {
       return Optional.empty();
     }
-    ByteBuffer message = datagram.slice(UDP_HEADER, length - UDP_HEADER);
+    ByteBuffer message = datagram.slice(Frames.UDP_LENGTH, length - Frames.UDP_LENGTH);
     int operation = message.get(0);
     boolean ours =
         (operation == 1 || operation == 2)
