@@ -209,7 +209,6 @@ public final class EmulatedNetwork implements LabNetwork {
   @Override
   public void close() {
     wires.clear(); // ends a storm, which would go on until the event loops refuse its frames
-    switches.values().forEach(EmulatedSwitch::stop);
     boolean terminated =
         loops
             .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)

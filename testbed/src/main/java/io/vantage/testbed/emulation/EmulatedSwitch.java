@@ -38,7 +38,6 @@ import io.vantage.testbed.emulation.datapath.Datapath;
 import io.vantage.testbed.emulation.datapath.Frame;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +65,6 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
   private final BiConsumer<Integer, Frame> wires;
   private final SwitchDescription description;
-  private final List<ControllerSession> sessions = new ArrayList<>();
 
   /**
    * Creates a switch that is not connected yet.
@@ -117,21 +115,9 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
   // ---- thread-safe methods
 
-  /** Connects to the controllers, and reconnects whenever necessary. */
+  /** Connects to the controllers, and reconnects whenever necessary until the loop shuts down. */
   public void connect(List<InetSocketAddress> addresses) {
-    loop.execute(
-        () -> {
-          for (InetSocketAddress address : addresses) {
-            ControllerSession added = new ControllerSession(address);
-            sessions.add(added);
-            added.open();
-          }
-        });
-  }
-
-  /** Closes every connection and does not reconnect. */
-  public void stop() {
-    loop.execute(() -> sessions.forEach(ControllerSession::close));
+    loop.execute(() -> addresses.forEach(address -> new ControllerSession(address).open()));
   }
 
   /** Returns the parts of the reply to a multipart request; runs on the event loop. */
@@ -163,7 +149,6 @@ final class EmulatedSwitch implements Datapath.Outlet {
     private final Bootstrap connector;
     private Channel channel;
     private long waitMillis = FIRST_WAIT_MILLIS;
-    private boolean closed;
 
     ControllerSession(InetSocketAddress controller) {
       this.connector =
@@ -192,7 +177,8 @@ final class EmulatedSwitch implements Datapath.Outlet {
     // ---- the connection
 
     void open() {
-      if (!closed) {
+      // A loop that shuts down closes its channels, but none that is opened after that.
+      if (!loop.isShuttingDown()) {
         channel = connector.connect().channel();
         // Netty also closes a channel that could not connect.
         channel.closeFuture().addListener(lost -> retry());
@@ -200,17 +186,10 @@ final class EmulatedSwitch implements Datapath.Outlet {
     }
 
     private void retry() {
-      if (!closed) {
-        // Jitter keeps a thousand switches from reconnecting in step.
-        long wait = waitMillis / 2 + ThreadLocalRandom.current().nextLong(waitMillis / 2 + 1);
-        waitMillis = Math.min(waitMillis * 2, LONGEST_WAIT_MILLIS);
-        loop.schedule(this::open, wait, TimeUnit.MILLISECONDS);
-      }
-    }
-
-    void close() {
-      closed = true;
-      channel.close();
+      // Jitter keeps a thousand switches from reconnecting in step.
+      long wait = waitMillis / 2 + ThreadLocalRandom.current().nextLong(waitMillis / 2 + 1);
+      waitMillis = Math.min(waitMillis * 2, LONGEST_WAIT_MILLIS);
+      loop.schedule(this::open, wait, TimeUnit.MILLISECONDS);
     }
 
     /** Returns whether the controller keeps up with what it is sent. */
