@@ -29,6 +29,7 @@ import io.vantage.openflow.protocol.MalformedMessageException;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.simulated.Controllers;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
@@ -141,14 +142,14 @@ final class EmulatedSwitch implements Datapath.Outlet {
   @ChannelHandler.Sharable // by one connection after the other
   private final class ControllerSession extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    private static final long FIRST_WAIT_MILLIS = 100;
-    private static final long LONGEST_WAIT_MILLIS = 2_000;
+    private static final Duration FIRST_WAIT = Duration.ofMillis(100);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
     private static final WriteBufferWaterMark WATER_MARK =
         new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     private final Bootstrap connector;
+    private final Backoff backoff = new Backoff(FIRST_WAIT, LONGEST_WAIT);
     private Channel channel;
-    private long waitMillis = FIRST_WAIT_MILLIS;
 
     ControllerSession(InetSocketAddress controller) {
       this.connector =
@@ -187,8 +188,8 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
     private void retry() {
       // Jitter keeps a thousand switches from reconnecting in step.
-      long wait = waitMillis / 2 + ThreadLocalRandom.current().nextLong(waitMillis / 2 + 1);
-      waitMillis = Math.min(waitMillis * 2, LONGEST_WAIT_MILLIS);
+      long half = backoff.next().toMillis() / 2;
+      long wait = half + ThreadLocalRandom.current().nextLong(half + 1);
       loop.schedule(this::open, wait, TimeUnit.MILLISECONDS);
     }
 
@@ -264,7 +265,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
       int xid = MessageType.xid(message);
       switch (MessageType.of(message)) {
         case MessageType.HELLO -> {
-          waitMillis = FIRST_WAIT_MILLIS;
+          backoff.reset();
           controllers.add(this);
         }
         case MessageType.ECHO_REQUEST, MessageType.BARRIER_REQUEST ->
