@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /**
  * Gives the messages to one switch their transaction IDs, and brings replies and errors back to
@@ -223,14 +224,9 @@ final class Transactions {
    * range, so IDs in a block compare like unsigned numbers.
    */
   private int block(int count) {
-    while (true) {
-      int first = nextXid.get();
-      boolean wraps = Integer.compareUnsigned(first + count, first) < 0;
-      int start = wraps ? 1 : first;
-      if (nextXid.compareAndSet(first, start + count)) {
-        return start;
-      }
-    }
+    IntPredicate wraps = first -> Integer.compareUnsigned(first + count, first) < 0;
+    int end = nextXid.updateAndGet(first -> (wraps.test(first) ? 1 : first) + count);
+    return end - count;
   }
 
   /** Registers a request, then sends it unless it has failed already. */
