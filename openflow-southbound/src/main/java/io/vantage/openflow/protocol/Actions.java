@@ -59,11 +59,7 @@ final class Actions {
     }
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
-      int length = in.readUnsignedShort();
-      if (length < 8) {
-        throw new MalformedMessageException("instruction " + type + " of " + length + " bytes");
-      }
-      ByteBuf body = in.readSlice(length - 4);
+      ByteBuf body = readBody("instruction", type, in);
       switch (type) {
         case GOTO_TABLE -> rule.gotoTable(body.readUnsignedByte());
         case METER -> rule.meter(body.readInt());
@@ -134,14 +130,19 @@ final class Actions {
     List<Action> actions = new ArrayList<>(2);
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
-      int length = in.readUnsignedShort();
-      if (length < 8) {
-        throw new MalformedMessageException("action " + type + " of " + length + " bytes");
-      }
-      ByteBuf body = in.readSlice(length - 4);
+      ByteBuf body = readBody("action", type, in);
       actions.add(old ? read10(type, body, udp) : read13(type, body));
     }
     return actions;
+  }
+
+  /** Reads what follows the type of an action or instruction: its length, and then its body. */
+  private static ByteBuf readBody(String what, int type, ByteBuf in) {
+    int length = in.readUnsignedShort();
+    if (length < 8) {
+      throw new MalformedMessageException(what + " " + type + " of " + length + " bytes");
+    }
+    return in.readSlice(length - 4);
   }
 
   private static Action read13(int type, ByteBuf in) {
