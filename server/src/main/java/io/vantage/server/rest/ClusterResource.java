@@ -25,7 +25,6 @@ import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.openapi.Types;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +41,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param url URL of this replica's API, once it is served
  */
-@Tag(name = "cluster", description = "Replicas, partitions and their leaders.")
+@Description("Replicas, partitions and their leaders.")
 record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   private static final String MEMBER = "rest/member";
   private static final Duration PATIENCE = Duration.ofSeconds(1);

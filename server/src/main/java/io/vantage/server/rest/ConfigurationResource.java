@@ -9,7 +9,6 @@ import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.openapi.Tagged;
 import io.vantage.server.text.Nearest;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Configuration values shared by all replicas, except those that are internal to the cluster. */
-@Tag(name = "configuration", description = "Configuration values that all replicas share.")
+@Description("Configuration values that all replicas share.")
 record ConfigurationResource(ApiContext backend) {
   private static final String ONE = "configuration/{key}";
 

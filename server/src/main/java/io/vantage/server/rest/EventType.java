@@ -46,7 +46,7 @@ enum EventType {
           changed(
               event.change(),
               "flow",
-              FlowResource.FlowAnswer.of(event.entry(), event.entry().reason(), Optional.empty()))),
+              FlowsResource.FlowAnswer.of(event.entry(), event.entry().reason(), Optional.empty()))),
   GROUP_CHANGED(
       NetworkEvent.GroupChanged.class,
       event -> List.of(event.entry().group().device()),

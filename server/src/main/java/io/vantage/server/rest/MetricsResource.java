@@ -22,7 +22,6 @@ import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
-import io.vantage.server.openapi.Tag;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -31,7 +30,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /** Metrics of this replica in the Prometheus text format (0.0.4), all read anew at each request. */
-@Tag(name = "metrics", description = "Metrics for Prometheus.")
+@Description("Metrics for Prometheus.")
 record MetricsResource(ApiContext backend) {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 

@@ -22,7 +22,6 @@ import io.vantage.path.Path;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
-import io.vantage.server.openapi.Tag;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +30,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /** Switches, ports, links, hosts, and the paths between them as the apps compute them. */
-@Tag(name = "network", description = "Switches, ports, links, hosts and paths.")
+@Description("Switches, ports, links, hosts and paths.")
 record NetworkResource(ApiContext backend) {
   @Description("A port of a switch.")
   record PortAnswer(

@@ -1,4 +1,5 @@
 package io.vantage.server.rest;
+import com.google.common.base.Ascii;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
@@ -12,7 +13,6 @@ import io.vantage.server.config.NodeSettings.HttpSettings;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Document;
 import io.vantage.server.openapi.Route;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.page.WebPage;
 import io.vantage.server.rest.Problem.ProblemAnswer;
 import java.io.IOException;
@@ -37,8 +37,8 @@ public final class RestServer implements AutoCloseable {
           + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
 
   /** The documentation of all operations. */
-  @Tag(name = "description", description = "Documentation of this API.")
-  record DocumentResource(Supplier<ObjectNode> document) {
+  @Description("Documentation of this API.")
+  record DescriptionResource(Supplier<ObjectNode> document) {
     @Route(value = "GET docs", answers = "text/html", replicated = false)
     @Description("Returns this documentation as an interactive page")
     void getDocs(Context context) throws IOException {
@@ -47,7 +47,7 @@ public final class RestServer implements AutoCloseable {
           "Content-Security-Policy",
           "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline';"
               + " style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'");
-      context.result(Resources.toByteArray(DocumentResource.class.getResource("docs.html")));
+      context.result(Resources.toByteArray(DescriptionResource.class.getResource("docs.html")));
     }
 
     @Route(value = "GET openapi.json", replicated = false)
@@ -57,16 +57,16 @@ public final class RestServer implements AutoCloseable {
     }
   }
 
-  private final EventResource events;
+  private final EventsResource events;
   private final CompletableFuture<String> url = new CompletableFuture<>();
   private final HttpServer server;
 
   /** Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound. */
   public RestServer(ApiContext backend) {
-    this(backend, new EventResource(backend, EventResource.Limits.DEFAULTS));
+    this(backend, new EventsResource(backend, EventsResource.Limits.DEFAULTS));
   }
 
-  RestServer(ApiContext backend, EventResource events) {
+  RestServer(ApiContext backend, EventsResource events) {
     this.events = events;
     HttpSettings http = backend.settings().http();
     server = new HttpServer(http.bind(), http.port(), routes -> register(routes, backend));
@@ -90,25 +90,30 @@ public final class RestServer implements AutoCloseable {
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
     Api api = new Api(routes, document, Optional.of(backend));
     List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));
-    resources.add(new DocumentResource(Suppliers.memoize(document::toJson)));
+    resources.add(new DescriptionResource(Suppliers.memoize(document::toJson)));
     resources.addAll(plainResources(backend));
-    resources.sort(Comparator.comparing(each -> each.getClass().getAnnotation(Tag.class).name()));
-    for (Object resource : resources) {
-      Tag tag = resource.getClass().getAnnotation(Tag.class);
-      api.add(tag.name(), tag.description(), resource);
+    resources.sort(Comparator.comparing(RestServer::tag));
+    for (Object each : resources) {
+      api.add(tag(each), each.getClass().getAnnotation(Description.class).value(), each);
     }
   }
 
-  /** Creates every class of this package that has a {@link Tag} and needs only the context. */
+  /** Returns {@code flows} for a {@code FlowsResource}. */
+  private static String tag(Object resource) {
+    return Ascii.toLowerCase(resource.getClass().getSimpleName().replace("Resource", ""));
+  }
+
+  /** Creates every resource of this package that needs only the context. */
   private static List<Object> plainResources(ApiContext backend) {
     URL[] module = {RestServer.class.getProtectionDomain().getCodeSource().getLocation()};
     List<Object> resources = new ArrayList<>();
     try (URLClassLoader alone = new URLClassLoader(module, null)) { // the whole class path is slow
       for (var each : ClassPath.from(alone).getTopLevelClasses(RestServer.class.getPackageName())) {
-        Class<?> type = Class.forName(each.getName(), false, RestServer.class.getClassLoader());
-        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-          if (type.isAnnotationPresent(Tag.class) && constructor.getParameterCount() == 1) {
-            resources.add(constructor.newInstance(backend));
+        if (each.getName().endsWith("Resource")) {
+          for (var constructor : Class.forName(each.getName()).getDeclaredConstructors()) {
+            if (List.of(constructor.getParameterTypes()).equals(List.of(ApiContext.class))) {
+              resources.add(constructor.newInstance(backend));
+            }
           }
         }
       }

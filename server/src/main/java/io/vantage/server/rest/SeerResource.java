@@ -25,7 +25,6 @@ import io.vantage.seer.placement.TrackRecord;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Leader placement. Every replica forwards requests to the elector. */
-@Tag(name = "seer", description = "Leader placement.")
+@Description("Leader placement.")
 record SeerResource(ApiContext backend) {
   private static final String SUBJECT = "rest/seer";
   private static final Duration PATIENCE = Duration.ofSeconds(3);

@@ -12,7 +12,6 @@ import io.vantage.network.StateKey;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
-import io.vantage.server.openapi.Tag;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Port counters, read from the switches on request, and alarms. */
-@Tag(name = "statistics", description = "Port counters of switches, and alarms.")
+@Description("Port counters of switches, and alarms.")
 record StatisticsResource(ApiContext backend) {
   /** Path of the port counters below a switch; serving them waits for the switch. */
   static final String COUNTERS = "/ports/counters";

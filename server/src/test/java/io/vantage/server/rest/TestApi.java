@@ -100,7 +100,7 @@ public final class TestApi implements AutoCloseable {
   private final Seer seer;
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
   private final MoveDriver moves;
-  private final EventResource subscriptions;
+  private final EventsResource subscriptions;
   private final RestServer server;
   private final Dispatcher dispatcher;
   private final AppControl apps;
@@ -127,11 +127,11 @@ public final class TestApi implements AutoCloseable {
   private volatile Health health = new Health(List.of());
 
   public TestApi() {
-    this(RecentEvents.KEPT, EventResource.Limits.DEFAULTS);
+    this(RecentEvents.KEPT, EventsResource.Limits.DEFAULTS);
   }
 
   /** Keeps this many events per partition. */
-  TestApi(int eventsKept, EventResource.Limits eventLimits) {
+  TestApi(int eventsKept, EventsResource.Limits eventLimits) {
     List<PartitionId> partitions = SingleReplicaCluster.partitionIds(2);
     view = new LocalView(partitions);
     RecentEvents events = new RecentEvents(partitions, eventsKept);
@@ -204,7 +204,7 @@ public final class TestApi implements AutoCloseable {
             events,
             paths,
             Set.of(HIDDEN_KEY));
-    subscriptions = new EventResource(backend, eventLimits);
+    subscriptions = new EventsResource(backend, eventLimits);
     server = new RestServer(backend, subscriptions);
   }
 

@@ -15,7 +15,6 @@ import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -26,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The apps of the cluster and their status on each replica. */
-@Tag(name = "apps", description = "Apps and their status on each replica.")
-record AppResource(AppControl apps, NetworkView view) {
+@Description("Apps and their status on each replica.")
+record AppsResource(AppControl apps, NetworkView view) {
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(5);
   private static final Duration COMMIT_DEADLINE = Duration.ofSeconds(60);
   private static final String LATE = "not done by the deadline; the change may still happen";
@@ -35,7 +34,7 @@ record AppResource(AppControl apps, NetworkView view) {
   private static final String ONE = "apps/{app}";
   private static final String APP = "Name of an app.";
 
-  AppResource(ApiContext backend) {
+  AppsResource(ApiContext backend) {
     this(backend.apps(), backend.view());
   }
 

@@ -14,14 +14,12 @@ import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.openapi.Tagged;
 import java.util.List;
 import java.util.Optional;
 
-/** Groups of switches. */
-@Tag(name = "groups", description = "Groups of switches.")
-record GroupResource(ApiContext backend) {
+@Description("Groups of switches.")
+record GroupsResource(ApiContext backend) {
   private static final String ONE = "devices/{device}/groups/{group}";
   private static final long MAX_ID = 0xffff_ff00L;
 

@@ -12,14 +12,12 @@ import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.openapi.Tagged;
 import java.util.List;
 import java.util.Optional;
 
-/** Meters of switches. */
-@Tag(name = "meters", description = "Meters of switches.")
-record MeterResource(ApiContext backend) {
+@Description("Meters of switches.")
+record MetersResource(ApiContext backend) {
   private static final String ONE = "devices/{device}/meters/{meter}";
   private static final long MAX_RATE = 0xffff_ffffL;
 

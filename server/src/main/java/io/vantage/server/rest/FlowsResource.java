@@ -23,7 +23,6 @@ import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.OneOrMany;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
@@ -39,9 +38,8 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/** Flow rules and their state on the switches. */
-@Tag(name = "flows", description = "Flow rules and their state on the switches.")
-record FlowResource(ApiContext backend) {
+@Description("Flow rules and their state on the switches.")
+record FlowsResource(ApiContext backend) {
   private static final Duration CONFIRMATION = Duration.ofSeconds(10);
   private static final long MAX_RULES = 10_000;
 

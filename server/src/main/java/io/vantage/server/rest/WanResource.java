@@ -1,9 +1,9 @@
 package io.vantage.server.rest;
+import io.vantage.server.openapi.Description;
 
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.net.UrlEscapers;
-import io.vantage.server.openapi.Tag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,13 +16,13 @@ import java.util.Optional;
  * page and other clients can reach it through this API. Uses {@link HttpURLConnection}, because
  * creating the newer HTTP client would take a tenth of a replica's startup time.
  */
-@Tag(name = "wan", description = "The emulated wide-area network, if there is one.")
-final class WideAreaProxy implements WideArea {
+@Description("The emulated wide-area network, if there is one.")
+final class WanResource implements WideArea {
   private static final int PATIENCE_MILLIS = 3000;
 
   private final Optional<URI> emulator;
 
-  WideAreaProxy(ApiContext backend) {
+  WanResource(ApiContext backend) {
     emulator = backend.settings().http().wan();
   }
 

@@ -9,7 +9,6 @@ import io.vantage.runtime.Dispatcher;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
-import io.vantage.server.openapi.Tag;
 import jakarta.servlet.ServletOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,8 +35,8 @@ import java.util.concurrent.locks.LockSupport;
  * when a full socket becomes writable again; a pool of blocking writers would need one thread per
  * stalled socket.
  */
-@Tag(name = "events", description = "Events as they happen.")
-final class EventResource implements AutoCloseable {
+@Description("Events as they happen.")
+final class EventsResource implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   /** Time for which events gather for the next write, once nothing is left to write. */
@@ -68,7 +67,7 @@ final class EventResource implements AutoCloseable {
       new ScheduledThreadPoolExecutor(
           1, task -> Dispatcher.daemon("events", task), new DiscardPolicy());
 
-  EventResource(ApiContext backend, Limits limits) {
+  EventsResource(ApiContext backend, Limits limits) {
     this.recent = backend.events();
     this.cluster = backend.cluster();
     this.limits = limits;

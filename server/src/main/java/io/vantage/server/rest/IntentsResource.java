@@ -16,7 +16,6 @@ import io.vantage.network.StateKey;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
-import io.vantage.server.openapi.Tag;
 import io.vantage.server.rest.IntentJson.IntentAnswer;
 import io.vantage.server.rest.IntentJson.IntentSent;
 import java.time.Duration;
@@ -27,10 +26,8 @@ import java.util.Optional;
  * Intents: connections between hosts or ports that the controller keeps up. They are in the
  * replicated state of the intents app.
  */
-@Tag(
-    name = "intents",
-    description = "Connections between hosts or ports that the controller keeps up.")
-record IntentResource(ApiContext backend) {
+@Description("Connections between hosts or ports that the controller keeps up.")
+record IntentsResource(ApiContext backend) {
   private static final IntentTexts TEXTS = new IntentJson();
   private static final String MAP = StateKey.ofMap(Intents.MAP);
   private static final Duration READ_YOUR_WRITE = Duration.ofSeconds(10);
