@@ -92,8 +92,7 @@ public final class Drain {
     return change(
         network,
         record -> {
-          if (cluster.members().stream()
-              .map(Replica::id)
+          if (cluster.ids().stream()
               .allMatch(id -> id.equals(replica) || record.drained.contains(id))) {
             throw new CommandRejectedException(
                 "cannot drain %s: %s"
@@ -149,7 +148,7 @@ public final class Drain {
   /** Returns the members that may lead. */
   public static List<ReplicaId> mayLead(Cluster cluster, NetworkView view) {
     Set<ReplicaId> drained = record(view).drained;
-    return cluster.members().stream().map(Replica::id).filter(id -> !drained.contains(id)).toList();
+    return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
   }
 
   private void leaveSystemIfStale() {

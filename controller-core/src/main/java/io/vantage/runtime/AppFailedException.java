@@ -2,8 +2,6 @@ package io.vantage.runtime;
 
 /** Thrown if an app cannot be started. */
 public final class AppFailedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   AppFailedException(String app, String reason) {
     super("app " + app + " " + reason);
   }

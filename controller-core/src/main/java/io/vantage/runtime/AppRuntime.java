@@ -1,4 +1,5 @@
 package io.vantage.runtime;
+import io.vantage.cluster.Async;
 
 import com.google.common.base.Ascii;
 import io.vantage.model.PacketIn;
@@ -142,7 +143,7 @@ final class AppRuntime implements AutoCloseable {
           guarded("stop", ended::stop);
         };
     try {
-      Dispatcher.daemon("stop-" + name, stop).start();
+      Async.daemon("stop-" + name, stop).start();
     } catch (OutOfMemoryError e) {
       failed("stop", e); // it may have used up the threads
     }

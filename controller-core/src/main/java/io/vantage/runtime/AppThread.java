@@ -1,4 +1,5 @@
 package io.vantage.runtime;
+import io.vantage.cluster.Async;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.OverloadedException;
@@ -74,7 +75,7 @@ final class AppThread {
         time.threads()
             .apply(
                 task -> {
-                  Thread thread = Dispatcher.daemon("app-" + app.name, task);
+                  Thread thread = Async.daemon("app-" + app.name, task);
                   threadId = thread.getId();
                   return thread;
                 });
@@ -204,11 +205,7 @@ final class AppThread {
 
   /** Runs code soon, unless closed first; the caller must limit how often. */
   void execute(Runnable code) {
-    try {
-      worker.execute(() -> timed(code));
-    } catch (RejectedExecutionException e) {
-      // The app has been stopped.
-    }
+    Async.tryExecute(worker, () -> timed(code));
   }
 
   /**

@@ -1,4 +1,5 @@
 package io.vantage.runtime;
+import io.vantage.cluster.Async;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
@@ -69,7 +70,7 @@ public final class Dispatcher implements AutoCloseable {
     this.time = time;
     this.nanoTime = time.nanoTime();
     this.settings = settings;
-    this.timer = time.threads().apply(task -> daemon("dispatch", task));
+    this.timer = time.threads().apply(task -> Async.daemon("dispatch", task));
     this.router = new PacketRouter(this);
     this.hosts = new HostLearning(this);
     this.probes = new HostProbes(this);
@@ -206,10 +207,4 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  /** Returns a new thread that does not keep the process alive. */
-  public static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
 }

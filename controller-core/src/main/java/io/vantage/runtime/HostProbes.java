@@ -1,4 +1,5 @@
 package io.vantage.runtime;
+import io.vantage.cluster.Async;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -117,7 +118,7 @@ final class HostProbes {
   CompletableFuture<Set<InetAddress>> silent(Host host, Set<InetAddress> addresses) {
     Map<InetAddress, CompletableFuture<Boolean>> answers = new HashMap<>();
     addresses.forEach(address -> answers.put(address, confirm(host, address)));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+    return Async.allOf(answers.values())
         .thenApply(done -> Maps.filterValues(answers, answer -> !answer.join()).keySet());
   }
 

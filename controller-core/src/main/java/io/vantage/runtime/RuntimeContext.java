@@ -1,4 +1,5 @@
 package io.vantage.runtime;
+import io.vantage.cluster.Async;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
@@ -305,7 +306,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   private CompletableFuture<Collection<Receipt>> submit(List<? extends NetworkCommand> commands) {
     List<CompletableFuture<Receipt>> commits = commands.stream().map(this::commit).toList();
     return warned(
-        CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
+        Async.allOf(commits)
             .thenApply(done -> commits.stream().map(CompletableFuture::join).toList()));
   }
 

@@ -1,4 +1,5 @@
 package io.vantage.runtime;
+import io.vantage.cluster.Async;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
@@ -65,11 +66,7 @@ final class SwitchHandle implements Switch {
 
   /** Runs code on the event loop of the switch. */
   void onEventLoop(Runnable code) {
-    try {
-      channel.eventLoop().execute(code);
-    } catch (RejectedExecutionException e) {
-      // Its connection has ended.
-    }
+    Async.tryExecute(channel.eventLoop(), code);
   }
 
   /**

@@ -1,4 +1,5 @@
 package io.vantage.server;
+import io.vantage.cluster.Async;
 
 import com.google.common.base.Throwables;
 import io.vantage.cluster.Cluster;
@@ -86,8 +87,7 @@ public final class Controller implements AutoCloseable {
   private final Seer seer;
   final AppControl apps;
   private final ScheduledExecutorService timers =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> Dispatcher.daemon("southbound-timers", task));
+      Async.thread("southbound-timers");
   private final MoveDriver moves;
   private final Drain drain;
   private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
@@ -135,7 +135,7 @@ public final class Controller implements AutoCloseable {
             clock,
             random,
             new SouthboundOptions(settings.openflow().echoInterval(), settings.assignment()));
-    List<ReplicaId> replicas = settings.members().stream().map(Replica::id).toList();
+    
     this.seer =
         new Seer(
             cluster,
@@ -145,7 +145,7 @@ public final class Controller implements AutoCloseable {
             settings.seer(),
             name ->
                 Strategies.named(
-                    name, replicas, settings.seer().vantage(), new SecureRandom().nextLong()));
+                    name, cluster.ids(), settings.seer().vantage(), new SecureRandom().nextLong()));
     southbound.reach().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new MoveDriver(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, plain, settings.seer().transferTimeout());

@@ -1,4 +1,5 @@
 package io.vantage.server;
+import io.vantage.cluster.Async;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.handler.ssl.ClientAuth;
@@ -136,7 +137,7 @@ public final class Node implements AutoCloseable {
 
   /** Closes the node, or gives up after a while so that the process can end. */
   private void stop() {
-    Thread closing = Dispatcher.daemon("stop-node", this::close);
+    Thread closing = Async.daemon("stop-node", this::close);
     closing.start();
     Uninterruptibles.joinUninterruptibly(closing, STOP_DEADLINE);
     if (closing.isAlive()) {
@@ -154,7 +155,7 @@ public final class Node implements AutoCloseable {
     LOG.info(
         "replica {} of {}, data partitions: {}, data in {}",
         settings.replica(),
-        settings.members().stream().map(Replica::id).toList(),
+        controller.cluster().ids(),
         settings.partitions(),
         settings.dataDirectory());
     try {

@@ -1,4 +1,5 @@
 package io.vantage.cluster.raft;
+import io.vantage.cluster.Async;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -142,8 +143,7 @@ public final class AtomixCluster implements Cluster {
 
   /** Does this in all partitions; completes when it is done in all. */
   private CompletableFuture<Void> all(Function<AtomixPartition, CompletableFuture<Void>> what) {
-    return CompletableFuture.allOf(
-        partitions.values().stream().map(what).toArray(CompletableFuture<?>[]::new));
+    return Async.allOf(partitions.values().stream().map(what).toList());
   }
 
   @Override

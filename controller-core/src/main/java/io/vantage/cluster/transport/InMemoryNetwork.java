@@ -1,4 +1,5 @@
 package io.vantage.cluster.transport;
+import io.vantage.cluster.Async;
 
 import static com.google.common.base.Preconditions.checkState;
 
@@ -56,7 +57,7 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     clock =
         new ScheduledThreadPoolExecutor(
             1,
-            new ThreadFactoryBuilder().setNameFormat("in-memory-network").setDaemon(true).build());
+            task -> Async.daemon("in-memory-network", task));
   }
 
   private Link link(ReplicaId from, ReplicaId to) {

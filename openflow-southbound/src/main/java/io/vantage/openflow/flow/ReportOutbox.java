@@ -1,4 +1,5 @@
 package io.vantage.openflow.flow;
+import io.vantage.cluster.Async;
 
 import io.vantage.model.DesiredKey;
 import io.vantage.model.FlowKey;
@@ -87,10 +88,9 @@ final class ReportOutbox {
     List<Report<DesiredKey>> batch = waiting.values().stream().limit(BATCH).toList();
     urgent &= waiting.size() > batch.size();
     context.whenDone(
-        CompletableFuture.allOf(
-            commands(batch).stream()
+        Async.allOf(commands(batch).stream()
                 .map(context.network()::submit)
-                .toArray(CompletableFuture<?>[]::new)),
+                .toList()),
         receipts -> committed(batch),
         error -> notCommitted(batch, error));
   }

@@ -1,4 +1,5 @@
 package io.vantage.openflow.role;
+import io.vantage.cluster.Async;
 
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
@@ -91,11 +92,10 @@ public final class DeviceReporter {
     busy = true;
     whole = false;
     context.whenDone(
-        CompletableFuture.allOf(
-            changes.stream()
+        Async.allOf(changes.stream()
                 .limit(AT_ONCE)
                 .map(context::commit)
-                .toArray(CompletableFuture<?>[]::new)),
+                .toList()),
         applied -> {
           backoff.reset();
           proceed();

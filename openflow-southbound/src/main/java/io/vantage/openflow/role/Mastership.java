@@ -38,10 +38,10 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
 
   /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */
   PartitionId choose(DatapathId device) {
-    List<ReplicaId> members = cluster.members().stream().map(Replica::id).toList();
+    
     Optional<PartitionId> near =
-        reach.of(device).containsAll(members) ? Optional.empty() : near(device);
-    return near.orElseGet(() -> choose(device, members, view.dataPartitions()));
+        reach.of(device).containsAll(cluster.ids()) ? Optional.empty() : near(device);
+    return near.orElseGet(() -> choose(device, cluster.ids(), view.dataPartitions()));
   }
 
   /** Returns the best partition whose leader reaches the switch; empty if statically assigned. */

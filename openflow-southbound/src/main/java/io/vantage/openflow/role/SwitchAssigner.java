@@ -80,8 +80,7 @@ final class SwitchAssigner {
   private boolean isMeasured() {
     Reach reach = mastership.reach();
     Set<ReplicaId> measured = reach.roundTrips(device).keySet();
-    return mastership.cluster().members().stream()
-        .map(Replica::id)
+    return mastership.cluster().ids().stream()
         .filter(awaited)
         .allMatch(id -> measured.contains(id) || reach.isSilent(id));
   }

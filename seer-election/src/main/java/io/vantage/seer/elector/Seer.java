@@ -1,4 +1,5 @@
 package io.vantage.seer.elector;
+import io.vantage.cluster.Async;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -98,10 +99,9 @@ public final class Seer implements AutoCloseable {
     this.settings = settings;
     this.strategies = strategies;
     this.transfers = new TransferRequestHandler(cluster, failures);
-    this.inbox = new TelemetryInbox(Set.copyOf(members()), cluster.partitions().keySet());
+    this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> Dispatcher.daemon("seer-elector-" + cluster.local(), task));
+        Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
     this.moves =
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
@@ -257,10 +257,6 @@ public final class Seer implements AutoCloseable {
     return new Situation(nowMillis(), mayLead, led);
   }
 
-  private List<ReplicaId> members() {
-    return cluster.members().stream().map(Replica::id).toList();
-  }
-
   // ---- status
 
   /** Returns this replica's view of SEER. Only the leader of the system partition has decisions. */
@@ -294,7 +290,7 @@ public final class Seer implements AutoCloseable {
         term.orElse(0),
         now,
         isOff() ? List.of() : placement.observations(),
-        members().stream().filter(id -> placement.isSilent(id, now)).toList(),
+        cluster.ids().stream().filter(id -> placement.isSilent(id, now)).toList(),
         deciding ? placement.explain(moves::latest) : new TreeMap<>(),
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),
         settings.vantage(),
@@ -307,11 +303,7 @@ public final class Seer implements AutoCloseable {
   }
 
   private void execute(String what, Runnable task) {
-    try {
-      thread.execute(failures.guarded(what, task));
-    } catch (RejectedExecutionException e) {
-      // The replica is stopping.
-    }
+    Async.tryExecute(thread, failures.guarded(what, task));
   }
 
   static double nowMillis() {

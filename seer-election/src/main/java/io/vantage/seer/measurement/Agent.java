@@ -1,4 +1,5 @@
 package io.vantage.seer.measurement;
+import io.vantage.cluster.Async;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
@@ -87,8 +88,7 @@ public final class Agent {
         new Measurements(
             traffic, id -> cluster.partition(id).leadership().isLedBy(cluster.local()));
     this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> Dispatcher.daemon("seer-agent-" + cluster.local(), task));
+        Async.thread("seer-agent-" + cluster.local());
     cluster.members().forEach(member -> peers.put(member.id(), new Peer()));
     peers.remove(cluster.local());
   }

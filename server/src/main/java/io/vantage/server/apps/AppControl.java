@@ -1,4 +1,5 @@
 package io.vantage.server.apps;
+import io.vantage.cluster.Async;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -175,7 +176,7 @@ public final class AppControl implements AutoCloseable {
   public CompletableFuture<Map<String, AppsOnReplica>> status() {
     Map<String, CompletableFuture<AppsOnReplica>> answers = new TreeMap<>();
     cluster.members().forEach(member -> answers.put(member.id().name(), statusAt(member.id())));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+    return Async.allOf(answers.values())
         .thenApply(done -> Maps.transformValues(answers, CompletableFuture::join));
   }
 
@@ -253,7 +254,7 @@ public final class AppControl implements AutoCloseable {
    */
   public CompletableFuture<Receipt> remove(String name) {
     return CompletableFuture.supplyAsync(
-        () -> removeNow(name), task -> Dispatcher.daemon("remove-app", task).start());
+        () -> removeNow(name), task -> Async.daemon("remove-app", task).start());
   }
 
   private Receipt removeNow(String name) {
@@ -286,10 +287,9 @@ public final class AppControl implements AutoCloseable {
   }
 
   private void changeAll(List<? extends NetworkCommand> commands) {
-    CompletableFuture.allOf(
-            commands.stream()
+    Async.allOf(commands.stream()
                 .map(command -> network.change(() -> command))
-                .toArray(CompletableFuture[]::new))
+                .toList())
         .join();
   }
 

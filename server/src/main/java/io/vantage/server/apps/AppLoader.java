@@ -1,4 +1,5 @@
 package io.vantage.server.apps;
+import io.vantage.cluster.Async;
 
 import io.vantage.northbound.App;
 import io.vantage.runtime.Dispatcher;
@@ -48,7 +49,7 @@ final class AppLoader extends URLClassLoader {
    */
   static Loaded load(Path file, AppJar jar) throws BadAppException {
     FutureTask<Loaded> task = new FutureTask<>(() -> loadHere(file, jar));
-    Thread thread = Dispatcher.daemon("app-load", task);
+    Thread thread = Async.daemon("app-load", task);
     thread.start();
     try {
       return task.get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,4 +1,5 @@
 package io.vantage.server.apps;
+import io.vantage.cluster.Async;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -40,7 +41,7 @@ final class AppReconciler implements AutoCloseable {
   private final Jars jars;
   private final Optional<Path> log;
   private final ScheduledExecutorService worker =
-      Executors.newSingleThreadScheduledExecutor(task -> Dispatcher.daemon("apps", task));
+      Async.thread("apps");
   private final ConcurrentMap<String, Actual> actual = new ConcurrentHashMap<>();
 
   /** The running releases of installed apps. */
@@ -155,15 +156,10 @@ final class AppReconciler implements AutoCloseable {
   }
 
   private void after(long seconds, Runnable task) {
-    try {
-      worker.schedule(task, seconds, TimeUnit.SECONDS);
-    } catch (RejectedExecutionException e) {
-      // The replica is stopping, and its apps with it.
-      return;
-    }
-  }
+    Async.tryExecute(later -> worker.schedule(later, seconds, TimeUnit.SECONDS), task);
+}
 
-  /** Brings all apps to their requested state. Must be called on the worker thread. */
+/** Brings all apps to their requested state. Must be called on the worker thread. */
   private void reconcile() {
     Map<String, DesiredApp> desired = desired();
     Sets.difference(actual.keySet(), desired.keySet())

@@ -1,4 +1,5 @@
 package io.vantage.server.apps;
+import io.vantage.cluster.Async;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
@@ -53,7 +54,7 @@ final class Jars implements AutoCloseable {
 
   /** Runs the downloads, which block. */
   private final ExecutorService downloads =
-      Executors.newFixedThreadPool(4, task -> Dispatcher.daemon("app-jars", task));
+      Executors.newFixedThreadPool(4, task -> Async.daemon("app-jars", task));
 
   /**
    * @param directory created when needed

@@ -109,15 +109,12 @@ public record ApiContext(
       throw Problem.notFound("no switch", name, view().topology().devices().keySet());
     } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
       throw Problem.notFound("no partition", id, cluster.partitions().keySet());
-    } else if (argument instanceof ReplicaId id) {
-      List<ReplicaId> all = cluster.members().stream().map(Replica::id).toList();
-      if (!all.contains(id)) {
-        throw Problem.notFound("no replica", id, all);
-      }
-    }
-  }
+    } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
+throw Problem.notFound("no replica", id, cluster.ids());
+}
+}
 
-  /**
+/**
    * Returns a host.
    *
    * @param unknown returns the error if it is unknown; the argument lists the known ones

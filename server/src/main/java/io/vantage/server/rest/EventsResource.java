@@ -1,4 +1,5 @@
 package io.vantage.server.rest;
+import io.vantage.cluster.Async;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.javalin.http.Context;
@@ -65,7 +66,7 @@ final class EventsResource implements AutoCloseable {
   /** Discards calls after its end: they come from partition threads. */
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
-          1, task -> Dispatcher.daemon("events", task), new DiscardPolicy());
+          1, task -> Async.daemon("events", task), new DiscardPolicy());
 
   EventsResource(ApiContext backend, Limits limits) {
     this.recent = backend.events();

@@ -1,4 +1,5 @@
 package io.vantage.testbed.experiment;
+import io.vantage.cluster.Async;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
@@ -124,8 +125,7 @@ public final class BenchTasksCommand extends LocalCommand {
                     Limits.defaults(),
                     Throwable::printStackTrace)));
       }
-      CompletableFuture.allOf(
-              replicas.stream().map(Controller::start).toArray(CompletableFuture<?>[]::new))
+      Async.allOf(replicas.stream().map(Controller::start).toList())
           .get(1, TimeUnit.MINUTES);
       for (int i = 0; i < experiment.requests().size(); i++) {
         Experiment.Request request = experiment.requests().get(i);

@@ -1,4 +1,5 @@
 package io.vantage.testbed.lab;
+import io.vantage.cluster.Async;
 
 import static com.google.common.util.concurrent.Uninterruptibles.joinUninterruptibly;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
@@ -56,8 +57,7 @@ public final class CommandLoad implements AutoCloseable {
       int first = i;
       LongestGap gap = new LongestGap();
       gaps.add(gap);
-      Thread client = new Thread(() -> run(first, pause, gap), "command-load-" + i);
-      client.setDaemon(true);
+      Thread client = Async.daemon("command-load-" + i, () -> run(first, pause, gap));
       client.start();
       this.clients.add(client);
     }

@@ -1,4 +1,5 @@
 package io.vantage.testbed.lab;
+import io.vantage.cluster.Async;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -32,8 +33,7 @@ public class MininetNetwork implements LabNetwork {
   private final BufferedReader answers;
   private final BufferedWriter commands;
   private final ExecutorService reader =
-      Executors.newSingleThreadExecutor(
-          new ThreadFactoryBuilder().setNameFormat("mininet-answers").setDaemon(true).build());
+      Async.thread("mininet-answers");
   private final Size size;
 
   /**
