@@ -1,4 +1,6 @@
 package io.vantage.seer.elector;
+import io.vantage.cluster.TransferOutcome;
+import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.Async;
 
 import com.google.common.collect.HashMultimap;
@@ -58,6 +60,10 @@ public final class Seer implements AutoCloseable {
   /** In this time, all replicas tell a new elector everything. */
   private static final double LISTENING_MILLIS = 1_000;
 
+  /** The format of SEER's messages. */
+  static final RecordCodec CODEC =
+      RecordCodec.forMessages(Telemetry.class, TransferRequest.class, TransferOutcome.class, Handover.ElectorState.class);
+
   /** Takes the round-trip times from this replica to its switches. */
   public final Agent agent;
 
@@ -107,7 +113,7 @@ public final class Seer implements AutoCloseable {
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
     this.handover = new Handover(cluster, placement, failures);
     this.reachability = new Reachability(cluster.local());
-    this.agent = new Agent(cluster, traffic, load, this::take, this::isOff, Wire.CODEC);
+    this.agent = new Agent(cluster, traffic, load, this::take, this::isOff, CODEC);
   }
 
   /** Starts to measure and, as elector, to decide. Must be called only once. */
@@ -155,7 +161,7 @@ public final class Seer implements AutoCloseable {
     List<TelemetryMessage> messages = inbox.take();
     for (TelemetryMessage message : messages) {
       try {
-        Telemetry telemetry = Wire.CODEC.decode(message.telemetry(), Telemetry.class);
+        Telemetry telemetry = CODEC.decode(message.telemetry(), Telemetry.class);
         placement.observe(inbox.arrived(message.from(), telemetry, message.atMillis()));
         inbox
             .reports(telemetry, message.atMillis())
