@@ -3,7 +3,6 @@ package io.vantage.network;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;

@@ -1,7 +1,7 @@
 package io.vantage.runtime;
-import io.vantage.cluster.Async;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.PacketIn;

@@ -1,6 +1,6 @@
 package io.vantage.runtime;
-import io.vantage.cluster.Async;
 
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.OpenFlowVersion;
@@ -206,5 +206,4 @@ public final class Dispatcher implements AutoCloseable {
       apps.suspendGreediest("this replica runs out of memory, and it allocates most");
     }
   }
-
 }

@@ -1,8 +1,8 @@
 package io.vantage.runtime;
-import io.vantage.cluster.Async;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;

@@ -1,6 +1,6 @@
 package io.vantage.runtime;
-import io.vantage.cluster.Async;
 
+import io.vantage.cluster.Async;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;

@@ -1,8 +1,8 @@
 package io.vantage.runtime;
-import io.vantage.cluster.Async;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.Action;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;

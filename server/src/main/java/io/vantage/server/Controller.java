@@ -1,13 +1,11 @@
 package io.vantage.server;
-import io.vantage.cluster.Async;
 
 import com.google.common.base.Throwables;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.Replica;
-import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.TcpTransport;
@@ -37,9 +35,7 @@ import io.vantage.server.rest.RecentEvents;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -86,8 +82,7 @@ public final class Controller implements AutoCloseable {
   private final Southbound southbound;
   private final Seer seer;
   final AppControl apps;
-  private final ScheduledExecutorService timers =
-      Async.thread("southbound-timers");
+  private final ScheduledExecutorService timers = Async.thread("southbound-timers");
   private final MoveDriver moves;
   private final Drain drain;
   private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
@@ -135,7 +130,7 @@ public final class Controller implements AutoCloseable {
             clock,
             random,
             new SouthboundOptions(settings.openflow().echoInterval(), settings.assignment()));
-    
+
     this.seer =
         new Seer(
             cluster,

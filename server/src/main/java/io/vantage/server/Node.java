@@ -1,12 +1,11 @@
 package io.vantage.server;
-import io.vantage.cluster.Async;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.Replica;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.openflow.Southbound;
@@ -15,7 +14,6 @@ import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.reach.Reach;
-import io.vantage.runtime.Dispatcher;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.TlsSettings;
 import io.vantage.server.rest.ApiContext;

@@ -1,11 +1,11 @@
 package io.vantage.cluster.raft;
-import io.vantage.cluster.Async;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.atomix.storage.StorageException;
 import io.atomix.utils.concurrent.BlockingAwareThreadPoolContextFactory;
 import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;

@@ -1,9 +1,8 @@
 package io.vantage.cluster.transport;
-import io.vantage.cluster.Async;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import java.net.ConnectException;
@@ -54,10 +53,7 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
    */
   public InMemoryNetwork(long seed) {
     random = new Random(seed);
-    clock =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> Async.daemon("in-memory-network", task));
+    clock = new ScheduledThreadPoolExecutor(1, task -> Async.daemon("in-memory-network", task));
   }
 
   private Link link(ReplicaId from, ReplicaId to) {

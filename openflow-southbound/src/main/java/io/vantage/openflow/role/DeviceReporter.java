@@ -1,6 +1,6 @@
 package io.vantage.openflow.role;
-import io.vantage.cluster.Async;
 
+import io.vantage.cluster.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,10 +91,7 @@ public final class DeviceReporter {
     busy = true;
     whole = false;
     context.whenDone(
-        Async.allOf(changes.stream()
-                .limit(AT_ONCE)
-                .map(context::commit)
-                .toList()),
+        Async.allOf(changes.stream().limit(AT_ONCE).map(context::commit).toList()),
         applied -> {
           backoff.reset();
           proceed();

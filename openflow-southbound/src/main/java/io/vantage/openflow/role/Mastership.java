@@ -3,7 +3,6 @@ package io.vantage.openflow.role;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Assignment;
@@ -38,7 +37,7 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
 
   /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */
   PartitionId choose(DatapathId device) {
-    
+
     Optional<PartitionId> near =
         reach.of(device).containsAll(cluster.ids()) ? Optional.empty() : near(device);
     return near.orElseGet(() -> choose(device, cluster.ids(), view.dataPartitions()));

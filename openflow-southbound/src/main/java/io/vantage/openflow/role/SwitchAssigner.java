@@ -1,6 +1,5 @@
 package io.vantage.openflow.role;
 
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;

@@ -1,10 +1,10 @@
 package io.vantage.seer.elector;
-import io.vantage.cluster.TransferOutcome;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Decision.Move;
 import io.vantage.seer.placement.Explanation.MoveReview;
@@ -154,7 +154,8 @@ final class Moves {
     PartitionId partition = order.from.partition();
     underWay.remove(partition);
     Leadership expected = order.from;
-    if (result.orElse(null) instanceof TransferOutcome.Moved moved) { double pause = moved.pauseNanos() / 1e6;
+    if (result.orElse(null) instanceof TransferOutcome.Moved moved) {
+      double pause = moved.pauseNanos() / 1e6;
       // The answer may come before this replica hears of the new leader, or after the next one.
       expected = new Leadership(partition, order.from.term() + 1, Optional.of(order.to));
       note(expected, Optional.of(order), BY_OTHERS);

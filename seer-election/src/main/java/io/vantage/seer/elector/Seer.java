@@ -1,20 +1,18 @@
 package io.vantage.seer.elector;
-import io.vantage.cluster.TransferOutcome;
-import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.cluster.Async;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
+import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkView;
-import io.vantage.runtime.Dispatcher;
 import io.vantage.seer.elector.SeerStatus.Counters;
 import io.vantage.seer.measurement.Agent;
 import io.vantage.seer.measurement.RequestCounters;
@@ -35,7 +33,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +59,11 @@ public final class Seer implements AutoCloseable {
 
   /** The format of SEER's messages. */
   static final RecordCodec CODEC =
-      RecordCodec.forMessages(Telemetry.class, TransferRequest.class, TransferOutcome.class, Handover.ElectorState.class);
+      RecordCodec.forMessages(
+          Telemetry.class,
+          TransferRequest.class,
+          TransferOutcome.class,
+          Handover.ElectorState.class);
 
   /** Takes the round-trip times from this replica to its switches. */
   public final Agent agent;
@@ -106,8 +107,7 @@ public final class Seer implements AutoCloseable {
     this.strategies = strategies;
     this.transfers = new TransferRequestHandler(cluster, failures);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
-    this.thread =
-        Async.thread("seer-elector-" + cluster.local());
+    this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
     this.moves =
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));

@@ -58,7 +58,8 @@ final class TransferRequestHandler {
     long newest =
         newestTerm.accumulateAndGet(Math.max(system.term(), request.electorTerm()), Math::max);
     if (request.electorTerm() < newest) {
-      return refuse(request, 
+      return refuse(
+          request,
           "term " + request.electorTerm() + " of the elector is over, " + newest + " runs");
     }
     boolean usurped = system.term() == newest && !system.leader().map(from::equals).orElse(true);
@@ -73,16 +74,17 @@ final class TransferRequestHandler {
       return refuse(request, cluster.local() + " does not lead " + request.partition());
     }
     long limit = Math.max(1, Math.min(LONGEST_MILLIS, request.limitMillis()));
-    return log.transfer(request.to(), Duration.ofMillis(limit))
-        ;
+    return log.transfer(request.to(), Duration.ofMillis(limit));
   }
 
   private CompletableFuture<TransferOutcome> refuse(TransferRequest request, String why) {
     refused.increment();
-    return CompletableFuture.completedFuture(new TransferOutcome.Aborted(request.partition(), TransferOutcome.Reason.REQUEST_REFUSED, why));
+    return CompletableFuture.completedFuture(
+        new TransferOutcome.Aborted(
+            request.partition(), TransferOutcome.Reason.REQUEST_REFUSED, why));
   }
 
-long refused() {
+  long refused() {
     return refused.sum();
   }
 }

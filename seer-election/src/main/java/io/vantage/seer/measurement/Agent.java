@@ -1,13 +1,12 @@
 package io.vantage.seer.measurement;
-import io.vantage.cluster.Async;
 
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.DatapathId;
-import io.vantage.runtime.Dispatcher;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Observation;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -87,8 +85,7 @@ public final class Agent {
     this.measurements =
         new Measurements(
             traffic, id -> cluster.partition(id).leadership().isLedBy(cluster.local()));
-    this.thread =
-        Async.thread("seer-agent-" + cluster.local());
+    this.thread = Async.thread("seer-agent-" + cluster.local());
     cluster.members().forEach(member -> peers.put(member.id(), new Peer()));
     peers.remove(cluster.local());
   }

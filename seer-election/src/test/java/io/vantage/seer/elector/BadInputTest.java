@@ -1,5 +1,4 @@
 package io.vantage.seer.elector;
-import io.vantage.cluster.TransferOutcome;
 
 import static io.vantage.seer.elector.SeerCluster.P1;
 import static io.vantage.seer.elector.SeerCluster.PATIENCE;
@@ -11,6 +10,7 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.DefaultSettings;
 import io.vantage.seer.measurement.Agent;
@@ -186,10 +186,12 @@ class BadInputTest {
       TransferOutcome late = request(messaging, elector, office.term() - 1, usurper);
       TransferOutcome never = request(messaging, elector, office.term(), usurper);
 
-      assertThat(late).hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
-      assertThat(late.detail()).contains("is over");
-      assertThat(never).hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
-      assertThat(never.detail()).contains("is not the elector");
+      assertThat(late)
+          .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
+      assertThat(late).asString().contains("is over");
+      assertThat(never)
+          .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
+      assertThat(never).asString().contains("is not the elector");
       assertThat(cluster.status(elector).counters().refusedRequests()).isEqualTo(2);
       assertThatThrownBy(
               () ->
@@ -215,7 +217,8 @@ class BadInputTest {
       TransferOutcome former = request(messaging, leader, term, elector);
 
       assertThat(later).isInstanceOf(TransferOutcome.Moved.class);
-      assertThat(former).hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
+      assertThat(former)
+          .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
       assertThat(cluster.leader(P1)).isEqualTo(leader);
     }
   }

@@ -1,10 +1,10 @@
 package io.vantage.seer.elector;
-import io.vantage.cluster.TransferOutcome;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.measurement.Telemetry;
 import io.vantage.seer.measurement.Telemetry.SwitchReading;
@@ -34,8 +34,9 @@ class WireTest {
           List.of(new SwitchReading(new DatapathId(-1), Float.NaN, 3)),
           List.of(new CommitReport(7, P1, R2, 40, 12)));
   private static final TransferRequest REQUEST = new TransferRequest(9, P1, R2, 1_000);
-  private static final TransferOutcome RESULT = new TransferOutcome.Moved(P1, new ReplicaId("r1"), R2, 4, 3);
-private static final Handover.ElectorState STATE =
+  private static final TransferOutcome RESULT =
+      new TransferOutcome.Moved(P1, new ReplicaId("r1"), R2, 4, 3);
+  private static final Handover.ElectorState STATE =
       new Handover.ElectorState(
           3,
           new TrackRecord(

@@ -1,5 +1,4 @@
 package io.vantage.server.apps;
-import io.vantage.cluster.Async;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,6 +11,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.apps.policy.DesiredRules;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
@@ -34,7 +34,6 @@ import io.vantage.network.StaleVersionException;
 import io.vantage.northbound.PortSettings;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
-import io.vantage.runtime.Dispatcher;
 import io.vantage.server.apps.AppOnReplica.State;
 import io.vantage.server.openapi.Types;
 import java.io.IOException;
@@ -287,10 +286,7 @@ public final class AppControl implements AutoCloseable {
   }
 
   private void changeAll(List<? extends NetworkCommand> commands) {
-    Async.allOf(commands.stream()
-                .map(command -> network.change(() -> command))
-                .toList())
-        .join();
+    Async.allOf(commands.stream().map(command -> network.change(() -> command)).toList()).join();
   }
 
   /** Waits until no replica runs the app, which could otherwise recreate what is being deleted. */

@@ -1,8 +1,7 @@
 package io.vantage.server.apps;
-import io.vantage.cluster.Async;
 
+import io.vantage.cluster.Async;
 import io.vantage.northbound.App;
-import io.vantage.runtime.Dispatcher;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

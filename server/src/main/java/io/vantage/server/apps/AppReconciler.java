@@ -1,13 +1,12 @@
 package io.vantage.server.apps;
-import io.vantage.cluster.Async;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.vantage.cluster.Async;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
-import io.vantage.runtime.Dispatcher;
 import io.vantage.server.apps.AppOnReplica.State;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -18,8 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -40,8 +37,7 @@ final class AppReconciler implements AutoCloseable {
   private final Set<String> configured;
   private final Jars jars;
   private final Optional<Path> log;
-  private final ScheduledExecutorService worker =
-      Async.thread("apps");
+  private final ScheduledExecutorService worker = Async.thread("apps");
   private final ConcurrentMap<String, Actual> actual = new ConcurrentHashMap<>();
 
   /** The running releases of installed apps. */
@@ -157,9 +153,9 @@ final class AppReconciler implements AutoCloseable {
 
   private void after(long seconds, Runnable task) {
     Async.tryExecute(later -> worker.schedule(later, seconds, TimeUnit.SECONDS), task);
-}
+  }
 
-/** Brings all apps to their requested state. Must be called on the worker thread. */
+  /** Brings all apps to their requested state. Must be called on the worker thread. */
   private void reconcile() {
     Map<String, DesiredApp> desired = desired();
     Sets.difference(actual.keySet(), desired.keySet())

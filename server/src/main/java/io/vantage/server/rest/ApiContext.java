@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
@@ -110,11 +109,11 @@ public record ApiContext(
     } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
       throw Problem.notFound("no partition", id, cluster.partitions().keySet());
     } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
-throw Problem.notFound("no replica", id, cluster.ids());
-}
-}
+      throw Problem.notFound("no replica", id, cluster.ids());
+    }
+  }
 
-/**
+  /**
    * Returns a host.
    *
    * @param unknown returns the error if it is unknown; the argument lists the known ones

@@ -46,7 +46,8 @@ enum EventType {
           changed(
               event.change(),
               "flow",
-              FlowsResource.FlowAnswer.of(event.entry(), event.entry().reason(), Optional.empty()))),
+              FlowsResource.FlowAnswer.of(
+                  event.entry(), event.entry().reason(), Optional.empty()))),
   GROUP_CHANGED(
       NetworkEvent.GroupChanged.class,
       event -> List.of(event.entry().group().device()),

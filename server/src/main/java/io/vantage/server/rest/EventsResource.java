@@ -1,12 +1,11 @@
 package io.vantage.server.rest;
-import io.vantage.cluster.Async;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.javalin.http.Context;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.runtime.Dispatcher;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
@@ -65,8 +64,7 @@ final class EventsResource implements AutoCloseable {
 
   /** Discards calls after its end: they come from partition threads. */
   private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1, task -> Async.daemon("events", task), new DiscardPolicy());
+      new ScheduledThreadPoolExecutor(1, task -> Async.daemon("events", task), new DiscardPolicy());
 
   EventsResource(ApiContext backend, Limits limits) {
     this.recent = backend.events();

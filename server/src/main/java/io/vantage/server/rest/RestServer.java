@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
-import com.google.common.base.Ascii;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
@@ -17,7 +17,6 @@ import io.vantage.server.page.WebPage;
 import io.vantage.server.rest.Problem.ProblemAnswer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Constructor;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;

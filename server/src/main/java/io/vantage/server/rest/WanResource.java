@@ -1,9 +1,9 @@
 package io.vantage.server.rest;
-import io.vantage.server.openapi.Description;
 
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.net.UrlEscapers;
+import io.vantage.server.openapi.Description;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.vantage.testbed.experiment;
-import io.vantage.cluster.Async;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import com.google.common.collect.TreeMultiset;
+import io.vantage.cluster.Async;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.network.Network;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -125,8 +124,7 @@ public final class BenchTasksCommand extends LocalCommand {
                     Limits.defaults(),
                     Throwable::printStackTrace)));
       }
-      Async.allOf(replicas.stream().map(Controller::start).toList())
-          .get(1, TimeUnit.MINUTES);
+      Async.allOf(replicas.stream().map(Controller::start).toList()).get(1, TimeUnit.MINUTES);
       for (int i = 0; i < experiment.requests().size(); i++) {
         Experiment.Request request = experiment.requests().get(i);
         Network network = replicas.get(request.source()).network();

@@ -1,10 +1,10 @@
 package io.vantage.testbed.lab;
-import io.vantage.cluster.Async;
 
 import static com.google.common.util.concurrent.Uninterruptibles.joinUninterruptibly;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.cluster.Async;
 import io.vantage.model.MacAddress;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package io.vantage.testbed.lab;
-import io.vantage.cluster.Async;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.vantage.cluster.Async;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -32,8 +30,7 @@ public class MininetNetwork implements LabNetwork {
   private final Process process;
   private final BufferedReader answers;
   private final BufferedWriter commands;
-  private final ExecutorService reader =
-      Async.thread("mininet-answers");
+  private final ExecutorService reader = Async.thread("mininet-answers");
   private final Size size;
 
   /**
