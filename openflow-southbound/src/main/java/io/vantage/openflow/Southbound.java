@@ -1,4 +1,5 @@
 package io.vantage.openflow;
+import io.vantage.network.Assignment;
 
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
@@ -80,6 +81,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    *     connection, or not yet again in a new term; must not block
    * @param timers for what concerns all switches; a single thread
    * @param random spreads the measurements of round-trip times
+   * @param echoInterval between two measurements of a switch; longer if there are so many switches
+   *     that this would exceed 1,000 a second
+   * @param assignment how a new switch gets its partition
    */
   public Southbound(
       Cluster cluster,
@@ -92,7 +96,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       ScheduledExecutorService timers,
       Clock clock,
       RandomGenerator random,
-      SouthboundOptions options) {
+      Duration echoInterval, Assignment assignment) {
     this.cluster = cluster;
     this.network = network;
     this.view = network.view();
@@ -104,8 +108,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.clock = clock;
     this.timers = new SwitchLoop(timers, "all switches");
     this.reach = new Reach(cluster, this.timers, this::reconsider, this::connectedElsewhere);
-    this.rtt = new SwitchRtt(options.echoInterval(), random, reach, sessions::size);
-    this.mastership = new Mastership(cluster, view, options.assignment(), reach);
+    this.rtt = new SwitchRtt(echoInterval, random, reach, sessions::size);
+    this.mastership = new Mastership(cluster, view, assignment, reach);
     this.connections =
         new ConnectionKeeper(
             network,

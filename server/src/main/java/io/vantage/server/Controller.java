@@ -129,7 +129,7 @@ public final class Controller implements AutoCloseable {
             timers,
             clock,
             random,
-            new SouthboundOptions(settings.openflow().echoInterval(), settings.assignment()));
+            settings.openflow().echoInterval(), settings.assignment());
 
     this.seer =
         new Seer(

@@ -57,7 +57,7 @@ public final class Scenario {
   }
 
   public Scenario(int replicas, int partitions, Assignment assignment) {
-    SouthboundOptions options = new SouthboundOptions(ECHO_INTERVAL, assignment);
+    
     cluster = new FakeCluster(time, replicas, partitions);
     loans = new FakeLoans(this);
     for (int n = 1; n <= replicas; n++) {
@@ -81,8 +81,7 @@ public final class Scenario {
               channel -> devices.remove(channel.device()),
               time,
               clock,
-              random,
-              options));
+              random, ECHO_INTERVAL, assignment));
       replica(n).setLoans(loans.of(replica(n), cluster.member(n).local()));
     }
   }

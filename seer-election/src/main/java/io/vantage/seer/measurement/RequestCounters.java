@@ -45,7 +45,7 @@ public final class RequestCounters {
 
   private final Map<PartitionId, AtomicInteger> credits = new ConcurrentHashMap<>();
   private final BlockingQueue<CommitReport> reports = new LinkedBlockingQueue<>();
-  private final AtomicLong requests = new AtomicLong();
+  
 
   /** Returns the counter of packet-ins from switches whose master is this replica. */
   public Consumer<DatapathId> packetInCounter() {
@@ -90,9 +90,7 @@ public final class RequestCounters {
 
   private void report(Leadership leadership, long start, long end) {
     reports.add(
-        new CommitReport(
-            requests.incrementAndGet(),
-            leadership.partition(),
+        new CommitReport(leadership.partition(),
             leadership.leader().orElseThrow(),
             end / 1e6,
             (end - start) / 1e6));

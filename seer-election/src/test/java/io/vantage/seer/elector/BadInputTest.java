@@ -125,9 +125,9 @@ class BadInputTest {
                 new SwitchReading(new DatapathId(1), value(random), value(random)),
                 new SwitchReading(new DatapathId(random.nextInt(50)), value(random), 0)),
             List.of(
-                new CommitReport(1, P1, ids.get(random.nextInt(3)), value(random), value(random)),
-                new CommitReport(2, P1, new ReplicaId("nobody"), 1, value(random)),
-                new CommitReport(3, new PartitionId("p99"), ids.get(0), 1, 5))));
+                new CommitReport(P1, ids.get(random.nextInt(3)), value(random), value(random)),
+                new CommitReport(P1, new ReplicaId("nobody"), 1, value(random)),
+                new CommitReport(new PartitionId("p99"), ids.get(0), 1, 5))));
   }
 
   private static double value(Random random) {

@@ -32,7 +32,7 @@ class WireTest {
           Map.of(P1, 20.0),
           Map.of(P1, 60.0),
           List.of(new SwitchReading(new DatapathId(-1), Float.NaN, 3)),
-          List.of(new CommitReport(7, P1, R2, 40, 12)));
+          List.of(new CommitReport(P1, R2, 40, 12)));
   private static final TransferRequest REQUEST = new TransferRequest(9, P1, R2, 1_000);
   private static final TransferOutcome RESULT =
       new TransferOutcome.Moved(P1, new ReplicaId("r1"), R2, 4, 3);
@@ -61,7 +61,7 @@ class WireTest {
                 + "010270314034000000000000"
                 + "01027031404e000000000000"
                 + "01017ff80000000000004008000000000000"
-                + "010e02703102723240440000000000004028000000000000"),
+                + "0102703102723240440000000000004028000000000000"),
         Arguments.of(REQUEST, "010d12027031027232d00f"),
         Arguments.of(RESULT, "010e0270310272310272320806"),
         Arguments.of(
@@ -83,7 +83,7 @@ class WireTest {
     }
     List<CommitReport> reports = new ArrayList<>();
     for (int number = 0; number < 128; number++) {
-      reports.add(new CommitReport(number, PartitionId.data(64), R2, 1, 1));
+      reports.add(new CommitReport(PartitionId.data(64), R2, 1, 1));
     }
 
     byte[] message =

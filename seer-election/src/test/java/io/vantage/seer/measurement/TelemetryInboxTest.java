@@ -54,15 +54,15 @@ class TelemetryInboxTest {
             Map.of(),
             List.of(),
             List.of(
-                new CommitReport(1, P1, STRANGER, 1, 5),
-                new CommitReport(2, NOWHERE, R1, 1, 5),
-                new CommitReport(3, P1, R1, 40, 5)));
+                new CommitReport(P1, STRANGER, 1, 5),
+                new CommitReport(NOWHERE, R1, 1, 5),
+                new CommitReport(P1, R1, 40, 5)));
 
     var observation = inbox.arrived(R1, telemetry, 100);
 
     assertThat(observation.replicaRtts()).isEmpty();
     assertThat(observation.commandRates()).isEqualTo(Map.of(P1, 2.0));
-    assertThat(inbox.reports(telemetry, 100)).containsExactly(new CommitReport(3, P1, R1, 60, 5));
+    assertThat(inbox.reports(telemetry, 100)).containsExactly(new CommitReport(P1, R1, 60, 5));
   }
 
   @Test
