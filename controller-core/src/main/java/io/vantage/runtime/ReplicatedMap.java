@@ -1,5 +1,7 @@
 package io.vantage.runtime;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Throwables;
 import io.vantage.cluster.PartitionId;
 import io.vantage.network.Network;
@@ -73,9 +75,7 @@ record ReplicatedMap<V>(
 
   @Override
   public CompletableFuture<Boolean> putIf(String key, V value, long version) {
-    if (version < 0) {
-      throw new IllegalArgumentException("version " + version + " of an entry");
-    }
+    checkArgument(version >= 0, "version %s of an entry", version);
     return context.answer(
         commit(putting(key, value, version))
             .thenApply(done -> true)

@@ -1,5 +1,7 @@
 package io.vantage.runtime;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.vantage.cluster.Async;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
@@ -116,9 +118,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void guard(PacketInterceptor interceptor) {
-    if (app.isolated) {
-      throw new IllegalStateException("an installed app cannot guard what others send");
-    }
+    checkState(!app.isolated, "an installed app cannot guard what others send");
     keep(dispatcher.interceptors.add(interceptor));
   }
 

@@ -1,5 +1,4 @@
 package io.vantage.openflow;
-import io.vantage.network.Assignment;
 
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
@@ -13,6 +12,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.network.Assignment;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
@@ -96,7 +96,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       ScheduledExecutorService timers,
       Clock clock,
       RandomGenerator random,
-      Duration echoInterval, Assignment assignment) {
+      Duration echoInterval,
+      Assignment assignment) {
     this.cluster = cluster;
     this.network = network;
     this.view = network.view();

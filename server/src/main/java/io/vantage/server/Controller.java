@@ -16,7 +16,6 @@ import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
 import io.vantage.network.ReplicatedNetwork;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.SouthboundOptions;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.path.Paths;
@@ -129,7 +128,8 @@ public final class Controller implements AutoCloseable {
             timers,
             clock,
             random,
-            settings.openflow().echoInterval(), settings.assignment());
+            settings.openflow().echoInterval(),
+            settings.assignment());
 
     this.seer =
         new Seer(

@@ -1,5 +1,7 @@
 package io.vantage.server;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -89,9 +91,8 @@ public final class Node implements AutoCloseable {
   private static OpenFlowSettings openflow(NodeSettings settings) {
     InetSocketAddress address =
         new InetSocketAddress(settings.openflow().bind(), settings.openflow().port());
-    if (address.isUnresolved()) {
-      throw new IllegalStateException("openflow.bind: unknown host " + settings.openflow().bind());
-    }
+    checkState(
+        !address.isUnresolved(), "openflow.bind: unknown host %s", settings.openflow().bind());
     return OpenFlowSettings.of(
         address,
         settings.openflow().maxConnections(),

@@ -38,6 +38,7 @@ class ArchitectureTest {
               "io.vantage.network..",
               "io.vantage.path..",
               "com.google.auto.service",
+              "com.google.common.base",
               "org.slf4j..",
               "java..");
 

@@ -1,5 +1,7 @@
 package io.vantage.openflow.connection;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.vantage.cluster.OverloadedException;
@@ -172,14 +174,11 @@ final class Transactions {
           @Override
           boolean accept(ByteBuf frame) {
             bytes += frame.readableBytes();
-            if (bytes > MAX_REPLY_BYTES) {
-              throw new IllegalStateException(
-                  "a reply of more than " + (MAX_REPLY_BYTES >> 20) + " MB");
-            }
+            checkState(
+                bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
             items.addAll(type.read(frame, device));
-            if (items.size() > MAX_REPLY_ITEMS) {
-              throw new IllegalStateException("a reply of more than " + MAX_REPLY_ITEMS + " items");
-            }
+            checkState(
+                items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
             if (MultipartType.hasMore(frame)) {
               return false;
             }

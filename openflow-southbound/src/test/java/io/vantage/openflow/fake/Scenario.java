@@ -17,7 +17,6 @@ import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.SouthboundOptions;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Clock;
@@ -57,7 +56,7 @@ public final class Scenario {
   }
 
   public Scenario(int replicas, int partitions, Assignment assignment) {
-    
+
     cluster = new FakeCluster(time, replicas, partitions);
     loans = new FakeLoans(this);
     for (int n = 1; n <= replicas; n++) {
@@ -81,7 +80,9 @@ public final class Scenario {
               channel -> devices.remove(channel.device()),
               time,
               clock,
-              random, ECHO_INTERVAL, assignment));
+              random,
+              ECHO_INTERVAL,
+              assignment));
       replica(n).setLoans(loans.of(replica(n), cluster.member(n).local()));
     }
   }

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +44,6 @@ public final class RequestCounters {
 
   private final Map<PartitionId, AtomicInteger> credits = new ConcurrentHashMap<>();
   private final BlockingQueue<CommitReport> reports = new LinkedBlockingQueue<>();
-  
 
   /** Returns the counter of packet-ins from switches whose master is this replica. */
   public Consumer<DatapathId> packetInCounter() {
@@ -90,7 +88,8 @@ public final class RequestCounters {
 
   private void report(Leadership leadership, long start, long end) {
     reports.add(
-        new CommitReport(leadership.partition(),
+        new CommitReport(
+            leadership.partition(),
             leadership.leader().orElseThrow(),
             end / 1e6,
             (end - start) / 1e6));

@@ -13,7 +13,7 @@ import io.vantage.cluster.ReplicaId;
  * @param delayMillis time from the request's arrival at the source until then
  */
 public record CommitReport(
-     PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
+    PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
   /** Returns whether the delay and the time are possible. */
   public boolean isSound() {
     return delayMillis >= 0

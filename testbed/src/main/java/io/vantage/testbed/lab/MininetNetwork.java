@@ -1,5 +1,7 @@
 package io.vantage.testbed.lab;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.cluster.Async;
@@ -119,9 +121,7 @@ public class MininetNetwork implements LabNetwork {
         throw new IllegalStateException("Mininet ended: " + endOfLog());
       }
       JsonNode answer = JSON.readTree(line);
-      if (answer.has("error")) {
-        throw new IllegalStateException(answer.get("error").asText());
-      }
+      checkState(!answer.has("error"), answer.path("error").asText());
       return answer;
     } catch (TimeoutException e) {
       throw new IllegalStateException(

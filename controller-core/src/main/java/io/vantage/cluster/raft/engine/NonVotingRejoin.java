@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft.engine;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
@@ -94,9 +96,7 @@ public final class NonVotingRejoin {
   }
 
   private byte[] tell(ReplicaId newcomer) {
-    if (replica.isClosed()) {
-      throw new IllegalStateException(settings.local() + " is closed");
-    }
+    checkState(!replica.isClosed(), "%s is closed", settings.local());
     replica.resetBackOff(newcomer);
     long last = lastIndex();
     return CODEC.encode(
