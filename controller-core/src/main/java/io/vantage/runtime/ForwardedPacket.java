@@ -29,20 +29,9 @@ sealed interface ForwardedPacket {
       return packet.receivedAt();
     }
 
-    /** Omits the buffer ID: a buffer can be used only on the connection of its packet. */
     @Override
     public byte[] encode() {
-      PacketIn p = packet;
-      return CODEC.encode(
-          new Arrival(
-              new PacketIn(
-                  p.device(),
-                  p.inPort(),
-                  PacketIn.NO_BUFFER,
-                  p.reason(),
-                  p.table(),
-                  p.cookie(),
-                  p.data())));
+      return CODEC.encode(new Arrival(packet.withoutBuffer()));
     }
   }
 

@@ -86,7 +86,7 @@ public final class AtomixCluster implements Cluster {
     this.settings = settings;
     this.transport = transport;
     directory = ReplicaDirectory.reserve(settings);
-    messaging = new ReplicaMessaging(settings.timing());
+    messaging = new ReplicaMessaging(settings);
     sessionThreads =
         new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
     ReplicaResources shared =
@@ -137,7 +137,7 @@ public final class AtomixCluster implements Cluster {
   public CompletableFuture<Void> start() {
     // In this order: the engine cannot handle requests before it has its configuration.
     partitions.values().forEach(AtomixPartition::start);
-    messaging.open(transport, settings);
+    messaging.open(transport);
     return all(AtomixPartition::ready).thenRun(() -> upToDate = true);
   }
 

@@ -28,11 +28,9 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
    * switch that the partition has released is served by the leader of the next one.
    */
   Optional<Leadership> own(DatapathId device) {
-    return leadership(device).filter(now -> !view.isReleased(device) && isSettled(now));
-  }
-
-  private boolean isSettled(Leadership now) {
-    return now.isLedBy(cluster.local()) && cluster.partition(now.partition()).leadsIn(now.term());
+    return leadership(device)
+        .filter(now -> now.isLedBy(cluster.local()) && !view.isReleased(device))
+        .filter(now -> cluster.partition(now.partition()).leadsIn(now.term()));
   }
 
   /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */

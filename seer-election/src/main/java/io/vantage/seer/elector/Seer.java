@@ -113,7 +113,7 @@ public final class Seer implements AutoCloseable {
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
     this.handover = new Handover(cluster, placement, failures);
     this.reachability = new Reachability(cluster.local());
-    this.agent = new Agent(cluster, traffic, load, this::take, this::isOff, CODEC);
+    this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
   }
 
   /** Starts to measure and, as elector, to decide. Must be called only once. */
@@ -145,15 +145,11 @@ public final class Seer implements AutoCloseable {
 
   // ---- telemetry
 
-  private CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
-    take(from, message);
-    return CompletableFuture.completedFuture(new byte[0]);
-  }
-
   /** Queues a telemetry message from any replica, including this one. Thread-safe. */
-  private void take(ReplicaId from, byte[] telemetry) {
+  private CompletableFuture<byte[]> received(ReplicaId from, byte[] telemetry) {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
     inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
+    return CompletableFuture.completedFuture(new byte[0]);
   }
 
   /** Reads all new telemetry. Returns whether there was any. */

@@ -32,9 +32,7 @@ final class TransferRequestHandler {
 
   /** Sends a request to a replica, this one or another. */
   CompletableFuture<TransferOutcome> send(ReplicaId to, TransferRequest request) {
-    if (to.equals(cluster.local())) {
-      return take(cluster.local(), request);
-    }
+
     Duration deadline = Duration.ofMillis(2 * request.limitMillis() + 1_000);
     return cluster
         .messaging()

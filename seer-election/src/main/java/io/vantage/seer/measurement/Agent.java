@@ -19,7 +19,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
@@ -46,7 +45,7 @@ public final class Agent {
   private final Cluster cluster;
   private final RequestCounters traffic;
   private final Load.Probe load;
-  private final BiConsumer<ReplicaId, byte[]> local;
+
   private final BooleanSupplier off;
   private final RecordCodec codec;
   private final Measurements measurements;
@@ -67,19 +66,19 @@ public final class Agent {
   }
 
   /**
-   * @param local receives this replica's telemetry, in addition to the other replicas
+   * @param off whether SEER is switched off
+   * @param codec knows {@link Telemetry}
    */
   public Agent(
       Cluster cluster,
       RequestCounters traffic,
       Load.Probe load,
-      BiConsumer<ReplicaId, byte[]> local,
       BooleanSupplier off,
       RecordCodec codec) {
     this.cluster = cluster;
     this.traffic = traffic;
     this.load = load;
-    this.local = local;
+
     this.off = off;
     this.codec = codec;
     this.measurements =
@@ -135,7 +134,7 @@ public final class Agent {
     noteWaiting(now);
     noteElector();
     byte[] telemetry = codec.encode(measurements.take(now / 1e6));
-    local.accept(cluster.local(), telemetry);
+    cluster.messaging().request(cluster.local(), SUBJECT, telemetry, DEADLINE);
     peers.forEach(
         (id, peer) -> {
           if (peer.underWay < MOST_UNDER_WAY) {

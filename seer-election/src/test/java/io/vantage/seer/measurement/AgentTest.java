@@ -13,8 +13,10 @@ import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 @InVirtualTime
@@ -30,13 +32,19 @@ class AgentTest {
   private final List<Telemetry> told = new CopyOnWriteArrayList<>();
   private double cpu = 0.1;
   private final Agent agent =
-      new Agent(
-          cluster,
-          traffic,
-          () -> new Load(cpu, 0.1, 0.1),
-          (from, telemetry) -> told.add(CODEC.decode(telemetry, Telemetry.class)),
-          () -> false,
-          CODEC);
+      new Agent(cluster, traffic, () -> new Load(cpu, 0.1, 0.1), () -> false, CODEC);
+
+  @BeforeEach
+  void listen() {
+    cluster
+        .messaging()
+        .handle(
+            Agent.SUBJECT,
+            (from, telemetry) -> {
+              told.add(CODEC.decode(telemetry, Telemetry.class));
+              return CompletableFuture.completedFuture(new byte[0]);
+            });
+  }
 
   @AfterEach
   void stop() {

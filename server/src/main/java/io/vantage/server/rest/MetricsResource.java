@@ -25,7 +25,6 @@ import io.vantage.server.openapi.Route;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
@@ -38,12 +37,10 @@ record MetricsResource(ApiContext backend) {
   @Description("Returns the metrics of this replica for Prometheus")
   void getMetrics(Context context) {
     PrometheusMeterRegistry all = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    List.of(
-            new JvmMemoryMetrics(),
-            new JvmThreadMetrics(),
-            new ProcessorMetrics(),
-            new UptimeMetrics())
-        .forEach(binder -> binder.bindTo(all));
+    new JvmMemoryMetrics().bindTo(all);
+    new JvmThreadMetrics().bindTo(all);
+    new ProcessorMetrics().bindTo(all);
+    new UptimeMetrics().bindTo(all);
     cluster(all);
     network(all);
     apps(all);

@@ -300,15 +300,13 @@ record SeerResource(ApiContext backend) {
     }
     ReplicaId elector = leadership.leader().get();
     CompletableFuture<byte[]> answer =
-        elector.equals(cluster.local())
-            ? here(partition)
-            : cluster
-                .messaging()
-                .request(elector, SUBJECT, partition.getBytes(UTF_8), PATIENCE)
-                .exceptionally(
-                    failure -> {
-                      throw Problem.unavailable("the elector " + elector + " does not answer");
-                    });
+        cluster
+            .messaging()
+            .request(elector, SUBJECT, partition.getBytes(UTF_8), PATIENCE)
+            .exceptionally(
+                failure -> {
+                  throw Problem.unavailable("the elector " + elector + " does not answer");
+                });
     return json(answer, PATIENCE.plusSeconds(1), "the elector does not answer");
   }
 

@@ -41,12 +41,9 @@ final class Reference {
       "-Xdoclint:reference",
       "-encoding",
       "UTF-8",
-      "-windowtitle",
-      "Vantage",
       "-d",
       site.resolve(FOLDER + "javadoc").toString(),
-      "-sourcepath",
-      home.resolve("controller-core/src/main/java").toString(),
+      "--source-path=" + home.resolve("controller-core/src/main/java"),
       "-subpackages",
       "io.vantage.northbound:io.vantage.model:io.vantage.network:io.vantage.path"
     };

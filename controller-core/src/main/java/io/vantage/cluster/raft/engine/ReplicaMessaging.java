@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft.engine;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
 import io.vantage.cluster.ClusterMessaging;
@@ -30,14 +32,14 @@ public final class ReplicaMessaging
 
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();
-  private final ClusterSettings.Timing timing;
+  private final ClusterSettings settings;
   private volatile Transport.Endpoint endpoint;
 
-  public ReplicaMessaging(ClusterSettings.Timing timing) {
-    this.timing = timing;
+  public ReplicaMessaging(ClusterSettings settings) {
+    this.settings = settings;
   }
 
-  public void open(Transport transport, ClusterSettings settings) {
+  public void open(Transport transport) {
     endpoint = transport.open(settings.local(), settings.members(), this);
   }
 
@@ -74,7 +76,9 @@ public final class ReplicaMessaging
   @Override
   public CompletableFuture<byte[]> request(
       ReplicaId to, String subject, byte[] payload, Duration deadline) {
-    return requestInternal(to, USER + subject, payload, deadline);
+    return to.equals(settings.local())
+        ? receive(to, USER + subject, payload).copy().orTimeout(deadline.toMillis(), MILLISECONDS)
+        : requestInternal(to, USER + subject, payload, deadline);
   }
 
   @Override
@@ -116,10 +120,10 @@ public final class ReplicaMessaging
   /** Raft repeats its own requests soon; those that wait for a commit get more time. */
   private Duration deadlineOf(String subject) {
     return switch (subject.substring(subject.lastIndexOf('-') + 1)) {
-      case "append", "configure" -> timing.peer();
-      case "vote", "poll" -> timing.election();
-      case "install" -> timing.election().multipliedBy(4);
-      default -> timing.longestAnswer();
+      case "append", "configure" -> settings.timing().peer();
+      case "vote", "poll" -> settings.timing().election();
+      case "install" -> settings.timing().election().multipliedBy(4);
+      default -> settings.timing().longestAnswer();
     };
   }
 
