@@ -39,7 +39,7 @@ final class LoadSwitch {
   private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER);
   private final int[] order;
   private final long[] sentNanos;
-  private int announced;
+  int announced;
   private int next;
   private int outstanding;
   private int xid;
