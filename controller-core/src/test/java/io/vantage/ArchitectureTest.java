@@ -125,6 +125,8 @@ class ArchitectureTest {
         .resideInAPackage("io.vantage." + name)
         .should()
         .onlyDependOnClassesThat(
-            resideInAnyPackage(allowed).or(not(resideInAPackage("io.vantage.."))));
+            resideInAnyPackage(allowed)
+                .or(resideInAPackage("io.vantage.concurrent"))
+                .or(not(resideInAPackage("io.vantage.."))));
   }
 }

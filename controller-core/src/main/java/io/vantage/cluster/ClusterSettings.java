@@ -40,6 +40,11 @@ public record ClusterSettings(
         dataPartitions);
   }
 
+  /** Returns the IDs of the members. */
+  public List<ReplicaId> ids() {
+    return members.stream().map(Replica::id).toList();
+  }
+
   /** Returns every partition, {@link PartitionId#SYSTEM} first. */
   public List<PartitionId> partitions() {
     return Stream.concat(

@@ -1,7 +1,7 @@
 package io.vantage.runtime;
 
 import com.google.common.base.Ascii;
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import io.vantage.model.PacketIn;
 import io.vantage.northbound.App;
 import io.vantage.northbound.PacketHandler;

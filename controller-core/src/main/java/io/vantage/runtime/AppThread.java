@@ -1,9 +1,9 @@
 package io.vantage.runtime;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.cluster.Async;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
 import io.vantage.model.PacketIn;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;

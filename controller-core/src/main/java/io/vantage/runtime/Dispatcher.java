@@ -1,8 +1,8 @@
 package io.vantage.runtime;
 
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
+import io.vantage.concurrent.Async;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;

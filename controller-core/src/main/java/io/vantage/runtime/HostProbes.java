@@ -2,8 +2,8 @@ package io.vantage.runtime;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.vantage.cluster.Async;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;

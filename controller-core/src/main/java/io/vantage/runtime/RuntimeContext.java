@@ -2,10 +2,10 @@ package io.vantage.runtime;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.vantage.cluster.Async;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;

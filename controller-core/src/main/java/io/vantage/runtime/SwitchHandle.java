@@ -2,9 +2,9 @@ package io.vantage.runtime;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionLog;
+import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;

@@ -58,7 +58,10 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private final NetworkView view;
   private final BiConsumer<SwitchChannel, PacketIn> packets;
   private final Consumer<DatapathId> counted;
-  private final LinkDiscovery discovery;
+
+  /** Knows which ports have settled. */
+  public final LinkDiscovery discovery;
+
   private final Reach reach;
   private final ConnectionKeeper connections;
   private final SwitchLoop timers;
@@ -155,11 +158,6 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   private Optional<SwitchSession> session(DatapathId device) {
     return Optional.ofNullable(sessions.get(device));
-  }
-
-  /** Returns link discovery: which ports have settled. */
-  public LinkDiscovery discovery() {
-    return discovery;
   }
 
   /** Returns which replicas have their own connection to which switch, and their round trips. */

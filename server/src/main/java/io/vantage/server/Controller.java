@@ -1,7 +1,6 @@
 package io.vantage.server;
 
 import com.google.common.base.Throwables;
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.ClusterSettings.Limits;
@@ -10,6 +9,7 @@ import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
+import io.vantage.concurrent.Async;
 import io.vantage.network.Drain;
 import io.vantage.network.LocalView;
 import io.vantage.network.MoveDriver;

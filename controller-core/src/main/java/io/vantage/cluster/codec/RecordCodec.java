@@ -7,6 +7,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.vantage.cluster.IncompatibleUpdateException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * A codec between records and bytes, for what is replicated, stored or told to others. Each message
- * begins with the format version (one byte) and its type ID. Type IDs are assigned explicitly,
- * never derived, so that a renamed or new type does not affect stored data.
+ * begins with the format version (one byte) and its type ID. Type IDs of what is stored are
+ * assigned explicitly, never derived, so that a renamed or new type does not affect stored data.
  *
  * <p>The encoding follows the order of a record's components: adding, removing or reordering
  * components or enum constants requires a new format version. Decoding never guesses and never
@@ -70,10 +71,11 @@ public final class RecordCodec {
    */
   public static RecordCodec forMessages(Class<?>... kinds) {
     List<Type> types = new ArrayList<>();
-    Stream.of(kinds)
-        .flatMap(
-            kind -> kind.isSealed() ? Stream.of(kind.getPermittedSubclasses()) : Stream.of(kind))
-        .forEach(kind -> types.add(new Type(FIRST_FREE_ID + types.size(), kind)));
+    for (Class<?> kind : kinds) {
+      Stream.of(kind.isSealed() ? kind.getPermittedSubclasses() : new Class<?>[] {kind})
+          .sorted(Comparator.comparing(Class::getName)) // compilers differ in their order
+          .forEach(each -> types.add(new Type(FIRST_FREE_ID + types.size(), each)));
+    }
     return new RecordCodec(1, types);
   }
 

@@ -5,7 +5,6 @@ import io.atomix.protocols.raft.RaftServer;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.StaticMembership;
@@ -47,7 +46,7 @@ final class FailoverElection {
   FailoverElection(RaftReplica replica) {
     this.replica = replica;
     this.settings = replica.settings;
-    this.members = settings.members().stream().map(Replica::id).sorted().toList();
+    this.members = settings.ids().stream().sorted().toList();
     replica.messaging.onEnded(gone -> replica.getThreadContext().execute(() -> ended(gone)));
   }
 

@@ -60,7 +60,7 @@ final class LeadershipTransfer {
 
   /** Starts a transfer from any replica. Thread-safe. */
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit) {
-    if (settings.members().stream().noneMatch(member -> member.id().equals(target))) {
+    if (!settings.ids().contains(target)) {
       return completedFuture(new Aborted(id, Reason.UNKNOWN_TARGET, target + " is not a member"));
     }
     CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();

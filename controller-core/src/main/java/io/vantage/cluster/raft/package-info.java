@@ -9,7 +9,7 @@
  *
  * <pre>{@code
  * callers ---> partition thread ---> Raft thread ---> apply thread
- *              queues, waiting        log, roles       state machine
+ *              queues, waiting       log, roles       state machine
  *              callers, listeners    (the engine's)
  * }</pre>
  */

@@ -2,9 +2,9 @@ package io.vantage.cluster.transport;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;

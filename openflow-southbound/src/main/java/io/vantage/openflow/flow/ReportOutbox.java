@@ -1,6 +1,6 @@
 package io.vantage.openflow.flow;
 
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DesiredKey;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;

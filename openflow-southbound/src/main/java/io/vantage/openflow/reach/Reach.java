@@ -50,7 +50,7 @@ public final class Reach {
    */
   private record Way(long nanos, boolean lent) {
     boolean isMeasured() {
-      return nanos != UNMEASURED;
+      return nanos >= 0;
     }
 
     /** Returns what others need to know at once; the round trip changes all the time. */

@@ -1,6 +1,6 @@
 package io.vantage.openflow.role;
 
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;

@@ -170,12 +170,16 @@ final class Moves {
           "SEER: {} was not moved to {}: {}",
           partition,
           order.to,
-          result.map(Object::toString).orElse("its leader did not answer"));
+          result.map(Moves::why).orElse("its leader did not answer"));
       placement.failed(partition, order.to);
     }
     ReplicaId leader = leaders.getOrDefault(partition, expected).leader().orElseThrow();
     if (!expected.isLedBy(leader)) {
       placement.moved(partition, leader, Seer.nowMillis(), Double.NaN);
     }
+  }
+
+  private static String why(TransferOutcome end) {
+    return end instanceof TransferOutcome.Aborted aborted ? aborted.detail() : "it leads already";
   }
 }

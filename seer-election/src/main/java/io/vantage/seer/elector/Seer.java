@@ -2,7 +2,6 @@ package io.vantage.seer.elector;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
@@ -10,6 +9,7 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkView;

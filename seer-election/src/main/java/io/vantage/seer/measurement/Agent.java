@@ -1,11 +1,11 @@
 package io.vantage.seer.measurement;
 
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Observation;

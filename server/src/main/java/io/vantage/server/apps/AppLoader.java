@@ -1,6 +1,6 @@
 package io.vantage.server.apps;
 
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import io.vantage.northbound.App;
 import java.io.IOException;
 import java.net.URL;

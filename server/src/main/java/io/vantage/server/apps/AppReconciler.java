@@ -2,7 +2,7 @@ package io.vantage.server.apps;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.runtime.AppStatistics;

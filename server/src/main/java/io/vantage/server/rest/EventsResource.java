@@ -2,9 +2,9 @@ package io.vantage.server.rest;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.javalin.http.Context;
-import io.vantage.cluster.Async;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Header;

@@ -44,6 +44,7 @@ final class Reference {
       "-d",
       site.resolve(FOLDER + "javadoc").toString(),
       "--source-path=" + home.resolve("controller-core/src/main/java"),
+      "io.vantage.cluster",
       "-subpackages",
       "io.vantage.northbound:io.vantage.model:io.vantage.network:io.vantage.path"
     };

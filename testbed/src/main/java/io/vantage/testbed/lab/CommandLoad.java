@@ -4,7 +4,7 @@ import static com.google.common.util.concurrent.Uninterruptibles.joinUninterrupt
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import io.vantage.model.MacAddress;
 import java.io.IOException;
 import java.time.Duration;

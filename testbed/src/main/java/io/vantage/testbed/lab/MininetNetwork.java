@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.cluster.Async;
+import io.vantage.concurrent.Async;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

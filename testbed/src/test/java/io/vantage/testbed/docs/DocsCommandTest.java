@@ -45,7 +45,7 @@ class DocsCommandTest {
     assertThat(home.resolve("reference/metrics.html")).content().contains("vantage_applied_index");
     assertThat(home.resolve("reference/javadoc/io/vantage/northbound/AppContext.html"))
         .content()
-        .contains("onPacketIn");
+        .contains("onPacketIn", "cluster/ReplicaId.html");
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.vantage.cluster.ClusterSettings;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.raft.storage.VoteGuard;
@@ -83,11 +82,7 @@ public final class NonVotingRejoin {
     this.replica = replica;
     this.guard = guard;
     this.settings = replica.settings;
-    this.others =
-        settings.members().stream()
-            .map(Replica::id)
-            .filter(id -> !id.equals(settings.local()))
-            .toList();
+    this.others = settings.ids().stream().filter(id -> !id.equals(settings.local())).toList();
     this.diskLost = !guard.remembers();
     if (!replica.uses(Workaround.EMPTY_DISK) || others.isEmpty()) {
       done.complete(null);

@@ -1,4 +1,4 @@
-package io.vantage.cluster;
+package io.vantage.concurrent;
 
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
