@@ -105,7 +105,8 @@ public record FlowRule(
     }
 
     public Builder match(MatchField... fields) {
-      return match(Match.of(fields));
+      match = Match.of(fields);
+      return this;
     }
 
     public Builder match(Match value) {
@@ -114,7 +115,8 @@ public record FlowRule(
     }
 
     public Builder actions(Action... value) {
-      return actions(List.of(value));
+      actions = List.of(value);
+      return this;
     }
 
     public Builder actions(List<Action> value) {

@@ -1,7 +1,5 @@
 package io.vantage.model;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.primitives.Longs;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -27,8 +25,10 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
    * @throws IllegalArgumentException if the text is not a MAC address
    */
   public static MacAddress parse(String text) {
-    checkArgument(
-        TEXT.matcher(text).matches(), "'%s' is not a MAC address; write 00:11:22:33:44:55", text);
+    if (!TEXT.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a MAC address; write 00:11:22:33:44:55");
+    }
     long value = 0;
     for (String octet : text.split("[:-]", 6)) {
       value = value << 8 | Integer.parseInt(octet, 16);

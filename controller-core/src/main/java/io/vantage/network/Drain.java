@@ -3,6 +3,7 @@ package io.vantage.network;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
@@ -91,7 +92,8 @@ public final class Drain {
     return change(
         network,
         record -> {
-          if (cluster.ids().stream()
+          if (cluster.members().stream()
+              .map(Replica::id)
               .allMatch(id -> id.equals(replica) || record.drained.contains(id))) {
             throw new CommandRejectedException(
                 "cannot drain %s: %s"
@@ -147,7 +149,7 @@ public final class Drain {
   /** Returns the members that may lead. */
   public static List<ReplicaId> mayLead(Cluster cluster, NetworkView view) {
     Set<ReplicaId> drained = record(view).drained;
-    return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
+    return cluster.members().stream().map(Replica::id).filter(id -> !drained.contains(id)).toList();
   }
 
   private void leaveSystemIfStale() {

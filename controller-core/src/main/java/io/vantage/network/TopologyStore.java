@@ -13,7 +13,6 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.network.NetworkEvent.Change;
-import io.vantage.network.NetworkEvent.PortChanged;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -94,10 +93,10 @@ final class TopologyStore {
     rejectUnless(!old.device().connected(), "switch %s is connected and cannot be removed", id);
     devices.remove(id);
     changes.placeChanges.incrementAndGet();
-    old.links().forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
+    old.links().forEach(link -> tell(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
     removeHosts(host -> host.location().device().equals(id));
-    old.ports().values().forEach(p -> events.accept(new PortChanged(Change.REMOVED, p)));
-    events.accept(new NetworkEvent.DeviceChanged(Change.REMOVED, old.device()));
+    old.ports().values().forEach(p -> tell(new NetworkEvent.PortChanged(Change.REMOVED, p)));
+    tell(new NetworkEvent.DeviceChanged(Change.REMOVED, old.device()));
   }
 
   void updatePort(Port port) {
@@ -169,7 +168,7 @@ final class TopologyStore {
     if (!host.equals(old)) {
       changes.hostChanges.incrementAndGet();
       ConnectPoint before = old == null ? host.location() : old.location();
-      events.accept(new NetworkEvent.HostChanged(Change.PUT, host, before));
+      tell(new NetworkEvent.HostChanged(Change.PUT, host, before));
     }
   }
 
@@ -240,13 +239,13 @@ final class TopologyStore {
     devices.put(device.id(), now);
     changes.placeChanges.incrementAndGet();
     if (!old.device().equals(device)) {
-      events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
+      tell(new NetworkEvent.DeviceChanged(Change.PUT, device));
     }
     difference(old.links(), now.links())
-        .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
+        .forEach(link -> tell(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
     tellPorts(old.ports(), now.ports(), places);
     difference(now.links(), old.links())
-        .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.PUT, link)));
+        .forEach(link -> tell(new NetworkEvent.LinkChanged(Change.PUT, link)));
   }
 
   /** Returns whether a port is up and no other than before, unlike in a restarted emulation. */
@@ -260,9 +259,9 @@ final class TopologyStore {
       Port before = old.get(place);
       Port port = now.get(place);
       if (port == null && before != null) {
-        events.accept(new PortChanged(Change.REMOVED, before));
+        tell(new NetworkEvent.PortChanged(Change.REMOVED, before));
       } else if (port != null && !port.equals(before)) {
-        events.accept(new PortChanged(Change.PUT, port));
+        tell(new NetworkEvent.PortChanged(Change.PUT, port));
       }
     }
   }
@@ -275,6 +274,10 @@ final class TopologyStore {
   private void forget(Host host) {
     hosts.remove(HostKey.of(host));
     changes.hostChanges.incrementAndGet();
-    events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
+    tell(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
+  }
+
+  private void tell(NetworkEvent event) {
+    events.accept(event);
   }
 }

@@ -1,7 +1,5 @@
 package io.vantage.apps.balancer;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.model.IpPrefix;
@@ -77,11 +75,10 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
         throw new IllegalArgumentException(one.name + ": to must not contain a virtual address");
       }
       for (Service other : services.subList(0, i)) {
-        checkArgument(
-            !one.meets(other),
-            "%s and %s share the address or a host, and a port",
-            one.name,
-            other.name);
+        if (one.meets(other)) {
+          throw new IllegalArgumentException(
+              "%s and %s share the address or a host, and a port".formatted(one.name, other.name));
+        }
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.vantage.apps.dhcp;
 
-import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
@@ -31,7 +30,6 @@ import java.util.TreeMap;
  *
  * <p>Handles each packet on the event loop of its switch, without a lock.
  */
-@AutoService(App.class)
 public final class DhcpServer implements App {
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:44");
 
@@ -48,7 +46,7 @@ public final class DhcpServer implements App {
       return message.clientId();
     }
 
-    Optional<Long> requested() {
+    Optional<Long> wish() {
       return message.address(DhcpMessage.REQUESTED_ADDRESS).map(Address::number);
     }
 
@@ -161,9 +159,7 @@ public final class DhcpServer implements App {
       case REQUEST -> lease(request);
       case RELEASE -> request.current().ifPresent(mine -> leases.release(request.client(), mine));
       case DECLINE ->
-          request
-              .requested()
-              .ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
+          request.wish().ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
       case INFORM -> answer(request, Kind.ACK, Optional.empty());
       default -> {
         return false;
@@ -174,8 +170,7 @@ public final class DhcpServer implements App {
 
   private void offer(Request request) {
     leases
-        .offer(
-            request.client(), request.requested(), request.pool(), other -> isUsed(other, request))
+        .offer(request.client(), request.wish(), request.pool(), other -> isUsed(other, request))
         .ifPresent(address -> answer(request, Kind.OFFER, Optional.of(address)));
   }
 
@@ -186,7 +181,7 @@ public final class DhcpServer implements App {
             .address(DhcpMessage.SERVER)
             .filter(server -> Address.number(server) != request.pool().server())
             .isPresent();
-    Optional<Long> address = request.current().or(request::requested);
+    Optional<Long> address = request.current().or(request::wish);
     if (othersOffer || address.isEmpty()) {
       return;
     }

@@ -1,7 +1,5 @@
 package io.vantage.apps.intent;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.util.Optional;
 
 /**
@@ -15,7 +13,9 @@ public record IntentId(int number) {
   private static final int GROUPS = 0x8000_0000;
 
   public IntentId {
-    checkArgument(number >= 1 && number <= MAX, "intent number %s is not in 1..%s", number, MAX);
+    if (number < 1 || number > MAX) {
+      throw new IllegalArgumentException("intent number " + number + " is not in 1.." + MAX);
+    }
   }
 
   /** Returns the id of the intent's group; it has at most one on a switch. */

@@ -103,14 +103,15 @@ public final class RuleReconciler {
   }
 
   private void keep(DatapathId device, DesiredRules desired) {
-    if (underWay.contains(device)) {
+    if (!underWay.add(device)) {
       return;
     }
     DesiredRules present = DesiredRules.present(context.network(), device, owner);
     Changes changes = Changes.between(present, desired);
     asked.put(device, desired);
-    if (!changes.isEmpty()) {
-      underWay.add(device);
+    if (changes.isEmpty()) {
+      underWay.remove(device);
+    } else {
       changes
           .make(context)
           .whenComplete(

@@ -1,7 +1,5 @@
 package io.vantage.apps.policy;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Match;
@@ -39,9 +37,9 @@ public record TrafficSelector(
     if (ports && !protocol.equals(TCP) && !protocol.equals(Optional.of(MatchField.UDP))) {
       throw new IllegalArgumentException("sport and dport need proto=tcp or proto=udp");
     }
-    checkArgument(
-        !families(src, dst, protocol).isEmpty(),
-        "proto=icmp is for IPv4 only, icmpv6 for IPv6 only");
+    if (families(src, dst, protocol).isEmpty()) {
+      throw new IllegalArgumentException("proto=icmp is for IPv4 only, icmpv6 for IPv6 only");
+    }
   }
 
   /** Returns the keys that select traffic, and others. */

@@ -1,7 +1,5 @@
 package io.vantage.apps.segments;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -65,7 +63,10 @@ final class Membership {
 
   private static void claim(String what, Object claimed, Segment by, Map<Object, String> owners) {
     String other = owners.putIfAbsent(claimed, by.name());
-    checkArgument(other == null, "%s %s already belongs to segment %s", what, claimed, other);
+    if (other != null) {
+      throw new IllegalArgumentException(
+          what + " " + claimed + " already belongs to segment " + other);
+    }
   }
 
   /**

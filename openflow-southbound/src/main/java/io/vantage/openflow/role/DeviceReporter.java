@@ -1,6 +1,5 @@
 package io.vantage.openflow.role;
 
-import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +91,11 @@ public final class DeviceReporter {
     busy = true;
     whole = false;
     context.whenDone(
-        Async.allOf(changes.stream().limit(AT_ONCE).map(context::commit).toList()),
+        CompletableFuture.allOf(
+            changes.stream()
+                .limit(AT_ONCE)
+                .map(context::commit)
+                .toArray(CompletableFuture<?>[]::new)),
         applied -> {
           backoff.reset();
           proceed();

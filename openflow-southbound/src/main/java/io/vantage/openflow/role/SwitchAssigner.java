@@ -1,5 +1,6 @@
 package io.vantage.openflow.role;
 
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
@@ -79,7 +80,8 @@ final class SwitchAssigner {
   private boolean isMeasured() {
     Reach reach = mastership.reach();
     Set<ReplicaId> measured = reach.roundTrips(device).keySet();
-    return mastership.cluster().ids().stream()
+    return mastership.cluster().members().stream()
+        .map(Replica::id)
         .filter(awaited)
         .allMatch(id -> measured.contains(id) || reach.isSilent(id));
   }

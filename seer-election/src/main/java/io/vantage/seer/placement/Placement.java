@@ -96,20 +96,20 @@ public final class Placement {
   public List<Decision> decide(Situation situation) {
     List<Decision> allowed = new ArrayList<>();
     decidedIn = situation;
-    for (Decision proposal : strategy.decide(withoutRefused(situation))) {
-      Situation.Led led = situation.partitions().get(proposal.partition());
+    for (Decision wish : strategy.decide(withoutRefused(situation))) {
+      Situation.Led led = situation.partitions().get(wish.partition());
       if (led == null) {
         continue;
       }
-      String objection = objection(proposal, led, situation);
+      String objection = objection(wish, led, situation);
       Decision decision =
-          objection.isEmpty() ? proposal : new Decision.Stay(proposal.partition(), objection);
+          objection.isEmpty() ? wish : new Decision.Stay(wish.partition(), objection);
       if (targetOf(decision).isPresent()) {
         budget.spend(situation.nowMillis());
-        moving.add(proposal.partition());
+        moving.add(wish.partition());
       }
       records
-          .computeIfAbsent(proposal.partition(), id -> new PartitionRecord())
+          .computeIfAbsent(wish.partition(), id -> new PartitionRecord())
           .decided(decision, led.leader(), situation.nowMillis());
       allowed.add(decision);
     }
@@ -140,21 +140,21 @@ public final class Placement {
   }
 
   /** Returns why a decision must not be carried out; empty if it may. */
-  private String objection(Decision proposal, Situation.Led led, Situation situation) {
-    PartitionId partition = proposal.partition();
+  private String objection(Decision wish, Situation.Led led, Situation situation) {
+    PartitionId partition = wish.partition();
     double now = situation.nowMillis();
     if (led.targets().isEmpty()) {
       return situation.replicas().isEmpty()
           ? "all replicas are drained"
           : "moved here manually less than 10 minutes ago";
     }
-    if (isResting(now) && !targetOf(proposal).equals(savings.stayed(partition))) {
+    if (isResting(now) && !targetOf(wish).equals(savings.stayed(partition))) {
       return "SEER rests for an hour: its moves cost more than they saved";
     }
-    if (targetOf(proposal).isEmpty()) {
+    if (targetOf(wish).isEmpty()) {
       return "";
     }
-    ReplicaId target = targetOf(proposal).get();
+    ReplicaId target = targetOf(wish).get();
     if (moving.contains(partition)) {
       return "a move is under way";
     }

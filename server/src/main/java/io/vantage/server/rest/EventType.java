@@ -2,7 +2,6 @@ package io.vantage.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.DatapathId;
 import io.vantage.network.DeviceMove;
@@ -12,10 +11,12 @@ import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.rest.NetworkResource.DeviceAnswer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The types of events that clients can subscribe to, and their JSON forms. A restored partition has
@@ -46,8 +47,7 @@ enum EventType {
           changed(
               event.change(),
               "flow",
-              FlowsResource.FlowAnswer.of(
-                  event.entry(), event.entry().reason(), Optional.empty()))),
+              FlowResource.FlowAnswer.of(event.entry(), event.entry().reason(), Optional.empty()))),
   GROUP_CHANGED(
       NetworkEvent.GroupChanged.class,
       event -> List.of(event.entry().group().device()),
@@ -89,7 +89,7 @@ enum EventType {
   }
 
   private static final Map<Class<?>, EventType> BY_KIND =
-      Maps.uniqueIndex(List.of(values()), type -> type.kind);
+      Arrays.stream(values()).collect(Collectors.toMap(type -> type.kind, type -> type));
 
   private final Class<?> kind;
   private final Function<Object, List<DatapathId>> devices;

@@ -34,7 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Leader placement. Every replica forwards requests to the elector. */
-@Description("Leader placement.")
 record SeerResource(ApiContext backend) {
   private static final String SUBJECT = "rest/seer";
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -300,13 +299,15 @@ record SeerResource(ApiContext backend) {
     }
     ReplicaId elector = leadership.leader().get();
     CompletableFuture<byte[]> answer =
-        cluster
-            .messaging()
-            .request(elector, SUBJECT, partition.getBytes(UTF_8), PATIENCE)
-            .exceptionally(
-                failure -> {
-                  throw Problem.unavailable("the elector " + elector + " does not answer");
-                });
+        elector.equals(cluster.local())
+            ? here(partition)
+            : cluster
+                .messaging()
+                .request(elector, SUBJECT, partition.getBytes(UTF_8), PATIENCE)
+                .exceptionally(
+                    failure -> {
+                      throw Problem.unavailable("the elector " + elector + " does not answer");
+                    });
     return json(answer, PATIENCE.plusSeconds(1), "the elector does not answer");
   }
 

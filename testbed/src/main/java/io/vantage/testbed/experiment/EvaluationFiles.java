@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.google.common.collect.ImmutableList;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,8 +73,12 @@ final class EvaluationFiles {
   }
 
   /** Returns a list of objects; unknown values are null. */
-  static String json(List<? extends Record> rows) throws IOException {
-    return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(rows);
+  static String json(List<? extends Record> rows) {
+    try {
+      return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(rows);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static List<String> csv(List<? extends Record> records) {

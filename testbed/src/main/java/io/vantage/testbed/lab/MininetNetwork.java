@@ -1,10 +1,8 @@
 package io.vantage.testbed.lab;
 
-import static com.google.common.base.Preconditions.checkState;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.concurrent.Async;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -16,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -32,7 +31,9 @@ public class MininetNetwork implements LabNetwork {
   private final Process process;
   private final BufferedReader answers;
   private final BufferedWriter commands;
-  private final ExecutorService reader = Async.thread("mininet-answers");
+  private final ExecutorService reader =
+      Executors.newSingleThreadExecutor(
+          new ThreadFactoryBuilder().setNameFormat("mininet-answers").setDaemon(true).build());
   private final Size size;
 
   /**
@@ -121,7 +122,9 @@ public class MininetNetwork implements LabNetwork {
         throw new IllegalStateException("Mininet ended: " + endOfLog());
       }
       JsonNode answer = JSON.readTree(line);
-      checkState(!answer.has("error"), answer.path("error").asText());
+      if (answer.has("error")) {
+        throw new IllegalStateException(answer.get("error").asText());
+      }
       return answer;
     } catch (TimeoutException e) {
       throw new IllegalStateException(

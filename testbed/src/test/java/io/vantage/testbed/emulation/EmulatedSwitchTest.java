@@ -60,8 +60,9 @@ class EmulatedSwitchTest {
 
   @AfterEach
   void hangUp() {
-    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    tested.stop();
     controller.close();
+    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private void connect() throws Exception {

@@ -1,0 +1,13 @@
+io.vantage.apps.acl.Acl
+io.vantage.apps.balancer.Balancer
+io.vantage.apps.dhcp.DhcpServer
+io.vantage.apps.forwarding.Forwarding
+io.vantage.apps.fragments.Fragments
+io.vantage.apps.intent.Intents
+io.vantage.apps.learningswitch.LearningSwitch
+io.vantage.apps.limits.Limits
+io.vantage.apps.mirror.Mirror
+io.vantage.apps.proxyarp.ProxyArp
+io.vantage.apps.segments.Segments
+io.vantage.apps.statistics.Statistics
+io.vantage.apps.traffic.Traffic

@@ -1,2 +1,0 @@
-/** Helpers for threads and futures, which every part of a replica may use. */
-package io.vantage.concurrent;
