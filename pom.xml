@@ -41,6 +41,9 @@
     <classgraph.version>4.8.200</classgraph.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
 
+    <auto-service.version>1.1.1</auto-service.version>
+    <commons-text.version>1.15.0</commons-text.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <config.version>1.4.10</config.version>
     <ejml.version>0.46.1</ejml.version>
     <commonmark.version>0.33.0</commonmark.version>
@@ -169,6 +172,22 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
         <version>${commons-lang3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${commons-text.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-prometheus</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.auto.service</groupId>
+        <artifactId>auto-service-annotations</artifactId>
+        <version>${auto-service.version}</version>
+        <scope>provided</scope>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
@@ -385,6 +404,14 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
             </compilerArgs>
+            <!-- Lists built-in apps and strategies in META-INF/services. -->
+            <annotationProcessorPaths>
+              <path>
+                <groupId>com.google.auto.service</groupId>
+                <artifactId>auto-service</artifactId>
+                <version>${auto-service.version}</version>
+              </path>
+            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -484,7 +511,7 @@
                 <!-- Mistakes and dead code; all the other warnings took most of a build. -->
                 <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedNestedClass:ERROR -Xep:ArgumentSelectionDefectChecker:ERROR</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
+              <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>com.google.errorprone</groupId>
                   <artifactId>error_prone_core</artifactId>

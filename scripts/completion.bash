@@ -158,25 +158,25 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} init" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} node" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replicas" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} alarms" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} apps" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} devices" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flows" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} groups" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} hosts" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intents" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} links" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} meters" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partitions" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} ports" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replicas" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} topology" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} devices" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} ports" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} alarms" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} links" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} hosts" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} topology" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flows" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} groups" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} meters" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intents" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} apps" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} events" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} doctor" ];    then _picocli_vantage; return $?; fi
@@ -232,25 +232,25 @@ function _complete_vantage() {
   local cmds1=(init)
   local cmds2=(node)
   local cmds3=(cluster)
-  local cmds4=(replicas)
-  local cmds5=(replica)
-  local cmds6=(partitions)
-  local cmds7=(leader)
-  local cmds8=(seer)
-  local cmds9=(devices)
-  local cmds10=(device)
-  local cmds11=(ports)
-  local cmds12=(alarms)
-  local cmds13=(links)
-  local cmds14=(hosts)
-  local cmds15=(topology)
-  local cmds16=(flows)
-  local cmds17=(flow)
-  local cmds18=(groups)
-  local cmds19=(meters)
-  local cmds20=(intents)
-  local cmds21=(intent)
-  local cmds22=(apps)
+  local cmds4=(alarms)
+  local cmds5=(apps)
+  local cmds6=(devices)
+  local cmds7=(flows)
+  local cmds8=(groups)
+  local cmds9=(hosts)
+  local cmds10=(intents)
+  local cmds11=(links)
+  local cmds12=(meters)
+  local cmds13=(partitions)
+  local cmds14=(ports)
+  local cmds15=(replicas)
+  local cmds16=(topology)
+  local cmds17=(replica)
+  local cmds18=(leader)
+  local cmds19=(seer)
+  local cmds20=(device)
+  local cmds21=(flow)
+  local cmds22=(intent)
   local cmds23=(app)
   local cmds24=(events)
   local cmds25=(doctor)
@@ -350,25 +350,25 @@ function _complete_vantage() {
   if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_doctor; return $?; fi
   if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_events; return $?; fi
   if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_apps; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_intents; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_meters; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_groups; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_flow; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_vantage_flows; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_vantage_topology; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_vantage_hosts; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_vantage_links; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_vantage_alarms; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_vantage_ports; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_vantage_device; return $?; fi
-  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_vantage_devices; return $?; fi
-  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_vantage_seer; return $?; fi
-  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_vantage_leader; return $?; fi
-  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_vantage_partitions; return $?; fi
-  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_vantage_replica; return $?; fi
-  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_vantage_replicas; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_device; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_seer; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_replica; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_vantage_topology; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_vantage_replicas; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_vantage_ports; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_vantage_partitions; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_vantage_meters; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_vantage_links; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_vantage_intents; return $?; fi
+  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_vantage_hosts; return $?; fi
+  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_vantage_groups; return $?; fi
+  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_vantage_flows; return $?; fi
+  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_vantage_devices; return $?; fi
+  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_vantage_apps; return $?; fi
+  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_vantage_alarms; return $?; fi
   if CompWordsContainsArray "${cmds3[@]}"; then _picocli_vantage_cluster; return $?; fi
   if CompWordsContainsArray "${cmds2[@]}"; then _picocli_vantage_node; return $?; fi
   if CompWordsContainsArray "${cmds1[@]}"; then _picocli_vantage_init; return $?; fi
@@ -383,7 +383,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster replicas replica partitions leader seer devices device ports alarms links hosts topology flows flow groups meters intents intent apps app events doctor completion demo docs bench evaluate experiment hunt places wan help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app events doctor completion demo docs bench evaluate experiment hunt places wan help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -516,225 +516,6 @@ function _picocli_vantage_cluster() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `replicas` subcommand.
-function _picocli_vantage_replicas() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--watch' '--min-index'"
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '--url')
-      return
-      ;;
-    '--watch')
-      return
-      ;;
-    '--min-index')
-      return
-      ;;
-  esac
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `replica` subcommand.
-function _picocli_vantage_replica() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-
-  local commands="drain undrain"
-  local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts=""
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `partitions` subcommand.
-function _picocli_vantage_partitions() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--watch' '--min-index'"
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '--url')
-      return
-      ;;
-    '--watch')
-      return
-      ;;
-    '--min-index')
-      return
-      ;;
-  esac
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `leader` subcommand.
-function _picocli_vantage_leader() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-
-  local commands="transfer"
-  local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts=""
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `seer` subcommand.
-function _picocli_vantage_seer() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands="explain status strategy"
-  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--watch' '--min-index'"
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '--url')
-      return
-      ;;
-    '--watch')
-      return
-      ;;
-    '--min-index')
-      return
-      ;;
-  esac
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `devices` subcommand.
-function _picocli_vantage_devices() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--watch' '--min-index'"
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '--url')
-      return
-      ;;
-    '--watch')
-      return
-      ;;
-    '--min-index')
-      return
-      ;;
-  esac
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `device` subcommand.
-function _picocli_vantage_device() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-
-  local commands="forget move"
-  local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts=""
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `ports` subcommand.
-function _picocli_vantage_ports() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'--json' '--counters' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--watch' '--min-index'"
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '--url')
-      return
-      ;;
-    '--watch')
-      return
-      ;;
-    '--min-index')
-      return
-      ;;
-  esac
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
 # Generates completions for the options and subcommands of the `alarms` subcommand.
 function _picocli_vantage_alarms() {
   # Get completion data
@@ -768,8 +549,8 @@ function _picocli_vantage_alarms() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `links` subcommand.
-function _picocli_vantage_links() {
+# Generates completions for the options and subcommands of the `apps` subcommand.
+function _picocli_vantage_apps() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
@@ -801,41 +582,8 @@ function _picocli_vantage_links() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `hosts` subcommand.
-function _picocli_vantage_hosts() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--watch' '--min-index'"
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '--url')
-      return
-      ;;
-    '--watch')
-      return
-      ;;
-    '--min-index')
-      return
-      ;;
-  esac
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `topology` subcommand.
-function _picocli_vantage_topology() {
+# Generates completions for the options and subcommands of the `devices` subcommand.
+function _picocli_vantage_devices() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
@@ -906,24 +654,6 @@ function _picocli_vantage_flows() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `flow` subcommand.
-function _picocli_vantage_flow() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-
-  local commands="add remove"
-  local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts=""
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
 # Generates completions for the options and subcommands of the `groups` subcommand.
 function _picocli_vantage_groups() {
   # Get completion data
@@ -957,8 +687,8 @@ function _picocli_vantage_groups() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `meters` subcommand.
-function _picocli_vantage_meters() {
+# Generates completions for the options and subcommands of the `hosts` subcommand.
+function _picocli_vantage_hosts() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
@@ -1023,26 +753,8 @@ function _picocli_vantage_intents() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `intent` subcommand.
-function _picocli_vantage_intent() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-
-  local commands="add remove show"
-  local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts=""
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `apps` subcommand.
-function _picocli_vantage_apps() {
+# Generates completions for the options and subcommands of the `links` subcommand.
+function _picocli_vantage_links() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
@@ -1064,6 +776,294 @@ function _picocli_vantage_apps() {
       return
       ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `meters` subcommand.
+function _picocli_vantage_meters() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `partitions` subcommand.
+function _picocli_vantage_partitions() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `ports` subcommand.
+function _picocli_vantage_ports() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--counters' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `replicas` subcommand.
+function _picocli_vantage_replicas() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `topology` subcommand.
+function _picocli_vantage_topology() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `replica` subcommand.
+function _picocli_vantage_replica() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="drain undrain"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `leader` subcommand.
+function _picocli_vantage_leader() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="transfer"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `seer` subcommand.
+function _picocli_vantage_seer() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands="explain status strategy"
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `device` subcommand.
+function _picocli_vantage_device() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="forget move"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `flow` subcommand.
+function _picocli_vantage_flow() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="add remove"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `intent` subcommand.
+function _picocli_vantage_intent() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="add remove show"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
@@ -1451,7 +1451,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster replicas replica partitions leader seer devices device ports alarms links hosts topology flows flow groups meters intents intent apps app events doctor completion demo docs bench evaluate experiment hunt places wan"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app events doctor completion demo docs bench evaluate experiment hunt places wan"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 

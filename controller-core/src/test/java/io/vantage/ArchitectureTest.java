@@ -21,15 +21,20 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_ENGINE_FREE_OF_THE_NETWORK =
-      mayUse("cluster.atomix..", "cluster", "cluster.transport");
+      mayUse("cluster.raft..", "cluster", "cluster.codec", "cluster.transport");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_WORKAROUNDS_BELOW_WHAT_USES_THEM =
-      mayUse("cluster.atomix.engine", "cluster", "cluster.transport", "cluster.atomix.storage");
+      mayUse(
+          "cluster.raft.engine",
+          "cluster",
+          "cluster.codec",
+          "cluster.transport",
+          "cluster.raft.storage");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_FILES_OF_THE_ENGINE_APART =
-      mayUse("cluster.atomix.storage", "cluster");
+      mayUse("cluster.raft.storage", "cluster");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_SOUTHBOUND_PORT_TO_THE_MODEL =
@@ -49,13 +54,21 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SHOULD_DISPATCH_WITHOUT_THE_ENGINE =
-      mayUse("dispatch", "model..", "cluster", "network", "path", "northbound", "southbound");
+      mayUse(
+          "runtime",
+          "model..",
+          "cluster",
+          "cluster.codec",
+          "network",
+          "path",
+          "northbound",
+          "southbound");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_ATOMIX_AND_KRYO_BELOW_THE_CLUSTER =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.vantage.cluster.atomix..", "io.vantage.cluster.codec")
+          .resideOutsideOfPackages("io.vantage.cluster.raft..", "io.vantage.cluster.codec")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.atomix..", "com.esotericsoftware..");
@@ -112,6 +125,8 @@ class ArchitectureTest {
         .resideInAPackage("io.vantage." + name)
         .should()
         .onlyDependOnClassesThat(
-            resideInAnyPackage(allowed).or(not(resideInAPackage("io.vantage.."))));
+            resideInAnyPackage(allowed)
+                .or(resideInAPackage("io.vantage.concurrent"))
+                .or(not(resideInAPackage("io.vantage.."))));
   }
 }

@@ -15,9 +15,14 @@ public interface Cluster extends AutoCloseable {
   /** Returns all members, in the order of the configuration. */
   List<Replica> members();
 
+  /** Returns the IDs of all members, in the same order. */
+  default List<ReplicaId> ids() {
+    return members().stream().map(Replica::id).toList();
+  }
+
   /** Returns all members except this replica. */
   default List<ReplicaId> others() {
-    return members().stream().map(Replica::id).filter(id -> !id.equals(local())).toList();
+    return ids().stream().filter(id -> !id.equals(local())).toList();
   }
 
   /** Returns every partition, {@link PartitionId#SYSTEM} first. */

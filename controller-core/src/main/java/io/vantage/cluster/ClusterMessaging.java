@@ -10,9 +10,9 @@ public interface ClusterMessaging {
   interface Handler extends BiFunction<ReplicaId, byte[], CompletableFuture<byte[]>> {}
 
   /**
-   * Sends a request and completes with the response. Fails with {@link
-   * java.util.concurrent.TimeoutException} by the deadline, or sooner if the replica refuses the
-   * connection or has no handler.
+   * Sends a request to any replica, also this one, and completes with the response. Fails with
+   * {@link java.util.concurrent.TimeoutException} by the deadline, or sooner if the replica refuses
+   * the connection or has no handler.
    */
   CompletableFuture<byte[]> request(
       ReplicaId to, String subject, byte[] payload, Duration deadline);

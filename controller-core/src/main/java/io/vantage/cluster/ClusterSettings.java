@@ -40,6 +40,11 @@ public record ClusterSettings(
         dataPartitions);
   }
 
+  /** Returns the IDs of the members. */
+  public List<ReplicaId> ids() {
+    return members.stream().map(Replica::id).toList();
+  }
+
   /** Returns every partition, {@link PartitionId#SYSTEM} first. */
   public List<PartitionId> partitions() {
     return Stream.concat(
@@ -102,7 +107,7 @@ public record ClusterSettings(
   /**
    * Bounds on queues and files.
    *
-   * @param lanes parallel streams of proposals per partition and replica. Most of them are used
+   * @param queues parallel streams of proposals per partition and replica. Most of them are used
    *     only where responses take long. Updates proposed by one thread keep their order in the log
    * @param queuedUpdates updates that may wait or be in flight, per partition and replica
    * @param entryBytes largest log entry; an update must be {@link #UPDATE_OVERHEAD} bytes smaller
@@ -110,12 +115,12 @@ public record ClusterSettings(
    * @param compactBytes log size per partition at which the log is compacted into a snapshot
    */
   public record Limits(
-      int lanes, int queuedUpdates, int entryBytes, int segmentBytes, long compactBytes) {
+      int queues, int queuedUpdates, int entryBytes, int segmentBytes, long compactBytes) {
     /** Bytes of an entry that are not available to an update. */
     public static final int UPDATE_OVERHEAD = 1024;
 
     public Limits {
-      checkArgument(lanes >= 1 && lanes <= 64, "lanes must be 1..64, not %s", lanes);
+      checkArgument(queues >= 1 && queues <= 64, "queues must be 1..64, not %s", queues);
       checkArgument(queuedUpdates >= 1, "queued updates must be positive, not %s", queuedUpdates);
       checkArgument(
           entryBytes >= 4096 && entryBytes <= segmentBytes / 2,

@@ -24,6 +24,15 @@ public interface PartitionLog {
   boolean isSettledLeader();
 
   /**
+   * Returns whether this replica is the {@linkplain #isSettledLeader settled leader} in exactly
+   * this term. Ask it before acting on an earlier decision: the replica may have been deposed and
+   * elected again since.
+   */
+  default boolean leadsIn(long term) {
+    return isSettledLeader() && leadership().term() == term; // in this order: terms only grow
+  }
+
+  /**
    * Registers a leadership listener. It is called with the current leadership first, then after
    * every change and once a new leader has settled, always with the latest value. Calls are made in
    * order on the partition's thread; the listener must not block.

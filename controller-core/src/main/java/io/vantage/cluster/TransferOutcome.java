@@ -27,6 +27,8 @@ public sealed interface TransferOutcome {
     TRANSFER_IN_PROGRESS,
     TARGET_REFUSED,
     OTHER_LEADER,
-    TIMEOUT
+    TIMEOUT,
+    /** Whoever asked may not move this leader, for example an elector that was replaced. */
+    REQUEST_REFUSED
   }
 }

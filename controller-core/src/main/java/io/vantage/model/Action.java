@@ -1,5 +1,7 @@
 package io.vantage.model;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 /**
  * An action on matching packets, applied in list order (OpenFlow 1.3, section A.2.5). Those with at
  * most one number have a row in {@link ActionType}, too.
@@ -25,10 +27,10 @@ public sealed interface Action {
 
   /** Sends the packet to a group. Not supported by OpenFlow 1.0. */
   record ToGroup(int group) implements Action {
+    private static final long MAX = 0xffffff00L;
+
     public ToGroup {
-      if (Integer.compareUnsigned(group, 0xffffff00) > 0) {
-        throw new IllegalArgumentException("group numbers end at " + 0xffffff00L);
-      }
+      checkArgument(Integer.toUnsignedLong(group) <= MAX, "group numbers end at %s", MAX);
     }
   }
 
@@ -38,9 +40,8 @@ public sealed interface Action {
   /** Adds a VLAN tag of this Ethernet type, {@code 0x8100} or {@code 0x88a8}. */
   record PushVlan(int etherType) implements Action {
     public PushVlan {
-      if (etherType != 0x8100 && etherType != 0x88a8) {
-        throw new IllegalArgumentException("the type must be 0x8100 or 0x88a8");
-      }
+      checkArgument(
+          etherType == 0x8100 || etherType == 0x88a8, "the type must be 0x8100 or 0x88a8");
     }
   }
 

@@ -105,8 +105,7 @@ public record FlowRule(
     }
 
     public Builder match(MatchField... fields) {
-      match = Match.of(fields);
-      return this;
+      return match(Match.of(fields));
     }
 
     public Builder match(Match value) {
@@ -115,8 +114,7 @@ public record FlowRule(
     }
 
     public Builder actions(Action... value) {
-      actions = List.of(value);
-      return this;
+      return actions(List.of(value));
     }
 
     public Builder actions(List<Action> value) {

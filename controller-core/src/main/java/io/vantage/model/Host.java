@@ -27,6 +27,9 @@ public record Host(
    * the same on every replica.
    */
   public Host and(Set<InetAddress> others) {
+    if (addresses.containsAll(others)) {
+      return this; // the usual case, on the apply thread
+    }
     Stream<InetAddress> added =
         Sets.difference(others, addresses).stream()
             .sorted(Comparator.comparing(InetAddress::getHostAddress))

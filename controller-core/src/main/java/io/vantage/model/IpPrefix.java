@@ -1,5 +1,7 @@
 package io.vantage.model;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.net.InetAddresses;
 import java.math.BigInteger;
 import java.net.Inet4Address;
@@ -53,9 +55,7 @@ public record IpPrefix(InetAddress address, int length) {
    */
   public static IpPrefix parse(String text) {
     String[] parts = text.split("/", 2);
-    if (!InetAddresses.isInetAddress(parts[0])) {
-      throw new IllegalArgumentException("'" + parts[0] + "' is not an IP address");
-    }
+    checkArgument(InetAddresses.isInetAddress(parts[0]), "'%s' is not an IP address", parts[0]);
     InetAddress address = InetAddresses.forString(parts[0]);
     if (parts.length == 1) {
       return of(address);

@@ -1,5 +1,7 @@
 package io.vantage.model;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.primitives.Longs;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -25,10 +27,8 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
    * @throws IllegalArgumentException if the text is not a MAC address
    */
   public static MacAddress parse(String text) {
-    if (!TEXT.matcher(text).matches()) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a MAC address; write 00:11:22:33:44:55");
-    }
+    checkArgument(
+        TEXT.matcher(text).matches(), "'%s' is not a MAC address; write 00:11:22:33:44:55", text);
     long value = 0;
     for (String octet : text.split("[:-]", 6)) {
       value = value << 8 | Integer.parseInt(octet, 16);

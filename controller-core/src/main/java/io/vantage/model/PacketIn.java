@@ -17,6 +17,11 @@ public record PacketIn(
   public static final int NO_MATCH = 0;
   public static final int ACTION = 1;
 
+  /** Returns this packet for use on another connection, where its buffer is unknown. */
+  public PacketIn withoutBuffer() {
+    return new PacketIn(device, inPort, NO_BUFFER, reason, table, cookie, data);
+  }
+
   public ConnectPoint receivedAt() {
     return new ConnectPoint(device, inPort);
   }

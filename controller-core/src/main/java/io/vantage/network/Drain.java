@@ -3,7 +3,6 @@ package io.vantage.network;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
@@ -92,8 +91,7 @@ public final class Drain {
     return change(
         network,
         record -> {
-          if (cluster.members().stream()
-              .map(Replica::id)
+          if (cluster.ids().stream()
               .allMatch(id -> id.equals(replica) || record.drained.contains(id))) {
             throw new CommandRejectedException(
                 "cannot drain %s: %s"
@@ -149,7 +147,7 @@ public final class Drain {
   /** Returns the members that may lead. */
   public static List<ReplicaId> mayLead(Cluster cluster, NetworkView view) {
     Set<ReplicaId> drained = record(view).drained;
-    return cluster.members().stream().map(Replica::id).filter(id -> !drained.contains(id)).toList();
+    return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
   }
 
   private void leaveSystemIfStale() {

@@ -39,7 +39,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The whole state of one partition, and the rules by which commands change it. */
@@ -285,7 +284,7 @@ final class PartitionState {
         put(new Frozen(freeze.device(), freeze.move(), generation));
       } else {
         boolean done = now instanceof Frozen && now.move() == freeze.move();
-        check(freeze, done, () -> "it is at " + now.move());
+        check(freeze, done, "it is at " + now.move());
       }
     }
 
@@ -293,7 +292,7 @@ final class PartitionState {
       MigrationState now = of(stage.device());
       if (now instanceof Staged staged && staged.move() == stage.move()) {
         int expected = staged.parts().size();
-        check(stage, stage.attempt() >= staged.attempt(), () -> "it is at " + now.move());
+        check(stage, stage.attempt() >= staged.attempt(), "it is at " + now.move());
         if (stage.attempt() == staged.attempt() && stage.part() <= expected) {
           if (stage.part() == expected) {
             put(staged.plus(stage));
@@ -301,9 +300,9 @@ final class PartitionState {
           return;
         }
       } else {
-        check(stage, stage.move() > now.move(), () -> "it is at " + now.move());
+        check(stage, stage.move() > now.move(), "it is at " + now.move());
       }
-      check(stage, stage.part() == 0, () -> "its first part is missing");
+      check(stage, stage.part() == 0, "its first part is missing");
       put(first(stage));
     }
 
@@ -316,7 +315,7 @@ final class PartitionState {
         put(new Held(device, activate.move()));
       } else {
         boolean done = now instanceof Held && now.move() == activate.move();
-        check(activate, done || now.move() > activate.move(), () -> "it is not all here");
+        check(activate, done || now.move() > activate.move(), "it is not all here");
       }
     }
 
@@ -328,7 +327,7 @@ final class PartitionState {
         forgetDesired(release.device()); // without events: the switch is now in another partition
         topology.drop(release.device());
       } else {
-        check(release, now.move() >= release.move(), () -> "it was never frozen");
+        check(release, now.move() >= release.move(), "it was never frozen");
       }
     }
 
@@ -341,11 +340,11 @@ final class PartitionState {
       }
     }
 
-    private static void check(ForMove step, boolean isInTime, Supplier<String> why) {
+    private static void check(ForMove step, boolean isInTime, String why) {
       if (!isInTime) {
         throw new CommandRejectedException(
             "%s of move %d comes at the wrong time for switch %s: %s"
-                .formatted(step.getClass().getSimpleName(), step.move(), step.device(), why.get()));
+                .formatted(step.getClass().getSimpleName(), step.move(), step.device(), why));
       }
     }
   }

@@ -4,8 +4,6 @@ import io.vantage.cluster.PartitionId;
 
 /** Thrown if the item to be changed did not have the expected version; nothing was changed. */
 public final class StaleVersionException extends CommandRejectedException {
-  private static final long serialVersionUID = 1L;
-
   private final transient Receipt refusal;
 
   /** Creates the exception for the state machine itself, which has nothing to wait for. */

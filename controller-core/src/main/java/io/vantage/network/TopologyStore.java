@@ -13,6 +13,7 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.network.NetworkEvent.Change;
+import io.vantage.network.NetworkEvent.PortChanged;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -93,10 +94,10 @@ final class TopologyStore {
     rejectUnless(!old.device().connected(), "switch %s is connected and cannot be removed", id);
     devices.remove(id);
     changes.placeChanges.incrementAndGet();
-    old.links().forEach(link -> tell(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
+    old.links().forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
     removeHosts(host -> host.location().device().equals(id));
-    old.ports().values().forEach(p -> tell(new NetworkEvent.PortChanged(Change.REMOVED, p)));
-    tell(new NetworkEvent.DeviceChanged(Change.REMOVED, old.device()));
+    old.ports().values().forEach(p -> events.accept(new PortChanged(Change.REMOVED, p)));
+    events.accept(new NetworkEvent.DeviceChanged(Change.REMOVED, old.device()));
   }
 
   void updatePort(Port port) {
@@ -168,7 +169,7 @@ final class TopologyStore {
     if (!host.equals(old)) {
       changes.hostChanges.incrementAndGet();
       ConnectPoint before = old == null ? host.location() : old.location();
-      tell(new NetworkEvent.HostChanged(Change.PUT, host, before));
+      events.accept(new NetworkEvent.HostChanged(Change.PUT, host, before));
     }
   }
 
@@ -239,13 +240,13 @@ final class TopologyStore {
     devices.put(device.id(), now);
     changes.placeChanges.incrementAndGet();
     if (!old.device().equals(device)) {
-      tell(new NetworkEvent.DeviceChanged(Change.PUT, device));
+      events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
     }
     difference(old.links(), now.links())
-        .forEach(link -> tell(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
+        .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
     tellPorts(old.ports(), now.ports(), places);
     difference(now.links(), old.links())
-        .forEach(link -> tell(new NetworkEvent.LinkChanged(Change.PUT, link)));
+        .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.PUT, link)));
   }
 
   /** Returns whether a port is up and no other than before, unlike in a restarted emulation. */
@@ -259,9 +260,9 @@ final class TopologyStore {
       Port before = old.get(place);
       Port port = now.get(place);
       if (port == null && before != null) {
-        tell(new NetworkEvent.PortChanged(Change.REMOVED, before));
+        events.accept(new PortChanged(Change.REMOVED, before));
       } else if (port != null && !port.equals(before)) {
-        tell(new NetworkEvent.PortChanged(Change.PUT, port));
+        events.accept(new PortChanged(Change.PUT, port));
       }
     }
   }
@@ -274,10 +275,6 @@ final class TopologyStore {
   private void forget(Host host) {
     hosts.remove(HostKey.of(host));
     changes.hostChanges.incrementAndGet();
-    tell(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
-  }
-
-  private void tell(NetworkEvent event) {
-    events.accept(event);
+    events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
   }
 }

@@ -41,6 +41,6 @@ class ClusterSettingsTest {
     assertThatThrownBy(() -> TestSettings.lan(R1, MEMBERS, Path.of("x")).withCompactBytes(10))
         .hasMessageContaining("below the segment size");
     assertThatThrownBy(() -> new ClusterSettings.Limits(0, 1, 4096, 8192, 8192))
-        .hasMessageContaining("lanes must be 1..64, not 0");
+        .hasMessageContaining("queues must be 1..64, not 0");
   }
 }

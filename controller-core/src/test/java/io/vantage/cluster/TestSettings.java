@@ -35,7 +35,7 @@ public record TestSettings(ClusterSettings given) {
   public TestSettings withCompactBytes(long bytes) {
     Limits now = given.limits();
     return withLimits(
-        new Limits(now.lanes(), now.queuedUpdates(), now.entryBytes(), now.segmentBytes(), bytes));
+        new Limits(now.queues(), now.queuedUpdates(), now.entryBytes(), now.segmentBytes(), bytes));
   }
 
   public Timing timing() {

@@ -2,10 +2,6 @@ package io.vantage.kit;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.VirtualTime;
-import io.vantage.dispatch.Apps;
-import io.vantage.dispatch.Dispatcher;
-import io.vantage.dispatch.PortKnowledge;
-import io.vantage.dispatch.TimeSource;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -23,6 +19,10 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
 import io.vantage.path.Paths;
+import io.vantage.runtime.Apps;
+import io.vantage.runtime.Dispatcher;
+import io.vantage.runtime.PortKnowledge;
+import io.vantage.runtime.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -163,7 +163,8 @@ public final class Fabric implements AutoCloseable {
 
   /** Tells of mastership (again). */
   public void master(long number) {
-    dispatcher.mastered(switches.get(new DatapathId(number)));
+    DatapathId id = new DatapathId(number);
+    dispatcher.mastered(switches.get(id), network.leadership(id));
   }
 
   /**

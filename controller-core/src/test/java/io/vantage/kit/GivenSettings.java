@@ -1,6 +1,6 @@
 package io.vantage.kit;
 
-import io.vantage.dispatch.AppSettingsReader;
+import io.vantage.runtime.AppSettingsReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -8,7 +8,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TestSettings;
-import io.vantage.cluster.atomix.AtomixCluster;
+import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;

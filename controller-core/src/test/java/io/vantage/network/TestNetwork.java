@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
@@ -51,6 +52,11 @@ public record TestNetwork(SingleReplicaCluster cluster, LocalView view, Replicat
         throw new AssertionError(command + " did not commit", e);
       }
     }
+  }
+
+  /** Returns the present leadership of a switch's partition. */
+  public Leadership leadership(DatapathId device) {
+    return cluster().partition(view().partitionOf(device).orElseThrow()).leadership();
   }
 
   /** Assigns an OpenFlow 1.3 switch to a partition and connects it, with ports 1 to {@code n}. */

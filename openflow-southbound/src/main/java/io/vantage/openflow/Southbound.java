@@ -12,6 +12,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.network.Assignment;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
@@ -47,7 +48,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   final Network network;
-  final Consumer<SwitchChannel> mastered;
+  final BiConsumer<SwitchChannel, Leadership> mastered;
   final Consumer<SwitchChannel> unmastered;
   final Clock clock;
   final Mastership mastership;
@@ -56,7 +57,11 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private final Cluster cluster;
   private final NetworkView view;
   private final BiConsumer<SwitchChannel, PacketIn> packets;
-  private final LinkDiscovery discovery;
+  private final Consumer<DatapathId> counted;
+
+  /** Knows which ports have settled. */
+  public final LinkDiscovery discovery;
+
   private final Reach reach;
   private final ConnectionKeeper connections;
   private final SwitchLoop timers;
@@ -72,35 +77,43 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    *     switch, whether or not this replica is the switch's master; where every replica gets a copy
    *     (OpenFlow 1.0, switches without slaves, and any switch before it has a partition), one of
    *     them passes it on, but all do while no leader is known, since any may be the next
-   * @param mastered called when this replica has become the master of a switch; must not block
+   * @param counted gets the switch of each of these packets
+   * @param mastered called when this replica has become the master of a switch, with the leadership
+   *     that the switch has confirmed; must not block
    * @param unmastered called when this replica is no longer the master of a switch on this
    *     connection, or not yet again in a new term; must not block
    * @param timers for what concerns all switches; a single thread
    * @param random spreads the measurements of round-trip times
+   * @param echoInterval between two measurements of a switch; longer if there are so many switches
+   *     that this would exceed 1,000 a second
+   * @param assignment how a new switch gets its partition
    */
   public Southbound(
       Cluster cluster,
       Network network,
       LinkDiscovery discovery,
       BiConsumer<SwitchChannel, PacketIn> packets,
-      Consumer<SwitchChannel> mastered,
+      Consumer<DatapathId> counted,
+      BiConsumer<SwitchChannel, Leadership> mastered,
       Consumer<SwitchChannel> unmastered,
       ScheduledExecutorService timers,
       Clock clock,
       RandomGenerator random,
-      SouthboundOptions options) {
+      Duration echoInterval,
+      Assignment assignment) {
     this.cluster = cluster;
     this.network = network;
     this.view = network.view();
     this.discovery = discovery;
     this.packets = packets;
+    this.counted = counted;
     this.mastered = mastered;
     this.unmastered = unmastered;
     this.clock = clock;
     this.timers = new SwitchLoop(timers, "all switches");
     this.reach = new Reach(cluster, this.timers, this::reconsider, this::connectedElsewhere);
-    this.rtt = new SwitchRtt(options.echoInterval(), random, reach, sessions::size);
-    this.mastership = new Mastership(cluster, view, options.assignment(), reach);
+    this.rtt = new SwitchRtt(echoInterval, random, reach, sessions::size);
+    this.mastership = new Mastership(cluster, view, assignment, reach);
     this.connections =
         new ConnectionKeeper(
             network,
@@ -147,11 +160,6 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     return Optional.ofNullable(sessions.get(device));
   }
 
-  /** Returns link discovery: which ports have settled. */
-  public LinkDiscovery discovery() {
-    return discovery;
-  }
-
   /** Returns which replicas have their own connection to which switch, and their round trips. */
   public Reach reach() {
     return reach;
@@ -187,6 +195,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (EthernetHeader.isDiscovery(packet.data())) {
       with(channel, session -> session.discovery.packetIn(packet));
     } else if (isOurs(channel)) {
+      counted.accept(channel.device());
       packets.accept(channel, packet);
     }
   }
@@ -194,11 +203,14 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   /** Returns whether to pass on packets from the switch. */
   private boolean isOurs(SwitchChannel channel) {
     DatapathId device = channel.device();
+    SwitchSession session = sessions.get(device);
+    if (session != null && session.role.isSoleReceiver()) {
+      return true;
+    }
     ReplicaId local = cluster.local();
     if (view.partitionOf(device).isEmpty()) {
       return reach.of(device).stream().findFirst().equals(Optional.of(local));
     }
-    SwitchSession session = sessions.get(device);
     return session != null
         && (!session.role.isWithoutSlaves() || leaderOf(device).orElse(local).equals(local));
   }

@@ -1,5 +1,6 @@
 package io.vantage.openflow;
 
+import io.vantage.cluster.Leadership;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
@@ -42,7 +43,7 @@ final class SwitchSession {
     this.reporter = new DeviceReporter(context, device, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer);
-    this.discovery = new SwitchDiscovery(context, shared.discovery(), shared::isServed);
+    this.discovery = new SwitchDiscovery(context, shared.discovery, shared::isServed);
     shared.rtt.watch(context);
   }
 
@@ -97,13 +98,13 @@ final class SwitchSession {
     discovery.portRemoved(number);
   }
 
-  private void mastered() {
+  private void mastered(Leadership confirmed) {
     context.setMaster(true);
     clearEphemeralRules();
     reporter.start();
     reconciler.start();
     discovery.start(reporter.ports());
-    shared.mastered.accept(channel);
+    shared.mastered.accept(channel, confirmed);
   }
 
   /** Removes those of earlier masterships, before anything else is sent, so that new ones stay. */

@@ -221,7 +221,7 @@ class DiscoveryTest {
   @Test
   void shouldTakeNoPortOfALinkForAnEdgeWhenClocksAreFarApart() {
     SimulatedSwitch a = pair().get(0);
-    LinkDiscovery discovery = scenario.replica(1).discovery();
+    LinkDiscovery discovery = scenario.replica(1).discovery;
     scenario.setClock(2, Duration.ofMinutes(1));
     scenario.pass(Duration.ofMinutes(1));
     assertThat(links(1)).hasSize(2);
@@ -286,8 +286,8 @@ class DiscoveryTest {
     for (int i = 0; i < 600; i++) {
       scenario.pass(Duration.ofMillis(10));
       boolean both =
-          scenario.replica(1).discovery().isSettled(a.at(2))
-              && scenario.replica(2).discovery().isSettled(b.at(2));
+          scenario.replica(1).discovery.isSettled(a.at(2))
+              && scenario.replica(2).discovery.isSettled(b.at(2));
       assertThat(both && links(1).size() == 2).as("after %d ms", 10 * i).isFalse();
     }
     assertThat(links(1)).hasSize(4);
@@ -296,18 +296,18 @@ class DiscoveryTest {
   @Test
   void shouldSettleAPortAboutASecondAfterItCameUp() {
     SimulatedSwitch device = scenario.settledSwitch(1, 2);
-    assertThat(scenario.replica(1).discovery().isSettled(device.at(1))).isFalse();
-    scenario.until(() -> scenario.replica(1).discovery().isSettled(device.at(1)));
+    assertThat(scenario.replica(1).discovery.isSettled(device.at(1))).isFalse();
+    scenario.until(() -> scenario.replica(1).discovery.isSettled(device.at(1)));
 
     device.setPort(1, false);
     scenario.pass(Duration.ofMillis(10));
-    assertThat(scenario.replica(1).discovery().isSettled(device.at(1))).isFalse();
-    assertThat(scenario.replica(2).discovery().isSettled(device.at(2))).isFalse();
+    assertThat(scenario.replica(1).discovery.isSettled(device.at(1))).isFalse();
+    assertThat(scenario.replica(2).discovery.isSettled(device.at(2))).isFalse();
 
     scenario.cluster().elect(scenario.partitionOf(device), 2);
     scenario.pass(Duration.ofMillis(10));
-    assertThat(scenario.replica(2).discovery().isSettled(device.at(2))).isTrue();
-    assertThat(scenario.replica(1).discovery().isSettled(device.at(2))).isFalse();
+    assertThat(scenario.replica(2).discovery.isSettled(device.at(2))).isTrue();
+    assertThat(scenario.replica(1).discovery.isSettled(device.at(2))).isFalse();
   }
 
   @Test
@@ -318,9 +318,9 @@ class DiscoveryTest {
     scenario.cluster().elect(scenario.partitionOf(device), 2);
     scenario.pass(Duration.ofMillis(500));
     assertThat(scenario.masters(device)).containsExactly(2);
-    assertThat(scenario.replica(2).discovery().isSettled(device.at(1))).isFalse();
+    assertThat(scenario.replica(2).discovery.isSettled(device.at(1))).isFalse();
 
-    scenario.until(() -> scenario.replica(2).discovery().isSettled(device.at(1)));
+    scenario.until(() -> scenario.replica(2).discovery.isSettled(device.at(1)));
   }
 
   @Test
@@ -337,9 +337,9 @@ class DiscoveryTest {
     scenario.cluster().elect(PartitionId.SYSTEM, 1);
     scenario.until(() -> !probes.isEmpty());
     scenario.pass(Duration.ofMillis(990));
-    assertThat(scenario.replica(1).discovery().isSettled(device.at(1))).isFalse();
+    assertThat(scenario.replica(1).discovery.isSettled(device.at(1))).isFalse();
 
-    scenario.until(() -> scenario.replica(1).discovery().isSettled(device.at(1)));
+    scenario.until(() -> scenario.replica(1).discovery.isSettled(device.at(1)));
   }
 
   @Test

@@ -243,7 +243,7 @@ class FlowTest {
   }
 
   @Test
-  void shouldProgramTenThousandRulesWithinTheLane() {
+  void shouldProgramTenThousandRulesWithinTheQueue() {
     SimulatedChannel master =
         (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
     scenario.desire(
@@ -253,7 +253,7 @@ class FlowTest {
     device.deleteAllFlows();
     scenario.until(() -> device.flows().size() == 10_000 + BASE_RULES);
 
-    assertThat(master.mostOnTheWay()).isLessThanOrEqualTo(SimulatedChannel.LANE);
+    assertThat(master.mostOnTheWay()).isLessThanOrEqualTo(SimulatedChannel.QUEUE);
     scenario.pass(Duration.ofSeconds(6));
     assertThat(scenario.replica(1).rulesOn(device.id()).orElseThrow()).hasSize(10_000 + BASE_RULES);
   }

@@ -15,7 +15,7 @@ class SouthboundRulesTest {
   static final ArchRule OPENFLOWJAVA_STAYS_IN_THE_CODEC =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.vantage.openflow.codec")
+          .resideOutsideOfPackage("io.vantage.openflow.protocol")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.opendaylight..");
@@ -24,7 +24,7 @@ class SouthboundRulesTest {
   static final ArchRule THE_CODEC_KNOWS_NO_CONNECTIONS =
       noClasses()
           .that()
-          .resideInAPackage("io.vantage.openflow.codec")
+          .resideInAPackage("io.vantage.openflow.protocol")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.vantage.openflow.connection");

@@ -5,28 +5,26 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.Replica;
-import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.StateMachine;
-import io.vantage.cluster.atomix.AtomixCluster;
+import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
-import io.vantage.dispatch.Dispatcher;
-import io.vantage.dispatch.TimeSource;
+import io.vantage.concurrent.Async;
 import io.vantage.network.Drain;
 import io.vantage.network.LocalView;
 import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
 import io.vantage.network.ReplicatedNetwork;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.SouthboundOptions;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.path.Paths;
-import io.vantage.seer.elector.MachineLoad;
-import io.vantage.seer.elector.RequestCounters;
+import io.vantage.runtime.Dispatcher;
+import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.Strategies;
+import io.vantage.seer.measurement.MachineLoad;
+import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
@@ -36,9 +34,7 @@ import io.vantage.server.rest.RecentEvents;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -85,9 +81,7 @@ public final class Controller implements AutoCloseable {
   private final Southbound southbound;
   private final Seer seer;
   final AppControl apps;
-  private final ScheduledExecutorService timers =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> Dispatcher.daemon("southbound-timers", task));
+  private final ScheduledExecutorService timers = Async.thread("southbound-timers");
   private final MoveDriver moves;
   private final Drain drain;
   private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
@@ -127,17 +121,16 @@ public final class Controller implements AutoCloseable {
             cluster,
             network,
             discovery,
-            (channel, packet) -> {
-              traffic.packetIn(channel.device());
-              dispatcher.packetIn(channel, packet);
-            },
+            dispatcher::packetIn,
+            traffic.packetInCounter(),
             dispatcher::mastered,
             dispatcher::unmastered,
             timers,
             clock,
             random,
-            new SouthboundOptions(settings.openflow().echoInterval(), settings.assignment()));
-    List<ReplicaId> replicas = settings.members().stream().map(Replica::id).toList();
+            settings.openflow().echoInterval(),
+            settings.assignment());
+
     this.seer =
         new Seer(
             cluster,
@@ -147,7 +140,7 @@ public final class Controller implements AutoCloseable {
             settings.seer(),
             name ->
                 Strategies.named(
-                    name, replicas, settings.seer().vantage(), new SecureRandom().nextLong()));
+                    name, cluster.ids(), settings.seer().vantage(), new SecureRandom().nextLong()));
     southbound.reach().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new MoveDriver(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, plain, settings.seer().transferTimeout());

@@ -1,12 +1,13 @@
 package io.vantage.server;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.Replica;
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.openflow.Southbound;
@@ -90,9 +91,8 @@ public final class Node implements AutoCloseable {
   private static OpenFlowSettings openflow(NodeSettings settings) {
     InetSocketAddress address =
         new InetSocketAddress(settings.openflow().bind(), settings.openflow().port());
-    if (address.isUnresolved()) {
-      throw new IllegalStateException("openflow.bind: unknown host " + settings.openflow().bind());
-    }
+    checkState(
+        !address.isUnresolved(), "openflow.bind: unknown host %s", settings.openflow().bind());
     return OpenFlowSettings.of(
         address,
         settings.openflow().maxConnections(),
@@ -136,7 +136,7 @@ public final class Node implements AutoCloseable {
 
   /** Closes the node, or gives up after a while so that the process can end. */
   private void stop() {
-    Thread closing = Dispatcher.daemon("stop-node", this::close);
+    Thread closing = Async.daemon("stop-node", this::close);
     closing.start();
     Uninterruptibles.joinUninterruptibly(closing, STOP_DEADLINE);
     if (closing.isAlive()) {
@@ -154,7 +154,7 @@ public final class Node implements AutoCloseable {
     LOG.info(
         "replica {} of {}, data partitions: {}, data in {}",
         settings.replica(),
-        settings.members().stream().map(Replica::id).toList(),
+        controller.cluster().ids(),
         settings.partitions(),
         settings.dataDirectory());
     try {

@@ -6,8 +6,6 @@ package io.vantage.simulator;
  * Replacements}.
  */
 public final class NotSimulatedError extends Error {
-  private static final long serialVersionUID = 1;
-
   NotSimulatedError(String what) {
     super(what + " is not simulated");
   }

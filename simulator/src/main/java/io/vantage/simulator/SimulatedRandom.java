@@ -4,8 +4,6 @@ import java.util.Random;
 
 /** A {@code Random} that gets its seed from the simulation, if created in one. */
 public final class SimulatedRandom extends Random {
-  private static final long serialVersionUID = 1;
-
   public SimulatedRandom() {
     super(Replacements.seed());
   }

@@ -6,8 +6,6 @@ import java.util.SplittableRandom;
 
 /** A {@code SecureRandom} that is predictable in a simulation. */
 public final class SimulatedSecureRandom extends SecureRandom {
-  private static final long serialVersionUID = 1;
-
   private final transient Optional<SplittableRandom> simulated =
       Simulation.current().map(simulation -> new SplittableRandom(Replacements.seed()));
 

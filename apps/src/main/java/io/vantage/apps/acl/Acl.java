@@ -1,5 +1,8 @@
 package io.vantage.apps.acl;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.auto.service.AutoService;
 import io.vantage.apps.fragments.FragmentRules;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
@@ -24,6 +27,7 @@ import java.util.Set;
  * <p>A switch with a single table cannot continue after an allow. There, only the denials before
  * the first allow are in force; the switch rejects that allow, which shows as failed.
  */
+@AutoService(App.class)
 public final class Acl implements App {
   /** Priority of the first rule: above manually added rules, below those that catch probes. */
   static final int FIRST_PRIORITY = 30_000;
@@ -43,9 +47,10 @@ public final class Acl implements App {
 
     public Settings {
       PolicyLine.each("rules", rules, MAX_RULES, AccessRule::parse);
-      if (!EDGE.equals(switches) && !ALL.equals(switches)) {
-        throw new IllegalArgumentException("switches: must be edge or all, not " + switches);
-      }
+      checkArgument(
+          EDGE.equals(switches) || ALL.equals(switches),
+          "switches: must be edge or all, not %s",
+          switches);
       rules = List.copyOf(rules);
     }
   }
@@ -60,9 +65,8 @@ public final class Acl implements App {
     static AccessRule parse(String text) {
       PolicyLine line = PolicyLine.parse(text, TrafficSelector.KEYS);
       String word = String.join(" ", line.words());
-      if (!word.equals("allow") && !word.equals("deny")) {
-        throw new IllegalArgumentException("must say allow or deny, not '" + word + "'");
-      }
+      checkArgument(
+          word.equals("allow") || word.equals("deny"), "must say allow or deny, not '%s'", word);
       return new AccessRule(word.equals("allow"), TrafficSelector.of(line).matches());
     }
   }

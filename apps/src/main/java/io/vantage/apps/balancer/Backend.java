@@ -1,5 +1,7 @@
 package io.vantage.apps.balancer;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -45,9 +47,7 @@ record Backend(InetAddress address, int weight) {
 
   private static InetAddress address(String text) {
     IpPrefix address = IpPrefix.parse(text);
-    if (!address.isV4() || !address.isHost()) {
-      throw new IllegalArgumentException("to must have IPv4 addresses, not " + text);
-    }
+    checkArgument(address.isV4() && address.isHost(), "to must have IPv4 addresses, not %s", text);
     return address.address();
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.apps.balancer;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
@@ -45,6 +46,7 @@ import java.util.function.Function;
  *
  * <p>A switch with a single table rejects the rules, which show as failed.
  */
+@AutoService(App.class)
 public final class Balancer implements App {
   /** MAC address of all virtual addresses, given to hosts that ask for one. */
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:42");

@@ -1,5 +1,7 @@
 package io.vantage.apps.balancer;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.model.IpPrefix;
@@ -75,10 +77,11 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
         throw new IllegalArgumentException(one.name + ": to must not contain a virtual address");
       }
       for (Service other : services.subList(0, i)) {
-        if (one.meets(other)) {
-          throw new IllegalArgumentException(
-              "%s and %s share the address or a host, and a port".formatted(one.name, other.name));
-        }
+        checkArgument(
+            !one.meets(other),
+            "%s and %s share the address or a host, and a port",
+            one.name,
+            other.name);
       }
     }
   }

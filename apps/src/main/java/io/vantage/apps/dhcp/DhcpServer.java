@@ -1,5 +1,6 @@
 package io.vantage.apps.dhcp;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  *
  * <p>Handles each packet on the event loop of its switch, without a lock.
  */
+@AutoService(App.class)
 public final class DhcpServer implements App {
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:44");
 
@@ -46,7 +48,7 @@ public final class DhcpServer implements App {
       return message.clientId();
     }
 
-    Optional<Long> wish() {
+    Optional<Long> requested() {
       return message.address(DhcpMessage.REQUESTED_ADDRESS).map(Address::number);
     }
 
@@ -159,7 +161,9 @@ public final class DhcpServer implements App {
       case REQUEST -> lease(request);
       case RELEASE -> request.current().ifPresent(mine -> leases.release(request.client(), mine));
       case DECLINE ->
-          request.wish().ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
+          request
+              .requested()
+              .ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
       case INFORM -> answer(request, Kind.ACK, Optional.empty());
       default -> {
         return false;
@@ -170,7 +174,8 @@ public final class DhcpServer implements App {
 
   private void offer(Request request) {
     leases
-        .offer(request.client(), request.wish(), request.pool(), other -> isUsed(other, request))
+        .offer(
+            request.client(), request.requested(), request.pool(), other -> isUsed(other, request))
         .ifPresent(address -> answer(request, Kind.OFFER, Optional.of(address)));
   }
 
@@ -181,7 +186,7 @@ public final class DhcpServer implements App {
             .address(DhcpMessage.SERVER)
             .filter(server -> Address.number(server) != request.pool().server())
             .isPresent();
-    Optional<Long> address = request.current().or(request::wish);
+    Optional<Long> address = request.current().or(request::requested);
     if (othersOffer || address.isEmpty()) {
       return;
     }

@@ -1,5 +1,7 @@
 package io.vantage.apps.dhcp;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.IpPrefix;
 import java.util.Arrays;
@@ -35,10 +37,9 @@ public record DhcpSettings(
   private static final int MAX_LEASE_SECONDS = 31 * 24 * 3600;
 
   public DhcpSettings {
-    if (Arrays.asList(subnet, first, last, server, router, dns).contains(null)) {
-      throw new IllegalArgumentException(
-          "subnet, first, last, server, router and dns must be strings, empty for none");
-    }
+    checkArgument(
+        !Arrays.asList(subnet, first, last, server, router, dns).contains(null),
+        "subnet, first, last, server, router and dns must be strings, empty for none");
     PolicyLine.requireWithin("leaseSeconds", leaseSeconds, MIN_LEASE_SECONDS, MAX_LEASE_SECONDS);
     var unused = pool(subnet, first, last, server, router, dns, leaseSeconds);
   }
@@ -57,10 +58,9 @@ public record DhcpSettings(
       String dns,
       int leaseSeconds) {
     if (subnet.isBlank()) {
-      if (Stream.of(first, last, server, router).anyMatch(text -> !text.isBlank())) {
-        throw new IllegalArgumentException(
-            "first, last, server and router need a subnet, such as subnet=10.0.0.0/24");
-      }
+      checkArgument(
+          Stream.of(first, last, server, router).allMatch(String::isBlank),
+          "first, last, server and router need a subnet, such as subnet=10.0.0.0/24");
       var unused = nameServers(dns);
       return Optional.empty();
     }
@@ -116,10 +116,8 @@ public record DhcpSettings(
             .filter(text -> !text.isBlank())
             .map(text -> Address.parse("dns", text))
             .toList();
-    if (servers.size() > MAX_DNS) {
-      throw new IllegalArgumentException(
-          "dns may name at most " + MAX_DNS + " servers, got " + dns);
-    }
+    checkArgument(
+        servers.size() <= MAX_DNS, "dns may name at most %s servers, got %s", MAX_DNS, dns);
     return servers;
   }
 }

@@ -51,13 +51,13 @@ final class Leases {
    * @param used whether a host has the address without a lease
    * @return empty if there is none
    */
-  Optional<Long> offer(String client, Optional<Long> wish, Pool pool, LongPredicate used) {
+  Optional<Long> offer(String client, Optional<Long> requested, Pool pool, LongPredicate used) {
     Optional<Long> known =
         leases.entrySet().stream()
             .filter(each -> each.getValue().isOf(client) && pool.contains(each.getKey()))
             .max(Comparator.comparingLong(each -> Math.abs(each.getValue().untilMillis())))
             .map(Map.Entry::getKey);
-    for (Optional<Long> first : List.of(known, wish)) {
+    for (Optional<Long> first : List.of(known, requested)) {
       if (first.filter(address -> offerTo(client, address, pool, used)).isPresent()) {
         return first;
       }

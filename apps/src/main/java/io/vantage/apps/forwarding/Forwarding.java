@@ -1,5 +1,6 @@
 package io.vantage.apps.forwarding;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
@@ -31,6 +32,7 @@ import java.util.concurrent.Semaphore;
  * so it is the fastest way and cannot miss one. The rules are committed next, in both directions,
  * and carry all later packets. Handles each packet on the event loop of its switch.
  */
+@AutoService(App.class)
 public final class Forwarding implements App {
   /** Above 0, that of the table-miss rule. */
   static final int PRIORITY = 10;

@@ -1,5 +1,6 @@
 package io.vantage.apps.fragments;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.model.Action;
@@ -18,6 +19,7 @@ import java.util.List;
  * that such a rule may concern go to the controller. It knows the ports from the first fragment,
  * and returns them to the first table of the switch with a {@link Label}.
  */
+@AutoService(App.class)
 public final class Fragments implements App {
   public static final String NAME = "fragments";
 

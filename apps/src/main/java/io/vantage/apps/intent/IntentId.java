@@ -1,5 +1,7 @@
 package io.vantage.apps.intent;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.Optional;
 
 /**
@@ -13,9 +15,7 @@ public record IntentId(int number) {
   private static final int GROUPS = 0x8000_0000;
 
   public IntentId {
-    if (number < 1 || number > MAX) {
-      throw new IllegalArgumentException("intent number " + number + " is not in 1.." + MAX);
-    }
+    checkArgument(number >= 1 && number <= MAX, "intent number %s is not in 1..%s", number, MAX);
   }
 
   /** Returns the id of the intent's group; it has at most one on a switch. */

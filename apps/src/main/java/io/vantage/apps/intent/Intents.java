@@ -1,5 +1,6 @@
 package io.vantage.apps.intent;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.Wakeup;
 import io.vantage.model.FlowState;
 import io.vantage.network.NetworkEvent;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * network changes. Instances on other replicas only watch whether they lead. All work is done on
  * the app's own thread, which events wake; events that arrive while it works are handled together.
  */
+@AutoService(App.class)
 public final class Intents implements App {
   /** Name of the map of intents, by the ids that their owners have chosen. */
   public static final String MAP = "intents";

@@ -1,5 +1,6 @@
 package io.vantage.apps.learningswitch;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.policy.Wakeup;
 import io.vantage.model.Action;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Handles each packet on the event loop of its switch, without a lock.
  */
+@AutoService(App.class)
 public final class LearningSwitch implements App {
   private static final int PRIORITY = 10;
   private static final int IDLE_TIMEOUT_SECONDS = 10;

@@ -1,5 +1,8 @@
 package io.vantage.apps.limits;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleReconciler;
@@ -27,6 +30,7 @@ import java.util.Optional;
  *
  * <p>A switch with a single table rejects the rules, which show as failed.
  */
+@AutoService(App.class)
 public final class Limits implements App {
   /** Meters from this id on belong to this app. */
   static final int FIRST_METER = 60_001;
@@ -72,10 +76,10 @@ public final class Limits implements App {
       int kbps = line.number("kbps", 1, MAX_KBPS).orElseThrow(PolicyLine.missing("kbps"));
       int burst = line.number("burst", 1, MAX_KBPS).orElse(0);
       Optional<IpPrefix> host = line.value("host").map(Limit::address);
-      if (host.isPresent() == TrafficSelector.isIn(line)) {
-        throw new IllegalArgumentException(
-            "must have either host or at least one of " + String.join(", ", TrafficSelector.KEYS));
-      }
+      checkArgument(
+          host.isPresent() != TrafficSelector.isIn(line),
+          "must have either host or at least one of %s",
+          String.join(", ", TrafficSelector.KEYS));
       List<Match> matches =
           host.map(Limits::ofHost).orElseGet(() -> TrafficSelector.of(line).matches());
       return new Limit(host, matches, kbps, burst);
@@ -83,9 +87,7 @@ public final class Limits implements App {
 
     private static IpPrefix address(String value) {
       IpPrefix address = IpPrefix.parse(value);
-      if (!address.isHost()) {
-        throw new IllegalArgumentException("host must be an address, not the prefix " + value);
-      }
+      checkArgument(address.isHost(), "host must be an address, not the prefix %s", value);
       return address;
     }
   }

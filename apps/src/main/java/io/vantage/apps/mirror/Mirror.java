@@ -1,5 +1,8 @@
 package io.vantage.apps.mirror;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleReconciler;
@@ -29,6 +32,7 @@ import java.util.stream.Stream;
  *
  * <p>A switch with a single table rejects the rules, which show as failed.
  */
+@AutoService(App.class)
 public final class Mirror implements App {
   /**
    * Not used by other policies: on a switch with a single table, rules with equal keys would
@@ -89,9 +93,7 @@ public final class Mirror implements App {
         throw new IllegalArgumentException(
             "must have port or at least one of " + String.join(", ", TrafficSelector.KEYS));
       }
-      if (port.equals(Optional.of(to))) {
-        throw new IllegalArgumentException("port and to must differ");
-      }
+      checkArgument(!port.equals(Optional.of(to)), "port and to must differ");
       return new Copies(device, port, matches, to);
     }
 

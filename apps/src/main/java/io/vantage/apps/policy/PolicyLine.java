@@ -1,5 +1,7 @@
 package io.vantage.apps.policy;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,19 +53,12 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
    */
   public static <T> List<T> each(
       String setting, List<String> lines, int max, Function<String, T> reader) {
-    if (lines == null) {
-      throw new IllegalArgumentException(setting + ": must be a list of strings");
-    }
-    if (lines.size() > max) {
-      throw new IllegalArgumentException(
-          setting + ": at most " + max + " lines, not " + lines.size());
-    }
+    checkArgument(lines != null, "%s: must be a list of strings", setting);
+    checkArgument(lines.size() <= max, "%s: at most %s lines, not %s", setting, max, lines.size());
     List<T> read = new ArrayList<>();
     for (String line : lines) {
       String place = setting + "[" + read.size() + "]";
-      if (line == null) {
-        throw new IllegalArgumentException(place + ": must be a string");
-      }
+      checkArgument(line != null, "%s: must be a string", place);
       try {
         read.add(reader.apply(line));
       } catch (IllegalArgumentException e) {
@@ -132,10 +127,8 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
 
   /** Rejects a number that is out of range. */
   public static void requireWithin(String setting, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          setting + " must be from " + min + " to " + max + ", got " + value);
-    }
+    checkArgument(
+        value >= min && value <= max, "%s must be from %s to %s, got %s", setting, min, max, value);
   }
 
   /** What to throw where a key must not be missing. */

@@ -103,15 +103,14 @@ public final class RuleReconciler {
   }
 
   private void keep(DatapathId device, DesiredRules desired) {
-    if (!underWay.add(device)) {
+    if (underWay.contains(device)) {
       return;
     }
     DesiredRules present = DesiredRules.present(context.network(), device, owner);
     Changes changes = Changes.between(present, desired);
     asked.put(device, desired);
-    if (changes.isEmpty()) {
-      underWay.remove(device);
-    } else {
+    if (!changes.isEmpty()) {
+      underWay.add(device);
       changes
           .make(context)
           .whenComplete(

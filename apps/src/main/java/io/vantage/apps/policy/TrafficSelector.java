@@ -1,5 +1,7 @@
 package io.vantage.apps.policy;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Match;
@@ -37,9 +39,9 @@ public record TrafficSelector(
     if (ports && !protocol.equals(TCP) && !protocol.equals(Optional.of(MatchField.UDP))) {
       throw new IllegalArgumentException("sport and dport need proto=tcp or proto=udp");
     }
-    if (families(src, dst, protocol).isEmpty()) {
-      throw new IllegalArgumentException("proto=icmp is for IPv4 only, icmpv6 for IPv6 only");
-    }
+    checkArgument(
+        !families(src, dst, protocol).isEmpty(),
+        "proto=icmp is for IPv4 only, icmpv6 for IPv6 only");
   }
 
   /** Returns the keys that select traffic, and others. */

@@ -1,5 +1,6 @@
 package io.vantage.apps.proxyarp;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.PacketIn;
@@ -20,6 +21,7 @@ import java.util.Optional;
  *
  * <p>Handles each packet on the event loop of its switch, without a lock.
  */
+@AutoService(App.class)
 public final class ProxyArp implements App {
   private volatile AppContext context;
   private volatile Neighbours neighbours;

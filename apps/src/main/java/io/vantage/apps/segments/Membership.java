@@ -1,5 +1,7 @@
 package io.vantage.apps.segments;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -63,10 +65,7 @@ final class Membership {
 
   private static void claim(String what, Object claimed, Segment by, Map<Object, String> owners) {
     String other = owners.putIfAbsent(claimed, by.name());
-    if (other != null) {
-      throw new IllegalArgumentException(
-          what + " " + claimed + " already belongs to segment " + other);
-    }
+    checkArgument(other == null, "%s %s already belongs to segment %s", what, claimed, other);
   }
 
   /**

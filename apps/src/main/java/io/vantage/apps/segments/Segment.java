@@ -1,5 +1,7 @@
 package io.vantage.apps.segments;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -29,12 +31,10 @@ record Segment(
   private static final int MAX_PORT = 0xffff;
 
   Segment {
-    if (ports.isEmpty() && trunks.isEmpty() && hosts.isEmpty()) {
-      throw new IllegalArgumentException("must have ports, trunks or hosts");
-    }
-    if (!trunks.isEmpty() && vlan == 0) {
-      throw new IllegalArgumentException("trunks need vlan, the VLAN ID of their tags");
-    }
+    checkArgument(
+        !ports.isEmpty() || !trunks.isEmpty() || !hosts.isEmpty(),
+        "must have ports, trunks or hosts");
+    checkArgument(trunks.isEmpty() || vlan != 0, "trunks need vlan, the VLAN ID of their tags");
   }
 
   /**
@@ -65,21 +65,17 @@ record Segment(
   private static ConnectPoint port(String text) {
     int slash = text.indexOf('/');
     String number = text.substring(slash + 1);
-    if (slash < 0 || !number.matches("[1-9]\\d{0,4}") || Integer.parseInt(number) > MAX_PORT) {
-      throw new IllegalArgumentException(
-          "'"
-              + text
-              + "' is not a port; use SWITCH/PORT, such as 1/3, with a port number up to "
-              + MAX_PORT);
-    }
+    checkArgument(
+        slash >= 0 && number.matches("[1-9]\\d{0,4}") && Integer.parseInt(number) <= MAX_PORT,
+        "'%s' is not a port; use SWITCH/PORT, such as 1/3, with a port number up to %s",
+        text,
+        MAX_PORT);
     return new ConnectPoint(DatapathId.parse(text.substring(0, slash)), Integer.parseInt(number));
   }
 
   private static MacAddress host(String text) {
     MacAddress host = MacAddress.parse(text);
-    if (host.isMulticast()) {
-      throw new IllegalArgumentException(text + " is a multicast address, not that of a host");
-    }
+    checkArgument(!host.isMulticast(), "%s is a multicast address, not that of a host", text);
     return host;
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.apps.segments;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.RuleReconciler;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  * <p>A switch with a single table rejects the rules, which show as failed; ports of segments are
  * cut off there.
  */
+@AutoService(App.class)
 public final class Segments implements App {
   /** Ample time for {@link RuleReconciler} to install a host's rule. */
   private static final int FIRST_SECONDS = 2;

@@ -1,5 +1,6 @@
 package io.vantage.apps.statistics;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.counters.PortRates;
 import io.vantage.apps.counters.PortWatch;
 import io.vantage.apps.statistics.Alarm.Kind;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * Alarms are committed: every replica knows them, and the next leader of a switch continues with
  * them. Rates are kept by the leader only.
  */
+@AutoService(App.class)
 public final class Statistics implements App {
   public static final String NAME = "statistics";
 

@@ -1,5 +1,6 @@
 package io.vantage.apps.traffic;
 
+import com.google.auto.service.AutoService;
 import io.vantage.apps.counters.PortRates;
 import io.vantage.apps.counters.PortWatch;
 import io.vantage.apps.forwarding.Pair;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * at a time. A move leaves only rules behind: they take precedence over those of forwarding, follow
  * the network in the same way, and expire when the pair is silent.
  */
+@AutoService(App.class)
 public final class Traffic implements App {
   private static final Logger LOG = LoggerFactory.getLogger(Traffic.class);
 
@@ -159,28 +161,23 @@ public final class Traffic implements App {
     }
     relievedNanos = now;
     pause = 1;
-    if (context.leadsCluster() && relieveFullest()) {
-      pause = SETTLING;
+    if (context.leadsCluster()) {
+      Selection selection = new Selection(context.network().topology());
+      selection.next().ifPresent(move -> make(move, selection.percent(move.crowded(), 0)));
     }
   }
 
-  private boolean relieveFullest() {
-    Selection selection = new Selection(context.network().topology());
-    Optional<Move> next = selection.next();
-    next.ifPresent(
-        move -> {
-          LOG.info(
-              "rerouting {} to {} over {} links, which takes {} Mbit/s off {}"
-                  + " (utilisation {} %)",
-              move.pair().src(),
-              move.pair().dst(),
-              move.path().links().size(),
-              move.kbps() / 1000,
-              move.crowded(),
-              Math.round(selection.percent(move.crowded(), 0)));
-          rerouting.move(move.pair(), move.path());
-        });
-    return next.isPresent();
+  private void make(Move move, double crowdedPercent) {
+    LOG.info(
+        "rerouting {} to {} over {} links, which takes {} Mbit/s off {} (utilisation {} %)",
+        move.pair().src(),
+        move.pair().dst(),
+        move.path().links().size(),
+        move.kbps() / 1000,
+        move.crowded(),
+        Math.round(crowdedPercent));
+    rerouting.move(move.pair(), move.path());
+    pause = SETTLING;
   }
 
   /** Moves a pair, which sends {@code kbps}, from a congested port to a path. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import com.google.common.primitives.Primitives;
 import io.vantage.model.IpPrefix;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -41,15 +42,10 @@ record Encoding(Writer writer, Reader reader) {
     Object read(Input in, int depth);
   }
 
-  private static final Encoding DOUBLE =
-      basic((out, value) -> out.writeDouble((Double) value), Input::readDouble);
-
   private static final Map<Class<?>, Encoding> BASIC =
       Map.of(
           double.class,
-          DOUBLE,
-          Double.class,
-          DOUBLE,
+          basic((out, value) -> out.writeDouble((Double) value), Input::readDouble),
           int.class,
           basic(
               (out, value) -> out.writeVarInt((Integer) value, false), in -> in.readVarInt(false)),
@@ -95,8 +91,8 @@ record Encoding(Writer writer, Reader reader) {
       return ofGeneric(generic, any);
     } else if (!(declared instanceof Class<?> type)) {
       return any.apply(Object.class); // a type variable
-    } else if (BASIC.containsKey(type)) {
-      return BASIC.get(type);
+    } else if (BASIC.containsKey(Primitives.unwrap(type))) {
+      return BASIC.get(Primitives.unwrap(type));
     } else if (type.isEnum()) {
       return ofEnum(type.getEnumConstants());
     } else if (type.isRecord()) {

@@ -6,15 +6,18 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.vantage.cluster.IncompatibleUpdateException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A codec between records and bytes, for what is replicated, stored or told to others. Each message
- * begins with the format version (one byte) and its type ID. Type IDs are assigned explicitly,
- * never derived, so that a renamed or new type does not affect stored data.
+ * begins with the format version (one byte) and its type ID. Type IDs of what is stored are
+ * assigned explicitly, never derived, so that a renamed or new type does not affect stored data.
  *
  * <p>The encoding follows the order of a record's components: adding, removing or reordering
  * components or enum constants requires a new format version. Decoding never guesses and never
@@ -57,6 +60,23 @@ public final class RecordCodec {
       byClass.put(type.type, type);
       byId.put(type.id, Encoding.ofRecord(type.type, this::anyOf));
     }
+  }
+
+  /**
+   * Returns a codec for messages between running replicas, which are never stored. Replicas connect
+   * only if they speak the same version of the peer protocol; raise that when such a record
+   * changes.
+   *
+   * @param kinds records, or sealed interfaces of records; type IDs follow from their order
+   */
+  public static RecordCodec forMessages(Class<?>... kinds) {
+    List<Type> types = new ArrayList<>();
+    for (Class<?> kind : kinds) {
+      Stream.of(kind.isSealed() ? kind.getPermittedSubclasses() : new Class<?>[] {kind})
+          .sorted(Comparator.comparing(Class::getName)) // compilers differ in their order
+          .forEach(each -> types.add(new Type(FIRST_FREE_ID + types.size(), each)));
+    }
+    return new RecordCodec(1, types);
   }
 
   /** A record class and its type ID. */

@@ -2,9 +2,9 @@ package io.vantage.cluster.transport;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
@@ -53,10 +53,7 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
    */
   public InMemoryNetwork(long seed) {
     random = new Random(seed);
-    clock =
-        new ScheduledThreadPoolExecutor(
-            1,
-            new ThreadFactoryBuilder().setNameFormat("in-memory-network").setDaemon(true).build());
+    clock = new ScheduledThreadPoolExecutor(1, task -> Async.daemon("in-memory-network", task));
   }
 
   private Link link(ReplicaId from, ReplicaId to) {

@@ -1,10 +1,10 @@
 package io.vantage.cluster.transport;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.netty.buffer.ByteBufUtil.getBytes;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,10 @@ sealed interface PeerFrame {
   int LIMIT = 32 << 20;
 
   int MAGIC = 0x56414E54;
-  byte VERSION = 1;
+
+  /** Version of these frames and of all messages in them. */
+  byte VERSION = 2;
+
   int NAME_LIMIT = 255;
 
   /** The first frame on every connection, from the replica that opened it. */
@@ -73,9 +76,9 @@ sealed interface PeerFrame {
       byte kind = in.readByte();
       return switch (kind) {
         case 'H' -> readHello(in);
-        case 'R' -> new Request(in.readLong(), readName(in), rest(in));
-        case 'A' -> new Answer(in.readLong(), rest(in));
-        case 'F' -> new Failure(in.readLong(), new String(rest(in), StandardCharsets.UTF_8));
+        case 'R' -> new Request(in.readLong(), readName(in), getBytes(in));
+        case 'A' -> new Answer(in.readLong(), getBytes(in));
+        case 'F' -> new Failure(in.readLong(), new String(getBytes(in), StandardCharsets.UTF_8));
         default -> throw new CorruptedFrameException("frame of kind " + kind);
       };
     } catch (IndexOutOfBoundsException e) {
@@ -92,12 +95,6 @@ sealed interface PeerFrame {
 
   private static String readName(ByteBuf in) {
     return in.readCharSequence(in.readUnsignedByte(), StandardCharsets.UTF_8).toString();
-  }
-
-  private static byte[] rest(ByteBuf in) {
-    byte[] bytes = ByteBufUtil.getBytes(in);
-    in.skipBytes(in.readableBytes());
-    return bytes;
   }
 
   /** Returns a decoder that splits a byte stream into frames. */

@@ -47,7 +47,6 @@ public record DhcpMessage(
   public static final int REBINDING_SECONDS = 59;
   public static final int CLIENT_ID = 61;
 
-  private static final int UDP_HEADER = 8;
   private static final int FIXED = 236;
   private static final int COOKIE = 0x6382_5363;
   private static final int MIN_LENGTH = 300;
@@ -80,7 +79,7 @@ public record DhcpMessage(
 
   /** Parses the DHCP message in a frame; returns empty if there is none or it is malformed. */
   public static Optional<DhcpMessage> parse(byte[] bytes, EthernetFrame frame) {
-    return HeaderReader.segment(frame, bytes, HeaderReader.UDP, UDP_HEADER)
+    return HeaderReader.segment(frame, bytes, HeaderReader.UDP, Frames.UDP_LENGTH)
         .filter(datagram -> isForDhcp(datagram.getShort(2)))
         .flatMap(DhcpMessage::read);
   }
@@ -91,10 +90,10 @@ public record DhcpMessage(
 
   private static Optional<DhcpMessage> read(ByteBuffer datagram) {
     int length = datagram.getShort(4) & 0xffff;
-    if (length > datagram.remaining() || length < UDP_HEADER + FIXED + 4) {
+    if (length > datagram.remaining() || length < Frames.UDP_LENGTH + FIXED + 4) {
       return Optional.empty();
     }
-    ByteBuffer message = datagram.slice(UDP_HEADER, length - UDP_HEADER);
+    ByteBuffer message = datagram.slice(Frames.UDP_LENGTH, length - Frames.UDP_LENGTH);
     int operation = message.get(0);
     boolean ours =
         (operation == 1 || operation == 2)
@@ -104,8 +103,8 @@ public record DhcpMessage(
     if (!ours) {
       return Optional.empty();
     }
-    byte[] hardware = new byte[6];
-    message.get(28, hardware);
+    byte[] bytes = message.array();
+    int at = message.arrayOffset();
     return options(message.position(FIXED + 4))
         .map(
             options ->
@@ -113,10 +112,10 @@ public record DhcpMessage(
                     operation == 2,
                     message.getInt(4),
                     (message.getShort(10) & BROADCAST_FLAG) != 0,
-                    address(message, 12),
-                    address(message, 16),
-                    address(message, 24),
-                    MacAddress.of(hardware, 0),
+                    HeaderReader.address(bytes, at + 12, 4),
+                    HeaderReader.address(bytes, at + 16, 4),
+                    HeaderReader.address(bytes, at + 24, 4),
+                    MacAddress.of(bytes, at + 28),
                     options));
   }
 
@@ -139,12 +138,6 @@ public record DhcpMessage(
       options.putIfAbsent(code, value);
     }
     return Optional.of(options);
-  }
-
-  private static InetAddress address(ByteBuffer message, int offset) {
-    byte[] raw = new byte[4];
-    message.get(offset, raw);
-    return HeaderReader.address(raw, 0, 4);
   }
 
   /** Returns the message as the payload of a UDP datagram. */

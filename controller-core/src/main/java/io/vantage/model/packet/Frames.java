@@ -19,9 +19,12 @@ public final class Frames {
   static final int ADVERTISEMENT = 136;
   static final byte TARGET_ADDRESS = 2;
 
+  /** Without options. */
+  static final int TCP_LENGTH = 20;
+
+  static final int UDP_LENGTH = 8;
+
   private static final int MIN_LENGTH = 60;
-  private static final int TCP_LENGTH = 20;
-  private static final int UDP_LENGTH = 8;
   private static final int DISCOVERY_LENGTH = 32;
 
   /**
@@ -164,7 +167,7 @@ public final class Frames {
       InetAddress senderAddress,
       InetAddress targetAddress) {
     MacAddress target = operation == Payload.Arp.REQUEST ? MacAddress.ZERO : dst;
-    ByteBuffer arp = ByteBuffer.allocate(28);
+    ByteBuffer arp = ByteBuffer.allocate(HeaderReader.ARP_LENGTH);
     arp.putShort((short) 1).putShort((short) EthernetFrame.IPV4).put((byte) 6).put((byte) 4);
     arp.putShort((short) operation);
     arp.put(sender.toBytes()).put(senderAddress.getAddress());

@@ -171,13 +171,10 @@ final class HeaderReader {
   /** Returns the link-layer address in the options from here on. */
   private static Optional<MacAddress> targetAddress(byte[] bytes, int from) {
     int at = from;
-    while (bytes.length >= at + 8) {
+    while (bytes.length >= at + 8 && bytes[at + 1] != 0) { // no option has length 0
       int length = (bytes[at + 1] & 0xff) * 8;
       if (bytes[at] == Frames.TARGET_ADDRESS && length == 8) {
         return Optional.of(MacAddress.of(bytes, at + 2));
-      }
-      if (length == 0) {
-        return Optional.empty();
       }
       at += length;
     }

@@ -14,11 +14,9 @@ public record TcpSegment(int srcPort, int dstPort, int sequence, int acknowledge
   public static final int RST = 4;
   public static final int ACK = 16;
 
-  private static final int LENGTH = 20;
-
   /** Parses the TCP segment in a frame; returns empty if there is none. */
   public static Optional<TcpSegment> parse(byte[] bytes, EthernetFrame frame) {
-    return HeaderReader.segment(frame, bytes, HeaderReader.TCP, LENGTH)
+    return HeaderReader.segment(frame, bytes, HeaderReader.TCP, Frames.TCP_LENGTH)
         .map(
             header ->
                 new TcpSegment(

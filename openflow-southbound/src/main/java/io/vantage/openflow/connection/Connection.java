@@ -15,13 +15,13 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
-import io.vantage.openflow.codec.Commands;
-import io.vantage.openflow.codec.Errors;
-import io.vantage.openflow.codec.Events;
-import io.vantage.openflow.codec.InexpressibleException;
-import io.vantage.openflow.codec.MessageType;
-import io.vantage.openflow.codec.MultipartType;
-import io.vantage.openflow.codec.Setup;
+import io.vantage.openflow.protocol.Commands;
+import io.vantage.openflow.protocol.Errors;
+import io.vantage.openflow.protocol.Events;
+import io.vantage.openflow.protocol.InexpressibleException;
+import io.vantage.openflow.protocol.MessageType;
+import io.vantage.openflow.protocol.MultipartType;
+import io.vantage.openflow.protocol.Setup;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
@@ -51,7 +51,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   final OpenFlowServer server;
   final Channel channel;
-  final OutboundQueue lane;
+  final OutboundQueue queue;
   final Transactions transactions;
   private final Liveness liveness;
   private final CompletableFuture<String> endReason = new CompletableFuture<>();
@@ -70,8 +70,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   Connection(OpenFlowServer server, Channel channel) {
     this.server = server;
     this.channel = channel;
-    this.lane = new OutboundQueue(channel, server.settings.queueBytes());
-    this.transactions = new Transactions(channel, lane, server.settings.deadlines().request());
+    this.queue = new OutboundQueue(channel, server.settings.queueBytes());
+    this.transactions = new Transactions(channel, queue, server.settings.deadlines().request());
     this.liveness = new Liveness(this, server.settings.deadlines());
   }
 
@@ -135,7 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     endReason.complete(otherwise);
     String reason = endReason.join();
     liveness.end();
-    lane.close();
+    queue.close();
     transactions.close(reason);
     if (announced) {
       LOG.info("{} disconnected: {}", this, reason);
@@ -167,7 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       if (type == MessageType.PACKET_IN) {
         packetIn(Events.packetIn(frame, device()));
       } else if (type == MessageType.ECHO_REQUEST) {
-        lane.send(frame.copy().setByte(1, MessageType.ECHO_REPLY));
+        queue.send(frame.copy().setByte(1, MessageType.ECHO_REPLY));
       } else if (type == MessageType.ERROR) {
         error(frame);
       } else if (type == MessageType.FLOW_REMOVED) {
@@ -221,7 +221,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    lane.writabilityChanged();
+    queue.writabilityChanged();
   }
 
   @Override
@@ -270,7 +270,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public boolean isCongested() {
-    return lane.isCongested();
+    return queue.isCongested();
   }
 
   /**
@@ -278,7 +278,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
    */
   @Override
   public boolean send(SwitchMessage message) {
-    return !lane.isShut()
+    return !queue.isShut()
         && transactions.send((xid, out) -> Commands.write(version, message, xid, out));
   }
 

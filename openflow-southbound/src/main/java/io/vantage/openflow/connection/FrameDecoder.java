@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.codec.MessageType;
+import io.vantage.openflow.protocol.MessageType;
 import java.util.List;
 
 /**

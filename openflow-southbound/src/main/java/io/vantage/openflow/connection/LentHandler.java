@@ -6,7 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.codec.MessageType;
+import io.vantage.openflow.protocol.MessageType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.vantage.openflow.connection;
 
-import io.vantage.openflow.codec.MessageType;
 import io.vantage.openflow.connection.OpenFlowSettings.Deadlines;
+import io.vantage.openflow.protocol.MessageType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -54,13 +54,13 @@ final class Liveness {
       return;
     }
     asking = true;
-    drainedBytes = connection.lane.drainedBytes();
+    drainedBytes = connection.queue.drainedBytes();
     connection.transactions.send(connection.header(MessageType.ECHO_REQUEST));
     after(deadlines.echoTimeout(), this::check);
   }
 
   private void check() {
-    boolean drains = connection.lane.drainedBytes() != drainedBytes;
+    boolean drains = connection.queue.drainedBytes() != drainedBytes;
     if (!connection.channel.config().isAutoRead() && drains) {
       start();
     } else if (connection.channel.isActive()) {

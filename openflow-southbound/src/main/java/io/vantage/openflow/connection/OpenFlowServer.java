@@ -14,7 +14,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.codec.Setup;
+import io.vantage.openflow.protocol.Setup;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;

@@ -1,14 +1,16 @@
 package io.vantage.openflow.connection;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.codec.Commands;
-import io.vantage.openflow.codec.Errors;
-import io.vantage.openflow.codec.MessageType;
-import io.vantage.openflow.codec.MultipartType;
+import io.vantage.openflow.protocol.Commands;
+import io.vantage.openflow.protocol.Errors;
+import io.vantage.openflow.protocol.MessageType;
+import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchMessage;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /**
  * Gives the messages to one switch their transaction IDs, and brings replies and errors back to
@@ -109,7 +112,7 @@ final class Transactions {
   }
 
   private final Channel channel;
-  private final OutboundQueue lane;
+  private final OutboundQueue queue;
   private final Duration deadline;
 
   /**
@@ -123,9 +126,9 @@ final class Transactions {
   private final AtomicInteger size = new AtomicInteger();
   private volatile Optional<String> closed = Optional.empty();
 
-  Transactions(Channel channel, OutboundQueue lane, Duration deadline) {
+  Transactions(Channel channel, OutboundQueue queue, Duration deadline) {
     this.channel = channel;
-    this.lane = lane;
+    this.queue = queue;
     this.deadline = deadline;
   }
 
@@ -135,7 +138,7 @@ final class Transactions {
    * @return false if the outbound queue is full or closed
    */
   boolean send(Writer writer) {
-    return lane.send(encode(nextXid.getAndIncrement(), writer));
+    return queue.send(encode(nextXid.getAndIncrement(), writer));
   }
 
   private ByteBuf encode(int xid, Writer writer) {
@@ -171,14 +174,11 @@ final class Transactions {
           @Override
           boolean accept(ByteBuf frame) {
             bytes += frame.readableBytes();
-            if (bytes > MAX_REPLY_BYTES) {
-              throw new IllegalStateException(
-                  "a reply of more than " + (MAX_REPLY_BYTES >> 20) + " MB");
-            }
+            checkState(
+                bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
             items.addAll(type.read(frame, device));
-            if (items.size() > MAX_REPLY_ITEMS) {
-              throw new IllegalStateException("a reply of more than " + MAX_REPLY_ITEMS + " items");
-            }
+            checkState(
+                items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
             if (MultipartType.hasMore(frame)) {
               return false;
             }
@@ -223,14 +223,9 @@ final class Transactions {
    * range, so IDs in a block compare like unsigned numbers.
    */
   private int block(int count) {
-    while (true) {
-      int first = nextXid.get();
-      boolean wraps = Integer.compareUnsigned(first + count, first) < 0;
-      int start = wraps ? 1 : first;
-      if (nextXid.compareAndSet(first, start + count)) {
-        return start;
-      }
-    }
+    IntPredicate wraps = first -> Integer.compareUnsigned(first + count, first) < 0;
+    int end = nextXid.updateAndGet(first -> (wraps.test(first) ? 1 : first) + count);
+    return end - count;
   }
 
   /** Registers a request, then sends it unless it has failed already. */
@@ -250,8 +245,8 @@ final class Transactions {
     }
     if (request.future.isDone()) {
       out.release();
-    } else if (!lane.send(out)) {
-      fail(xid, new OverloadedException("the outbound lane of the switch is full"));
+    } else if (!queue.send(out)) {
+      fail(xid, new OverloadedException("the outbound queue of the switch is full"));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.vantage.openflow.discovery;
 
-import io.vantage.dispatch.PortKnowledge;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -8,6 +7,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
+import io.vantage.runtime.PortKnowledge;
 import io.vantage.southbound.WarningLimiter;
 import java.time.Clock;
 import java.time.Duration;

@@ -30,7 +30,6 @@ import java.util.random.RandomGenerator;
  * </pre>
  */
 final class ProbeCodec {
-  private static final int SHORTEST_FRAME = 60;
   private static final int KEY_BYTES = 32;
   private static final int CLUSTER_BYTES = 8;
   private static final int SIGNATURE_BYTES = 16;
@@ -89,7 +88,7 @@ final class ProbeCodec {
     out.putLong(probe.sentMillis());
     out.put(sign(out.array(), start, probe.kind()));
     header(out, END, 0);
-    return Arrays.copyOf(out.array(), Math.max(SHORTEST_FRAME, out.position()));
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   /** Decodes a frame of link discovery; empty if it is no probe of this cluster. */

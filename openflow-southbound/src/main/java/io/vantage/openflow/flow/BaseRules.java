@@ -53,7 +53,7 @@ public final class BaseRules {
     return rules;
   }
 
-  /** Returns the rules that the cluster does not desire yet, or desires in another form. */
+  /** Returns the rules that the desired state lacks, or has in another form. */
   public static List<FlowRule> missing(NetworkView view, List<FlowRule> rules) {
     List<FlowRule> missing = new ArrayList<>(rules);
     missing.removeIf(

@@ -197,7 +197,7 @@ final class FlowLedger {
     return changes;
   }
 
-  /** Returns what the switch lacks to have what the network desires by now. */
+  /** Returns the change that brings the switch to the desired state. */
   private Optional<Change> change(FlowKey key) {
     Optional<FlowEntry> desired = view.flow(key);
     if (desired.isEmpty()) {

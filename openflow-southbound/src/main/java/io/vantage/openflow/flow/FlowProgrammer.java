@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * reports to the network what became of them. Confined to the switch's event loop, except for
  * {@link #onEvent}.
  *
- * <p>Works on keys, not on events: a changed key is looked up in the view, and what the view
- * desires by then is sent. Only one message per key is in flight, so a reply always belongs to the
- * newest one. Messages go in batches that each end with a barrier, as fast as the switch handles
- * them; a batch that is not confirmed is sent again after a pause.
+ * <p>Works on keys, not on events: a changed key is looked up in the view, and its desired state at
+ * that time is sent. Only one message per key is in flight, so a reply always belongs to the newest
+ * one. Messages go in batches that each end with a barrier, as fast as the switch handles them; a
+ * batch that is not confirmed is sent again after a pause.
  */
 public final class FlowProgrammer {
   private static final Logger LOG = LoggerFactory.getLogger(FlowProgrammer.class);

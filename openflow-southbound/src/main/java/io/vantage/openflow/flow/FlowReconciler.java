@@ -213,7 +213,8 @@ public final class FlowReconciler {
   /**
    * Writes groups or meters again that the switch should have but does not list, and those that it
    * refused: there may be room for them now, or what they refer to. Their contents are not
-   * compared. A switch does not tell who owns them, so those that nobody desires stay.
+   * compared. A switch does not tell who owns them, so those that are not in the desired state
+   * stay.
    */
   private void compareIds(boolean groups, Set<Integer> shown, long since) {
     for (Resource each : Resource.on(device, view)) {

@@ -1,5 +1,6 @@
 package io.vantage.openflow.flow;
 
+import io.vantage.concurrent.Async;
 import io.vantage.model.DesiredKey;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,10 +87,7 @@ final class ReportOutbox {
     List<Report<DesiredKey>> batch = waiting.values().stream().limit(BATCH).toList();
     urgent &= waiting.size() > batch.size();
     context.whenDone(
-        CompletableFuture.allOf(
-            commands(batch).stream()
-                .map(context.network()::submit)
-                .toArray(CompletableFuture<?>[]::new)),
+        Async.allOf(commands(batch).stream().map(context.network()::submit).toList()),
         receipts -> committed(batch),
         error -> notCommitted(batch, error));
   }

@@ -1,15 +1,15 @@
 package io.vantage.openflow.reach;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.session.SwitchLoop;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +35,7 @@ public final class Reach {
 
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final String SUBJECT = "reach";
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Report.class);
 
   /** Maximum number of switches that are reported, or accepted from another replica. */
   private static final int MAX_SWITCHES = 10_000;
@@ -49,20 +50,19 @@ public final class Reach {
    */
   private record Way(long nanos, boolean lent) {
     boolean isMeasured() {
-      return nanos != UNMEASURED;
+      return nanos >= 0;
     }
 
     /** Returns what others need to know at once; the round trip changes all the time. */
     Way news() {
       return new Way(isMeasured() ? 0 : UNMEASURED, lent);
     }
+  }
 
-    long encode() {
-      return nanos << 1 | (lent ? 1 : 0);
-    }
-
-    static Way decode(long word) {
-      return new Way(Math.max(UNMEASURED, word >> 1), (word & 1) != 0);
+  /** All connections of a replica. */
+  private record Report(Map<DatapathId, Way> switches) {
+    Report {
+      switches = ImmutableMap.copyOf(Iterables.limit(switches.entrySet(), MAX_SWITCHES));
     }
   }
 
@@ -103,7 +103,7 @@ public final class Reach {
             SUBJECT,
             (from, message) -> {
               received(from, message);
-              return CompletableFuture.completedFuture(encode(own));
+              return CompletableFuture.completedFuture(CODEC.encode(new Report(own)));
             });
   }
 
@@ -195,7 +195,7 @@ public final class Reach {
 
   /** Reports everything to the others; must be called every {@link #INTERVAL}. */
   public void tell() {
-    byte[] message = encode(own);
+    byte[] message = CODEC.encode(new Report(own));
     for (ReplicaId id : cluster.others()) {
       cluster
           .messaging()
@@ -238,7 +238,7 @@ public final class Reach {
   }
 
   private void received(ReplicaId from, byte[] message) {
-    Map<DatapathId, Way> now = decode(message);
+    Map<DatapathId, Way> now = CODEC.decode(message, Report.class).switches();
     Map<DatapathId, Way> before = Optional.ofNullable(known.put(from, now)).orElse(Map.of());
     heard(from, true);
     Sets.union(now.keySet(), before.keySet()).stream()
@@ -249,25 +249,5 @@ public final class Reach {
 
   private static Optional<Way> news(Map<DatapathId, Way> switches, DatapathId device) {
     return Optional.ofNullable(switches.get(device)).map(Way::news);
-  }
-
-  private static byte[] encode(Map<DatapathId, Way> switches) {
-    ByteBuffer out = ByteBuffer.allocate(2 * Long.BYTES * Math.min(switches.size(), MAX_SWITCHES));
-    switches.forEach(
-        (device, way) -> {
-          if (out.hasRemaining()) {
-            out.putLong(device.value()).putLong(way.encode());
-          }
-        });
-    return Arrays.copyOf(out.array(), out.position());
-  }
-
-  private static Map<DatapathId, Way> decode(byte[] message) {
-    Map<DatapathId, Way> switches = new HashMap<>();
-    ByteBuffer in = ByteBuffer.wrap(message);
-    while (in.remaining() >= 2 * Long.BYTES && switches.size() < MAX_SWITCHES) {
-      switches.put(new DatapathId(in.getLong()), Way.decode(in.getLong()));
-    }
-    return Map.copyOf(switches);
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.openflow.role;
 
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,11 +91,7 @@ public final class DeviceReporter {
     busy = true;
     whole = false;
     context.whenDone(
-        CompletableFuture.allOf(
-            changes.stream()
-                .limit(AT_ONCE)
-                .map(context::commit)
-                .toArray(CompletableFuture<?>[]::new)),
+        Async.allOf(changes.stream().limit(AT_ONCE).map(context::commit).toList()),
         applied -> {
           backoff.reset();
           proceed();

@@ -3,8 +3,6 @@ package io.vantage.openflow.role;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Assignment;
@@ -30,23 +28,17 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
    * switch that the partition has released is served by the leader of the next one.
    */
   Optional<Leadership> own(DatapathId device) {
-    return leadership(device).filter(now -> !view.isReleased(device) && isSettled(now));
-  }
-
-  /** The term is read again, since the log may have settled in a later one. */
-  private boolean isSettled(Leadership now) {
-    PartitionLog log = cluster.partition(now.partition());
-    return now.isLedBy(cluster.local())
-        && log.isSettledLeader()
-        && log.leadership().term() == now.term();
+    return leadership(device)
+        .filter(now -> now.isLedBy(cluster.local()) && !view.isReleased(device))
+        .filter(now -> cluster.partition(now.partition()).leadsIn(now.term()));
   }
 
   /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */
   PartitionId choose(DatapathId device) {
-    List<ReplicaId> members = cluster.members().stream().map(Replica::id).toList();
+
     Optional<PartitionId> near =
-        reach.of(device).containsAll(members) ? Optional.empty() : near(device);
-    return near.orElseGet(() -> choose(device, members, view.dataPartitions()));
+        reach.of(device).containsAll(cluster.ids()) ? Optional.empty() : near(device);
+    return near.orElseGet(() -> choose(device, cluster.ids(), view.dataPartitions()));
   }
 
   /** Returns the best partition whose leader reaches the switch; empty if statically assigned. */

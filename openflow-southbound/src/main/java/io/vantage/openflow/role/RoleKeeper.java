@@ -57,7 +57,7 @@ public final class RoleKeeper {
   private final DatapathId device;
   private final Mastership mastership;
   private final SwitchAssigner assigner;
-  private final Runnable mastered;
+  private final Consumer<Leadership> mastered;
   private final Runnable unmastered;
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
 
@@ -81,13 +81,15 @@ public final class RoleKeeper {
   private int raises;
 
   /**
-   * @param mastered called when this replica leads the partition and the switch has confirmed it as
-   *     master
+   * @param mastered gets the leadership for which the switch has confirmed this replica as master
    * @param unmastered called when this replica is no longer the master, or not yet again in a new
    *     term
    */
   public RoleKeeper(
-      SwitchContext context, Mastership mastership, Runnable mastered, Runnable unmastered) {
+      SwitchContext context,
+      Mastership mastership,
+      Consumer<Leadership> mastered,
+      Runnable unmastered) {
     this.context = context;
     this.device = context.device();
     this.mastership = mastership;
@@ -155,6 +157,11 @@ public final class RoleKeeper {
   /** Returns whether the switch sends its packets to all replicas, since it has no slaves. */
   public boolean isWithoutSlaves() {
     return roleless || slaveless;
+  }
+
+  /** Returns whether the switch sends its packets to this replica alone, as its master. */
+  public boolean isSoleReceiver() {
+    return master.isPresent() && !isWithoutSlaves();
   }
 
   /** Ends the mastership, if there is one; must be called when the connection ends. */
@@ -264,7 +271,7 @@ public final class RoleKeeper {
     confirmations = 0;
     raises = 0;
     backoff.reset();
-    mastered.run();
+    mastered.accept(own);
   }
 
   /** Grows with the term; the base lifts it above what the switch has seen. */

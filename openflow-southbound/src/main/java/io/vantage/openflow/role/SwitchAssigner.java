@@ -1,6 +1,5 @@
 package io.vantage.openflow.role;
 
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
@@ -80,8 +79,7 @@ final class SwitchAssigner {
   private boolean isMeasured() {
     Reach reach = mastership.reach();
     Set<ReplicaId> measured = reach.roundTrips(device).keySet();
-    return mastership.cluster().members().stream()
-        .map(Replica::id)
+    return mastership.cluster().ids().stream()
         .filter(awaited)
         .allMatch(id -> measured.contains(id) || reach.isSilent(id));
   }

@@ -1,6 +1,6 @@
 package io.vantage.openflow.simulated;
 
-import io.vantage.openflow.codec.Errors;
+import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchRefusedException;

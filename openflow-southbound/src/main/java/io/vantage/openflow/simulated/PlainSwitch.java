@@ -12,7 +12,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchDescription;
-import io.vantage.openflow.codec.Errors;
+import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;

@@ -13,7 +13,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
-import io.vantage.openflow.codec.SampleRules;
+import io.vantage.openflow.protocol.SampleRules;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;

@@ -13,7 +13,7 @@ class LinkDiscoveryTest {
   void shouldNotKnowAfterASnapshotHowLongAPortHasBeenUp() {
     Scenario scenario = new Scenario(2, 1);
     SimulatedSwitch device = scenario.settledSwitch(1, 2);
-    LinkDiscovery discovery = scenario.replica(2).discovery();
+    LinkDiscovery discovery = scenario.replica(2).discovery;
     scenario.pass(Duration.ofSeconds(2));
     assertThat(discovery.isLongKnown(device.at(1))).isTrue();
 

@@ -17,7 +17,6 @@ import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.SouthboundOptions;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Clock;
@@ -57,7 +56,7 @@ public final class Scenario {
   }
 
   public Scenario(int replicas, int partitions, Assignment assignment) {
-    SouthboundOptions options = new SouthboundOptions(ECHO_INTERVAL, assignment);
+
     cluster = new FakeCluster(time, replicas, partitions);
     loans = new FakeLoans(this);
     for (int n = 1; n <= replicas; n++) {
@@ -76,12 +75,14 @@ public final class Scenario {
               network,
               new LinkDiscovery(network, clock, random, PROBE_INTERVAL),
               (channel, packet) -> received.add(packet),
-              channel -> devices.add(channel.device()),
+              device -> {},
+              (channel, leadership) -> devices.add(channel.device()),
               channel -> devices.remove(channel.device()),
               time,
               clock,
               random,
-              options));
+              ECHO_INTERVAL,
+              assignment));
       replica(n).setLoans(loans.of(replica(n), cluster.member(n).local()));
     }
   }

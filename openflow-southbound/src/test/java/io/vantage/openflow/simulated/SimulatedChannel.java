@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** A connection to a {@link SimulatedSwitch} that tests can make slow, full or borrowed. */
 public final class SimulatedChannel extends PlainSwitch.PlainChannel {
   /** Maximum number of messages in flight to the switch. */
-  public static final int LANE = 1000;
+  public static final int QUEUE = 1000;
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -111,7 +111,7 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
 
   @Override
   public boolean isCongested() {
-    return onTheWay > LANE / 2 || unanswered > mostUnanswered / 2;
+    return onTheWay > QUEUE / 2 || unanswered > mostUnanswered / 2;
   }
 
   @Override
@@ -126,8 +126,8 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
 
   @Override
   public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages) {
-    if (onTheWay + messages.size() > LANE) {
-      return CompletableFuture.failedFuture(new OverloadedException("lane is full"));
+    if (onTheWay + messages.size() > QUEUE) {
+      return CompletableFuture.failedFuture(new OverloadedException("queue is full"));
     }
     onTheWay += messages.size();
     mostOnTheWay = Math.max(mostOnTheWay, onTheWay);

@@ -7,7 +7,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Meter;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.codec.Errors;
+import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;

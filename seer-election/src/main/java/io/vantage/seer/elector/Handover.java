@@ -55,7 +55,7 @@ final class Handover {
   /** Takes the state of an elector. Thread-safe. */
   synchronized CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
     try {
-      ElectorState told = Wire.CODEC.decode(message, ElectorState.class);
+      ElectorState told = Seer.CODEC.decode(message, ElectorState.class);
       if (told.term >= newest.state.term) {
         newest = new Received(told, Seer.nowMillis());
         prefer(told.successors());
@@ -98,7 +98,7 @@ final class Handover {
         prefer(successors);
       } else {
         ElectorState state = new ElectorState(term, record, successors);
-        cluster.messaging().request(member.id(), SUBJECT, Wire.CODEC.encode(state), DEADLINE);
+        cluster.messaging().request(member.id(), SUBJECT, Seer.CODEC.encode(state), DEADLINE);
       }
     }
   }

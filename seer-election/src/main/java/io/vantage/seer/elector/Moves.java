@@ -4,6 +4,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Decision.Move;
 import io.vantage.seer.placement.Explanation.MoveReview;
@@ -139,7 +140,7 @@ final class Moves {
     underWay.put(partition, order);
     LOG.info("SEER: {} from {} to {}: {}", partition, leader, to, decision.reason());
     long limit = settings.transferTimeout().toMillis();
-    CompletableFuture<TransferRequest.Result> result;
+    CompletableFuture<TransferOutcome> result;
     try {
       result = transfers.send(leader, new TransferRequest(term, partition, to, limit));
     } catch (RuntimeException e) {
@@ -149,12 +150,12 @@ final class Moves {
         (end, failure) -> elector.execute(() -> ended(order, Optional.ofNullable(end))));
   }
 
-  private void ended(Order order, Optional<TransferRequest.Result> result) {
+  private void ended(Order order, Optional<TransferOutcome> result) {
     PartitionId partition = order.from.partition();
     underWay.remove(partition);
     Leadership expected = order.from;
-    if (result.filter(r -> r.kind() == TransferRequest.Result.Kind.MOVED).isPresent()) {
-      double pause = result.get().pauseMillis();
+    if (result.orElse(null) instanceof TransferOutcome.Moved moved) {
+      double pause = moved.pauseNanos() / 1e6;
       // The answer may come before this replica hears of the new leader, or after the next one.
       expected = new Leadership(partition, order.from.term() + 1, Optional.of(order.to));
       note(expected, Optional.of(order), BY_OTHERS);
@@ -169,12 +170,16 @@ final class Moves {
           "SEER: {} was not moved to {}: {}",
           partition,
           order.to,
-          result.map(r -> r.kind() + " " + r.detail()).orElse("its leader did not answer"));
+          result.map(Moves::why).orElse("its leader did not answer"));
       placement.failed(partition, order.to);
     }
     ReplicaId leader = leaders.getOrDefault(partition, expected).leader().orElseThrow();
     if (!expected.isLedBy(leader)) {
       placement.moved(partition, leader, Seer.nowMillis(), Double.NaN);
     }
+  }
+
+  private static String why(TransferOutcome end) {
+    return end instanceof TransferOutcome.Aborted aborted ? aborted.detail() : "it leads already";
   }
 }

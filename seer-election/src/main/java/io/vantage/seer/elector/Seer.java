@@ -6,14 +6,19 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.cluster.TransferOutcome;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkView;
 import io.vantage.seer.elector.SeerStatus.Counters;
-import io.vantage.seer.elector.UnreadTelemetry.TelemetryMessage;
+import io.vantage.seer.measurement.Agent;
+import io.vantage.seer.measurement.RequestCounters;
+import io.vantage.seer.measurement.Telemetry;
+import io.vantage.seer.measurement.TelemetryInbox;
+import io.vantage.seer.measurement.TelemetryInbox.TelemetryMessage;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Placement;
@@ -28,7 +33,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +57,14 @@ public final class Seer implements AutoCloseable {
   /** In this time, all replicas tell a new elector everything. */
   private static final double LISTENING_MILLIS = 1_000;
 
+  /** The format of SEER's messages. */
+  static final RecordCodec CODEC =
+      RecordCodec.forMessages(
+          Telemetry.class,
+          TransferRequest.class,
+          TransferOutcome.class,
+          Handover.ElectorState.class);
+
   /** Takes the round-trip times from this replica to its switches. */
   public final Agent agent;
 
@@ -63,14 +75,13 @@ public final class Seer implements AutoCloseable {
   private final TransferRequestHandler transfers;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
-  private final TelemetryAssembler board;
+  private final TelemetryInbox inbox;
   private final Placement placement;
   private final Moves moves;
   private final Handover handover;
   private final ManualTransfers manualTransfers = new ManualTransfers();
   private final Reachability reachability;
 
-  private final UnreadTelemetry unread = new UnreadTelemetry();
   private long unreadableTelemetry;
   private OptionalLong latestTerm = OptionalLong.empty();
   private double listeningSince;
@@ -95,16 +106,14 @@ public final class Seer implements AutoCloseable {
     this.settings = settings;
     this.strategies = strategies;
     this.transfers = new TransferRequestHandler(cluster, failures);
-    this.board = new TelemetryAssembler(Set.copyOf(members()), cluster.partitions().keySet());
-    this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> Dispatcher.daemon("seer-elector-" + cluster.local(), task));
+    this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
+    this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
     this.moves =
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
     this.handover = new Handover(cluster, placement, failures);
     this.reachability = new Reachability(cluster.local());
-    this.agent = new Agent(cluster, traffic, load, this::take, this::isOff, failures);
+    this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
   }
 
   /** Starts to measure and, as elector, to decide. Must be called only once. */
@@ -118,7 +127,7 @@ public final class Seer implements AutoCloseable {
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
         failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);
-    agent.start(settings.period());
+    agent.start(settings.period(), task -> failures.guarded("measuring", task));
   }
 
   private void leadershipChanged(Leadership now) {
@@ -136,33 +145,29 @@ public final class Seer implements AutoCloseable {
 
   // ---- telemetry
 
-  private CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
-    take(from, message);
-    return CompletableFuture.completedFuture(new byte[0]);
-  }
-
   /** Queues a telemetry message from any replica, including this one. Thread-safe. */
-  private void take(ReplicaId from, byte[] telemetry) {
+  private CompletableFuture<byte[]> received(ReplicaId from, byte[] telemetry) {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
-    unread.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
+    inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
+    return CompletableFuture.completedFuture(new byte[0]);
   }
 
   /** Reads all new telemetry. Returns whether there was any. */
   private boolean readAll() {
-    List<TelemetryMessage> letters = unread.take();
-    for (TelemetryMessage letter : letters) {
+    List<TelemetryMessage> messages = inbox.take();
+    for (TelemetryMessage message : messages) {
       try {
-        Telemetry telemetry = Wire.CODEC.decode(letter.telemetry(), Telemetry.class);
-        placement.observe(board.arrived(letter.from(), telemetry, letter.atMillis()));
-        board
-            .reports(telemetry, letter.atMillis())
-            .forEach(report -> placement.report(letter.from(), report));
+        Telemetry telemetry = CODEC.decode(message.telemetry(), Telemetry.class);
+        placement.observe(inbox.arrived(message.from(), telemetry, message.atMillis()));
+        inbox
+            .reports(telemetry, message.atMillis())
+            .forEach(report -> placement.report(message.from(), report));
       } catch (RuntimeException e) {
         unreadableTelemetry++;
-        failures.caught("telemetry of " + letter.from(), e);
+        failures.caught("telemetry of " + message.from(), e);
       }
     }
-    return !letters.isEmpty();
+    return !messages.isEmpty();
   }
 
   // ---- decisions
@@ -235,10 +240,7 @@ public final class Seer implements AutoCloseable {
   private OptionalLong office() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     Leadership now = system.leadership();
-    boolean mine =
-        now.isLedBy(cluster.local())
-            && system.isSettledLeader()
-            && system.leadership().term() == now.term();
+    boolean mine = now.isLedBy(cluster.local()) && system.leadsIn(now.term());
     return mine ? OptionalLong.of(now.term()) : OptionalLong.empty();
   }
 
@@ -255,10 +257,6 @@ public final class Seer implements AutoCloseable {
       }
     }
     return new Situation(nowMillis(), mayLead, led);
-  }
-
-  private List<ReplicaId> members() {
-    return cluster.members().stream().map(Replica::id).toList();
   }
 
   // ---- status
@@ -294,24 +292,20 @@ public final class Seer implements AutoCloseable {
         term.orElse(0),
         now,
         isOff() ? List.of() : placement.observations(),
-        members().stream().filter(id -> placement.isSilent(id, now)).toList(),
+        cluster.ids().stream().filter(id -> placement.isSilent(id, now)).toList(),
         deciding ? placement.explain(moves::latest) : new TreeMap<>(),
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),
         settings.vantage(),
         new Counters(
             transfers.refused(),
-            unread.lost(),
+            inbox.lost(),
             unreadableTelemetry,
             failures.count(),
             failures.newest()));
   }
 
   private void execute(String what, Runnable task) {
-    try {
-      thread.execute(failures.guarded(what, task));
-    } catch (RejectedExecutionException e) {
-      // The replica is stopping.
-    }
+    Async.tryExecute(thread, failures.guarded(what, task));
   }
 
   static double nowMillis() {

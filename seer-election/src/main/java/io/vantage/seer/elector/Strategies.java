@@ -1,49 +1,58 @@
 package io.vantage.seer.elector;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.cluster.ReplicaId;
-import io.vantage.seer.paper.ElasticNet;
-import io.vantage.seer.paper.NeuralNetwork;
-import io.vantage.seer.paper.OrdinaryLeastSquares;
-import io.vantage.seer.paper.SeerStrategy;
 import io.vantage.seer.placement.Decision;
-import io.vantage.seer.placement.RttOnlyStrategy;
 import io.vantage.seer.placement.Strategy;
 import io.vantage.seer.placement.VantageSettings;
-import io.vantage.seer.placement.VantageStrategy;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /** The strategies, by the names used in commands and scripts. */
 public final class Strategies {
-  private static final List<String> NAMES =
-      List.of("native", "rtt-only", "seer-ols", "seer-en", "seer-ann", "vantage");
+  private static final Strategy NATIVE =
+      situation ->
+          situation.decideEach(
+              (id, led) -> new Decision.Stay(id, "leaders stay where they were elected"));
+
+  private static final Map<String, Strategy.Factory> ALL = new LinkedHashMap<>();
+
+  static {
+    ALL.put("native", (replicas, settings, seed) -> NATIVE);
+    ServiceLoader.load(Strategy.Provider.class).stream()
+        .map(provider -> provider.get().factories())
+        .sorted(Comparator.comparing(factories -> Collections.min(factories.keySet())))
+        .forEach(ALL::putAll);
+  }
 
   private Strategies() {}
 
-  /** Returns the names of the strategies meant for running a cluster, simplest first. */
+  /** Returns the names of the strategies meant for running a cluster, {@code native} first. */
   public static List<String> names() {
-    return NAMES;
+    return ALL.keySet().stream().filter(name -> !variants().contains(name)).toList();
   }
 
   /** Returns what a cluster may be set to: these names and {@link SeerSettings#OFF}. */
   public static List<String> choices() {
-    return Stream.concat(NAMES.stream(), Stream.of(SeerSettings.OFF)).toList();
+    return Stream.concat(names().stream(), Stream.of(SeerSettings.OFF)).toList();
   }
 
   /**
-   * Returns the names of the paper's strategies without intermediate predictions (P = 0), without
-   * rehearsal (H = 0), and without both (figure 7).
+   * Returns the names of the paper's strategies with a part left out, which are for experiments.
    */
   public static List<String> variants() {
-    return NAMES.stream()
-        .filter(name -> name.startsWith("seer-"))
-        .flatMap(name -> Stream.of("-p0", "-h0", "-p0-h0").map(name::concat))
-        .toList();
+    return ALL.keySet().stream().filter(name -> name.matches(".*-[ph]0")).toList();
   }
 
   /** Returns whether {@link #named} knows the name. */
   public static boolean isKnown(String name) {
-    return names().contains(name) || variants().contains(name);
+    return ALL.containsKey(name);
   }
 
   /**
@@ -56,27 +65,11 @@ public final class Strategies {
    */
   public static Strategy named(
       String name, List<ReplicaId> replicas, VantageSettings settings, long seed) {
-    if (!isKnown(name)) {
-      throw new IllegalArgumentException(
-          "no strategy is called '" + name + "'; there are " + String.join(", ", names()));
-    }
-    SeerStrategy.Parts parts = new SeerStrategy.Parts(!name.contains("-p0"), !name.contains("-h0"));
-    return switch (name.replaceAll("-p0|-h0", "")) {
-      case "native" ->
-          situation ->
-              situation.decideEach(
-                  (id, led) -> new Decision.Stay(id, "leaders stay where they were elected"));
-      case "rtt-only" -> new RttOnlyStrategy(replicas);
-      case "vantage" -> new VantageStrategy(replicas, settings);
-      case "seer-ols" ->
-          new SeerStrategy(replicas, parts, random -> new OrdinaryLeastSquares(), seed);
-      case "seer-en" -> new SeerStrategy(replicas, parts, random -> new ElasticNet(), seed);
-      default ->
-          new SeerStrategy(
-              replicas,
-              parts,
-              random -> new NeuralNetwork(NeuralNetwork.Settings.paper(), random),
-              seed);
-    };
+    checkArgument(
+        isKnown(name),
+        "no strategy is called '%s'; there are %s",
+        name,
+        String.join(", ", names()));
+    return ALL.get(name).create(replicas, settings, seed);
   }
 }

@@ -10,23 +10,4 @@ import io.vantage.cluster.ReplicaId;
  *     that has been replaced are refused
  * @param limitMillis longest time for which commands may be held
  */
-record TransferRequest(long electorTerm, PartitionId partition, ReplicaId to, long limitMillis) {
-
-  /**
-   * The outcome of a request.
-   *
-   * @param pauseMillis how long commands were held; NaN unless moved
-   * @param detail explanation for people
-   */
-  record Result(Kind kind, double pauseMillis, String detail) {
-    enum Kind {
-      MOVED,
-      ALREADY_THERE,
-      ABORTED,
-      /**
-       * Not attempted, for example because the request was stale or the receiver is not the leader.
-       */
-      REFUSED
-    }
-  }
-}
+record TransferRequest(long electorTerm, PartitionId partition, ReplicaId to, long limitMillis) {}

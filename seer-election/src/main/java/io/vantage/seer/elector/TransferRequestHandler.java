@@ -6,7 +6,6 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
-import io.vantage.seer.elector.TransferRequest.Result;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,65 +31,55 @@ final class TransferRequestHandler {
   }
 
   /** Sends a request to a replica, this one or another. */
-  CompletableFuture<Result> send(ReplicaId to, TransferRequest request) {
-    if (to.equals(cluster.local())) {
-      return take(cluster.local(), request);
-    }
+  CompletableFuture<TransferOutcome> send(ReplicaId to, TransferRequest request) {
+
     Duration deadline = Duration.ofMillis(2 * request.limitMillis() + 1_000);
     return cluster
         .messaging()
-        .request(to, SUBJECT, Wire.CODEC.encode(request), deadline)
-        .thenApply(answer -> Wire.CODEC.decode(answer, Result.class));
+        .request(to, SUBJECT, Seer.CODEC.encode(request), deadline)
+        .thenApply(answer -> Seer.CODEC.decode(answer, TransferOutcome.class));
   }
 
   /** Takes a request of another replica. */
   CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
     try {
-      return take(from, Wire.CODEC.decode(message, TransferRequest.class))
-          .thenApply(Wire.CODEC::encode);
+      return take(from, Seer.CODEC.decode(message, TransferRequest.class))
+          .thenApply(Seer.CODEC::encode);
     } catch (RuntimeException e) {
       failures.caught("a request of " + from, e);
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private CompletableFuture<Result> take(ReplicaId from, TransferRequest request) {
+  private CompletableFuture<TransferOutcome> take(ReplicaId from, TransferRequest request) {
     Leadership system = cluster.partition(PartitionId.SYSTEM).leadership();
     long newest =
         newestTerm.accumulateAndGet(Math.max(system.term(), request.electorTerm()), Math::max);
     if (request.electorTerm() < newest) {
       return refuse(
+          request,
           "term " + request.electorTerm() + " of the elector is over, " + newest + " runs");
     }
     boolean usurped = system.term() == newest && !system.leader().map(from::equals).orElse(true);
     if (usurped) {
-      return refuse(from + " is not the elector of term " + newest);
+      return refuse(request, from + " is not the elector of term " + newest);
     }
     PartitionLog log = cluster.partitions().get(request.partition());
     if (log == null || request.partition().isSystem()) {
-      return refuse("partition " + request.partition() + " is not SEER's to move");
+      return refuse(request, "partition " + request.partition() + " is not SEER's to move");
     }
     if (!log.leadership().isLedBy(cluster.local())) {
-      return refuse(cluster.local() + " does not lead " + request.partition());
+      return refuse(request, cluster.local() + " does not lead " + request.partition());
     }
     long limit = Math.max(1, Math.min(LONGEST_MILLIS, request.limitMillis()));
-    return log.transfer(request.to(), Duration.ofMillis(limit))
-        .thenApply(TransferRequestHandler::result);
+    return log.transfer(request.to(), Duration.ofMillis(limit));
   }
 
-  private CompletableFuture<Result> refuse(String why) {
+  private CompletableFuture<TransferOutcome> refuse(TransferRequest request, String why) {
     refused.increment();
-    return CompletableFuture.completedFuture(new Result(Result.Kind.REFUSED, Double.NaN, why));
-  }
-
-  private static Result result(TransferOutcome outcome) {
-    if (outcome instanceof TransferOutcome.Moved moved) {
-      return new Result(Result.Kind.MOVED, moved.pauseNanos() / 1e6, "");
-    } else if (outcome instanceof TransferOutcome.Aborted aborted) {
-      String why = aborted.reason() + ": " + aborted.detail();
-      return new Result(Result.Kind.ABORTED, Double.NaN, why);
-    }
-    return new Result(Result.Kind.ALREADY_THERE, Double.NaN, "");
+    return CompletableFuture.completedFuture(
+        new TransferOutcome.Aborted(
+            request.partition(), TransferOutcome.Reason.REQUEST_REFUSED, why));
   }
 
   long refused() {

@@ -1,5 +1,5 @@
 /**
- * The only part of SEER that acts: measures this replica, collects, decides, and transfers
+ * The only part of SEER that acts: reads the telemetry, asks the strategy, and transfers
  * leadership.
  */
 package io.vantage.seer.elector;

@@ -26,8 +26,8 @@ public final class ElasticNet extends Predictor {
 
   private final Grid grid;
   private int fitsUntilChoice;
-  private Choice choice;
-  private double[][] coefficients = {};
+  Choice choice;
+  double[][] coefficients = {};
   private double[] intercepts;
 
   /**
@@ -153,16 +153,6 @@ public final class ElasticNet extends Predictor {
   private static double[][] without(double[][] rows, int from, int to) {
     return Stream.concat(Arrays.stream(rows, 0, from), Arrays.stream(rows, to, rows.length))
         .toArray(double[][]::new);
-  }
-
-  /** Returns the point of the grid that the last fit used. */
-  Choice choice() {
-    return choice;
-  }
-
-  /** Returns the coefficients of the {@link #terms}, one row per output. */
-  double[][] coefficients() {
-    return coefficients;
   }
 
   @Override

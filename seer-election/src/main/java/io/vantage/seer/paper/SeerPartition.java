@@ -31,7 +31,7 @@ final class SeerPartition {
   private final Deque<ReplicaId> unexplored = new ArrayDeque<>();
   private Optional<ReplicaId> led = Optional.empty();
   private double termBegan;
-  private double wishedSince = Double.NaN;
+  private double wantedSince = Double.NaN;
   private double predictedAt = Double.NEGATIVE_INFINITY;
   private boolean due;
 
@@ -55,7 +55,7 @@ final class SeerPartition {
         .filter(each -> present.targets().contains(each) && !unexplored.contains(each))
         .forEach(unexplored::addLast);
     present.leader().filter(unexplored::remove).ifPresent(unexplored::addFirst);
-    wishedSince = Double.NaN;
+    wantedSince = Double.NaN;
     due = true;
   }
 
@@ -78,11 +78,11 @@ final class SeerPartition {
       }
       explored();
     }
-    if (now - wishedSince > PATIENCE * TERM_MILLIS) {
+    if (now - wantedSince > PATIENCE * TERM_MILLIS) {
       explored(); // It has not become the leader.
     }
     if (!unexplored.isEmpty()) {
-      wishedSince = Double.isNaN(wishedSince) ? now : wishedSince;
+      wantedSince = Double.isNaN(wantedSince) ? now : wantedSince;
       ReplicaId next = unexplored.getFirst();
       return new Decision.Explore(
           id, leader, next, next + " is in a state that was not seen before");
@@ -98,7 +98,7 @@ final class SeerPartition {
 
   private void explored() {
     unexplored.removeFirst();
-    wishedSince = Double.NaN;
+    wantedSince = Double.NaN;
     due = true;
   }
 

@@ -7,14 +7,13 @@ import io.vantage.cluster.ReplicaId;
  * The commit delay of one request, measured on the clock of its source, the replica where it
  * entered (paper, section III).
  *
- * @param requestId unique per source
  * @param leader leader of the partition when the request was answered
  * @param atMillis when the source learned of the commit, on the reader's clock; in a message, how
  *     long ago that was
  * @param delayMillis time from the request's arrival at the source until then
  */
 public record CommitReport(
-    long requestId, PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
+    PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
   /** Returns whether the delay and the time are possible. */
   public boolean isSound() {
     return delayMillis >= 0
@@ -24,6 +23,6 @@ public record CommitReport(
 
   /** Replaces the time by the age, or the other way round. */
   public CommitReport converted(double nowMillis) {
-    return new CommitReport(requestId, partition, leader, nowMillis - atMillis, delayMillis);
+    return new CommitReport(partition, leader, nowMillis - atMillis, delayMillis);
   }
 }

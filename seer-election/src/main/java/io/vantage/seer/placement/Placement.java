@@ -96,20 +96,20 @@ public final class Placement {
   public List<Decision> decide(Situation situation) {
     List<Decision> allowed = new ArrayList<>();
     decidedIn = situation;
-    for (Decision wish : strategy.decide(withoutRefused(situation))) {
-      Situation.Led led = situation.partitions().get(wish.partition());
+    for (Decision proposal : strategy.decide(withoutRefused(situation))) {
+      Situation.Led led = situation.partitions().get(proposal.partition());
       if (led == null) {
         continue;
       }
-      String objection = objection(wish, led, situation);
+      String objection = objection(proposal, led, situation);
       Decision decision =
-          objection.isEmpty() ? wish : new Decision.Stay(wish.partition(), objection);
+          objection.isEmpty() ? proposal : new Decision.Stay(proposal.partition(), objection);
       if (targetOf(decision).isPresent()) {
         budget.spend(situation.nowMillis());
-        moving.add(wish.partition());
+        moving.add(proposal.partition());
       }
       records
-          .computeIfAbsent(wish.partition(), id -> new PartitionRecord())
+          .computeIfAbsent(proposal.partition(), id -> new PartitionRecord())
           .decided(decision, led.leader(), situation.nowMillis());
       allowed.add(decision);
     }
@@ -140,21 +140,21 @@ public final class Placement {
   }
 
   /** Returns why a decision must not be carried out; empty if it may. */
-  private String objection(Decision wish, Situation.Led led, Situation situation) {
-    PartitionId partition = wish.partition();
+  private String objection(Decision proposal, Situation.Led led, Situation situation) {
+    PartitionId partition = proposal.partition();
     double now = situation.nowMillis();
     if (led.targets().isEmpty()) {
       return situation.replicas().isEmpty()
           ? "all replicas are drained"
           : "moved here manually less than 10 minutes ago";
     }
-    if (isResting(now) && !targetOf(wish).equals(savings.stayed(partition))) {
+    if (isResting(now) && !targetOf(proposal).equals(savings.stayed(partition))) {
       return "SEER rests for an hour: its moves cost more than they saved";
     }
-    if (targetOf(wish).isEmpty()) {
+    if (targetOf(proposal).isEmpty()) {
       return "";
     }
-    ReplicaId target = targetOf(wish).get();
+    ReplicaId target = targetOf(proposal).get();
     if (moving.contains(partition)) {
       return "a move is under way";
     }

@@ -10,9 +10,12 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.DefaultSettings;
-import io.vantage.seer.elector.Telemetry.SwitchReading;
+import io.vantage.seer.measurement.Agent;
+import io.vantage.seer.measurement.Telemetry;
+import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
 import io.vantage.simulator.junit.InVirtualTime;
@@ -104,7 +107,7 @@ class BadInputTest {
     byte[] bytes = new byte[random.nextInt(200)];
     random.nextBytes(bytes);
     if (bytes.length > 2 && random.nextBoolean()) {
-      bytes[0] = Wire.VERSION;
+      bytes[0] = 1;
       bytes[1] = 12; // telemetry
     }
     return bytes;
@@ -112,7 +115,7 @@ class BadInputTest {
 
   private static byte[] wrong(SeerCluster cluster, Random random) {
     List<ReplicaId> ids = cluster.ids();
-    return Wire.CODEC.encode(
+    return Seer.CODEC.encode(
         new Telemetry(
             new Load(value(random), value(random), value(random)),
             Map.of(ids.get(0), value(random), new ReplicaId("nobody"), value(random)),
@@ -122,9 +125,9 @@ class BadInputTest {
                 new SwitchReading(new DatapathId(1), value(random), value(random)),
                 new SwitchReading(new DatapathId(random.nextInt(50)), value(random), 0)),
             List.of(
-                new CommitReport(1, P1, ids.get(random.nextInt(3)), value(random), value(random)),
-                new CommitReport(2, P1, new ReplicaId("nobody"), 1, value(random)),
-                new CommitReport(3, new PartitionId("p99"), ids.get(0), 1, 5))));
+                new CommitReport(P1, ids.get(random.nextInt(3)), value(random), value(random)),
+                new CommitReport(P1, new ReplicaId("nobody"), 1, value(random)),
+                new CommitReport(new PartitionId("p99"), ids.get(0), 1, 5))));
   }
 
   private static double value(Random random) {
@@ -180,13 +183,15 @@ class BadInputTest {
       ClusterMessaging messaging = cluster.at(usurper).cluster().messaging();
       Leadership office = cluster.at(elector).cluster().partition(PartitionId.SYSTEM).leadership();
 
-      TransferRequest.Result late = request(messaging, elector, office.term() - 1, usurper);
-      TransferRequest.Result never = request(messaging, elector, office.term(), usurper);
+      TransferOutcome late = request(messaging, elector, office.term() - 1, usurper);
+      TransferOutcome never = request(messaging, elector, office.term(), usurper);
 
-      assertThat(late.kind()).isEqualTo(TransferRequest.Result.Kind.REFUSED);
-      assertThat(late.detail()).contains("is over");
-      assertThat(never.kind()).isEqualTo(TransferRequest.Result.Kind.REFUSED);
-      assertThat(never.detail()).contains("is not the elector");
+      assertThat(late)
+          .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
+      assertThat(late).asString().contains("is over");
+      assertThat(never)
+          .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
+      assertThat(never).asString().contains("is not the elector");
       assertThat(cluster.status(elector).counters().refusedRequests()).isEqualTo(2);
       assertThatThrownBy(
               () ->
@@ -207,21 +212,22 @@ class BadInputTest {
       ClusterMessaging messaging = cluster.at(elector).cluster().messaging();
       long term = cluster.at(elector).cluster().partition(PartitionId.SYSTEM).leadership().term();
 
-      TransferRequest.Result later = request(messaging, leader, term + 5, elector);
+      TransferOutcome later = request(messaging, leader, term + 5, elector);
       cluster.lead(P1, leader);
-      TransferRequest.Result former = request(messaging, leader, term, elector);
+      TransferOutcome former = request(messaging, leader, term, elector);
 
-      assertThat(later.kind()).isEqualTo(TransferRequest.Result.Kind.MOVED);
-      assertThat(former.kind()).isEqualTo(TransferRequest.Result.Kind.REFUSED);
+      assertThat(later).isInstanceOf(TransferOutcome.Moved.class);
+      assertThat(former)
+          .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
       assertThat(cluster.leader(P1)).isEqualTo(leader);
     }
   }
 
-  private static TransferRequest.Result request(
+  private static TransferOutcome request(
       ClusterMessaging messaging, ReplicaId leader, long term, ReplicaId to) {
-    byte[] message = Wire.CODEC.encode(new TransferRequest(term, P1, to, 2_000));
-    return Wire.CODEC.decode(
+    byte[] message = Seer.CODEC.encode(new TransferRequest(term, P1, to, 2_000));
+    return Seer.CODEC.decode(
         messaging.request(leader, "seer/transfer", message, Duration.ofSeconds(10)).join(),
-        TransferRequest.Result.class);
+        TransferOutcome.class);
   }
 }

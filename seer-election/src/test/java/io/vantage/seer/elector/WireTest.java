@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
 import io.vantage.model.DatapathId;
-import io.vantage.seer.elector.Telemetry.SwitchReading;
+import io.vantage.seer.measurement.Telemetry;
+import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.TrackRecord;
@@ -30,10 +32,10 @@ class WireTest {
           Map.of(P1, 20.0),
           Map.of(P1, 60.0),
           List.of(new SwitchReading(new DatapathId(-1), Float.NaN, 3)),
-          List.of(new CommitReport(7, P1, R2, 40, 12)));
+          List.of(new CommitReport(P1, R2, 40, 12)));
   private static final TransferRequest REQUEST = new TransferRequest(9, P1, R2, 1_000);
-  private static final TransferRequest.Result RESULT =
-      new TransferRequest.Result(TransferRequest.Result.Kind.MOVED, 3.5, "fine");
+  private static final TransferOutcome RESULT =
+      new TransferOutcome.Moved(P1, new ReplicaId("r1"), R2, 4, 3);
   private static final Handover.ElectorState STATE =
       new Handover.ElectorState(
           3,
@@ -41,30 +43,30 @@ class WireTest {
               1_000, 5, 1, 800, -20, 2_000, new TrackRecord.Minutes(2, 8, 5, -6), Map.of(P1, R2)),
           Map.of(P1, List.of(R2, new ReplicaId("r1"))));
 
-  /** Replicas of earlier releases read this. */
+  /** Other bytes need another version of the peer protocol. */
   @ParameterizedTest
   @MethodSource
   void shouldKeepTheFormatOfItsVersion(Record message, String bytes) {
-    assertThat(HexFormat.of().formatHex(Wire.CODEC.encode(message))).isEqualTo(bytes);
-    assertThat(Wire.CODEC.decode(HexFormat.of().parseHex(bytes), Record.class)).isEqualTo(message);
+    assertThat(HexFormat.of().formatHex(Seer.CODEC.encode(message))).isEqualTo(bytes);
+    assertThat(Seer.CODEC.decode(HexFormat.of().parseHex(bytes), Record.class)).isEqualTo(message);
   }
 
   static Stream<Arguments> shouldKeepTheFormatOfItsVersion() {
     return Stream.of(
         Arguments.of(
             TELEMETRY,
-            "030c"
+            "010c"
                 + "3fe00000000000003fc00000000000003fd0000000000000"
                 + "010272324029000000000000"
                 + "010270314034000000000000"
                 + "01027031404e000000000000"
                 + "01017ff80000000000004008000000000000"
-                + "010e02703102723240440000000000004028000000000000"),
-        Arguments.of(REQUEST, "030d12027031027232d00f"),
-        Arguments.of(RESULT, "030e00400c0000000000000466696e65"),
+                + "0102703102723240440000000000004028000000000000"),
+        Arguments.of(REQUEST, "010d12027031027232d00f"),
+        Arguments.of(RESULT, "01100270310272310272320806"),
         Arguments.of(
             STATE,
-            "030f06408f4000000000000a024089000000000000c034000000000000"
+            "011106408f4000000000000a024089000000000000c034000000000000"
                 + "409f4000000000000440200000000000004014000000000000c018000000000000"
                 + "010270310272320102703102027232027231"));
   }
@@ -81,11 +83,11 @@ class WireTest {
     }
     List<CommitReport> reports = new ArrayList<>();
     for (int number = 0; number < 128; number++) {
-      reports.add(new CommitReport(number, PartitionId.data(64), R2, 1, 1));
+      reports.add(new CommitReport(PartitionId.data(64), R2, 1, 1));
     }
 
     byte[] message =
-        Wire.CODEC.encode(
+        Seer.CODEC.encode(
             new Telemetry(new Load(1, 1, 1), Map.of(R2, 1.0), rates, rates, switches, reports));
 
     assertThat(message).hasSizeLessThan(12_000);

@@ -22,7 +22,7 @@ class ElasticNetTest {
 
       double[][] expected = values.matrix("coefficients" + i);
       for (int k = 0; k < expected.length; k++) {
-        assertThat(model.coefficients()[k]).containsExactly(expected[k], Offset.offset(1e-4));
+        assertThat(model.coefficients[k]).containsExactly(expected[k], Offset.offset(1e-4));
       }
       Data.assertPredicts(model, values.matrix("probe"), values.matrix("expected" + i), 1e-4);
     }
@@ -46,7 +46,7 @@ class ElasticNetTest {
     model.fit(Data.samples(values));
 
     double[] best = new ReferenceValues("elastic-net-choice.txt").row("choice");
-    assertThat(model.choice()).isEqualTo(new ElasticNet.Choice(best[0], best[1], best[2] == 1));
+    assertThat(model.choice).isEqualTo(new ElasticNet.Choice(best[0], best[1], best[2] == 1));
   }
 
   @Test
@@ -58,11 +58,11 @@ class ElasticNetTest {
     List<Sample> noise = Data.samples(3, 60, 2, x -> new double[] {chance.nextGaussian()});
 
     model.fit(clear);
-    assertThat(model.choice().alpha()).isEqualTo(0.001);
+    assertThat(model.choice.alpha()).isEqualTo(0.001);
     model.fit(noise);
-    assertThat(model.choice().alpha()).isEqualTo(0.001);
+    assertThat(model.choice.alpha()).isEqualTo(0.001);
     model.fit(noise);
-    assertThat(model.choice().alpha()).isEqualTo(1.0);
+    assertThat(model.choice.alpha()).isEqualTo(1.0);
   }
 
   @Test

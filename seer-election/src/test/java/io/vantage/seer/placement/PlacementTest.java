@@ -31,7 +31,7 @@ class PlacementTest {
   @Test
   void shouldCarryAWishThrough() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
 
     assertThat(placement.decide(cluster.ledBy(1, 0))).containsExactly(move(1, 2));
   }
@@ -39,7 +39,7 @@ class PlacementTest {
   @Test
   void shouldNotMoveTwiceAtATime() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     placement.decide(cluster.ledBy(1, 0));
 
     assertThat(reasonAt(1_000, 1)).contains("under way");
@@ -52,10 +52,10 @@ class PlacementTest {
   @Test
   void shouldKeepTheMinimumTerm() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     placement.decide(cluster.ledBy(1, 0));
     placement.moved(P1, replica(2), 30, 30);
-    strategy.wish = move(2, 1);
+    strategy.proposal = move(2, 1);
 
     assertThat(reasonAt(529, 2)).contains("minimum term");
     assertThat(placement.decide(cluster.ledBy(2, 530))).containsExactly(move(2, 1));
@@ -65,7 +65,7 @@ class PlacementTest {
   void shouldNotMoveToASilentReplica() {
     observeAll(0);
     placement.observe(cluster.observation(1, 5_000));
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
 
     assertThat(reasonAt(5_000, 1)).contains("r2").contains("not been heard of");
     placement.observe(cluster.observation(2, 5_000));
@@ -86,14 +86,14 @@ class PlacementTest {
   @Test
   void shouldOfferTheOthersAfterAMoveHasFailed() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     placement.decide(cluster.ledBy(1, 0));
     placement.failed(P1, replica(2));
     placement.decide(cluster.ledBy(1, 100));
     placement.failed(P1, replica(2));
 
     observeAll(2_500);
-    strategy.wish = move(1, 3);
+    strategy.proposal = move(1, 3);
 
     assertThat(placement.decide(cluster.ledBy(1, 2_500))).containsExactly(move(1, 3));
     assertThat(strategy.mayLead).containsExactly(replica(1), replica(3));
@@ -102,7 +102,7 @@ class PlacementTest {
   @Test
   void shouldLeaveALeaderThatAPersonChose() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
     led.put(P1, new Situation.Led(Optional.of(replica(1)), Set.of(), List.of()));
 
@@ -125,7 +125,7 @@ class PlacementTest {
   @Test
   void shouldLeaveADrainedReplicaAlone() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     List<ReplicaId> mayLead = List.of(replica(1), replica(3));
     TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
     led.put(P1, new Situation.Led(Optional.of(replica(1)), Set.of(), mayLead));
@@ -137,7 +137,7 @@ class PlacementTest {
   @Test
   void shouldNotMoveWhatHasNoLeaderOrIsUnknown() {
     observeAll(0);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
 
     assertThat(placement.decide(cluster.situation(0, Optional.empty())))
         .allMatch(Decision.Stay.class::isInstance);
@@ -248,10 +248,10 @@ class PlacementTest {
     strategy.candidates = List.of(candidate(1, 10), candidate(2, 4), candidate(3, 7));
     decideAt(0, 1);
     decideAt(1_000, 1);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     decideAt(1_000, 1);
     placement.moved(P1, replica(2), 1_000, 20);
-    strategy.wish = new Decision.Stay(P1, "well placed");
+    strategy.proposal = new Decision.Stay(P1, "well placed");
     decideAt(2_000, 2);
     decideAt(3_000, 2);
 
@@ -279,7 +279,7 @@ class PlacementTest {
       int moves = 0;
       for (double now = hour * 3_600_000.0; now < (hour + 1) * 3_600_000.0; now += 1_000) {
         int to = now % 600_000 == 0 ? leader % 3 + 1 : leader;
-        strategy.wish = to == leader ? new Decision.Stay(P1, "well placed") : move(leader, to);
+        strategy.proposal = to == leader ? new Decision.Stay(P1, "well placed") : move(leader, to);
         observeAll(now);
         Decision decision = placement.decide(cluster.ledBy(leader, now)).get(0);
         if (Placement.targetOf(decision).isPresent()) {
@@ -299,7 +299,7 @@ class PlacementTest {
   @Test
   void shouldRestForTheRemainderOfTheHourThatAnotherElectorHasBegun() {
     strategy.rests = true;
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     placement.goOnWith(
         new TrackRecord(0, 7, 1, 900, -90, 60_000, TrackRecord.Minutes.NONE, Map.of()), 1_000);
 
@@ -317,7 +317,7 @@ class PlacementTest {
     cluster.commitRates.get(replica(1)).put(P1, 100.0);
     strategy.candidates = List.of(candidate(1, 10), candidate(2, 4));
     decideAt(0, 1);
-    strategy.wish = move(1, 2);
+    strategy.proposal = move(1, 2);
     decideAt(1_000, 1);
     placement.moved(P1, replica(2), 1_000, 20);
     double before = placement.trackRecord(0).savedMillis();
@@ -451,7 +451,7 @@ class PlacementTest {
   private static class Scripted implements Strategy {
     final List<Observation> observed = new ArrayList<>();
     final List<CommitReport> reported = new ArrayList<>();
-    Decision wish = new Decision.Stay(P1, "nothing to do");
+    Decision proposal = new Decision.Stay(P1, "nothing to do");
     double predicted = Double.NaN;
     List<ReplicaId> mayLead = List.of();
     List<Candidate> candidates = List.of();
@@ -475,7 +475,7 @@ class PlacementTest {
     @Override
     public List<Decision> decide(Situation situation) {
       situation.partitions().values().forEach(led -> mayLead = led.targets());
-      return List.of(wish);
+      return List.of(proposal);
     }
 
     @Override

@@ -82,7 +82,7 @@ public final class TestCluster {
   }
 
   public CommitReport report(int leader, double atMillis, double delayMillis) {
-    return new CommitReport(1, P1, replica(leader), atMillis, delayMillis);
+    return new CommitReport(P1, replica(leader), atMillis, delayMillis);
   }
 
   /** One partition, led by a replica. */

@@ -1,10 +1,7 @@
 package io.vantage.server.apps;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
@@ -13,9 +10,8 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.dispatch.AppStatistics;
-import io.vantage.dispatch.Apps;
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
@@ -34,9 +30,9 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.northbound.PortSettings;
+import io.vantage.runtime.AppStatistics;
+import io.vantage.runtime.Apps;
 import io.vantage.server.apps.AppOnReplica.State;
-import io.vantage.server.openapi.Types;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +53,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AppControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppControl.class);
-  private static final JsonMapper JSON = new Types().mapper();
+  private static final RecordCodec CODEC = RecordCodec.forMessages(AppsOnReplica.class);
   private static final String STATUS = "apps.status";
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
@@ -174,8 +170,8 @@ public final class AppControl implements AutoCloseable {
   /** Returns the status of the apps on each replica, by the replica's name. */
   public CompletableFuture<Map<String, AppsOnReplica>> status() {
     Map<String, CompletableFuture<AppsOnReplica>> answers = new TreeMap<>();
-    cluster.members().forEach(member -> answers.put(member.id().name(), statusAt(member.id())));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+    cluster.ids().forEach(id -> answers.put(id.name(), statusAt(id)));
+    return Async.allOf(answers.values())
         .thenApply(done -> Maps.transformValues(answers, CompletableFuture::join));
   }
 
@@ -185,24 +181,16 @@ public final class AppControl implements AutoCloseable {
   }
 
   private CompletableFuture<AppsOnReplica> statusAt(ReplicaId id) {
-    CompletableFuture<byte[]> answer =
-        id.equals(cluster.local())
-            ? here()
-            : cluster.messaging().request(id, STATUS, new byte[0], STATUS_DEADLINE);
-    return answer.thenApply(AppControl::parse).exceptionally(error -> SILENT);
+    return cluster
+        .messaging()
+        .request(id, STATUS, new byte[0], STATUS_DEADLINE)
+        .thenApply(answer -> CODEC.decode(answer, AppsOnReplica.class))
+        .exceptionally(error -> SILENT);
   }
 
   private CompletableFuture<byte[]> here() {
-    String status = JSON.valueToTree(reconciler.status()).toString();
-    return CompletableFuture.completedFuture(status.getBytes(UTF_8));
-  }
-
-  private static AppsOnReplica parse(byte[] answer) {
-    try {
-      return new AppsOnReplica(JSON.readValue(answer, new TypeReference<>() {}), PENDING);
-    } catch (IOException e) {
-      return SILENT; // another release
-    }
+    return CompletableFuture.completedFuture(
+        CODEC.encode(new AppsOnReplica(reconciler.status(), PENDING)));
   }
 
   /**
@@ -253,7 +241,7 @@ public final class AppControl implements AutoCloseable {
    */
   public CompletableFuture<Receipt> remove(String name) {
     return CompletableFuture.supplyAsync(
-        () -> removeNow(name), task -> Dispatcher.daemon("remove-app", task).start());
+        () -> removeNow(name), task -> Async.daemon("remove-app", task).start());
   }
 
   private Receipt removeNow(String name) {
@@ -286,11 +274,7 @@ public final class AppControl implements AutoCloseable {
   }
 
   private void changeAll(List<? extends NetworkCommand> commands) {
-    CompletableFuture.allOf(
-            commands.stream()
-                .map(command -> network.change(() -> command))
-                .toArray(CompletableFuture[]::new))
-        .join();
+    Async.allOf(commands.stream().map(command -> network.change(() -> command)).toList()).join();
   }
 
   /** Waits until no replica runs the app, which could otherwise recreate what is being deleted. */
@@ -378,7 +362,7 @@ public final class AppControl implements AutoCloseable {
     ObjectNode next =
         apps.defaultSettings(name)
             .map(defaults -> JsonSettings.stored(known, defaults))
-            .orElseGet(JSON::createObjectNode);
+            .orElseGet(JsonNodeFactory.instance::objectNode);
     next.setAll(changes);
     var unused = apps.readSettings(name, next.toString());
     return new ReplaceConfiguration(key, known, Optional.of(next.toString()));

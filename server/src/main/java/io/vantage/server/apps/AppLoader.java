@@ -1,6 +1,6 @@
 package io.vantage.server.apps;
 
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.concurrent.Async;
 import io.vantage.northbound.App;
 import java.io.IOException;
 import java.net.URL;
@@ -48,7 +48,7 @@ final class AppLoader extends URLClassLoader {
    */
   static Loaded load(Path file, AppJar jar) throws BadAppException {
     FutureTask<Loaded> task = new FutureTask<>(() -> loadHere(file, jar));
-    Thread thread = Dispatcher.daemon("app-load", task);
+    Thread thread = Async.daemon("app-load", task);
     thread.start();
     try {
       return task.get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,7 +1,7 @@
 package io.vantage.server.apps;
 
-import io.vantage.dispatch.AppFailure;
-import io.vantage.dispatch.AppStatistics;
+import io.vantage.runtime.AppFailure;
+import io.vantage.runtime.AppStatistics;
 import io.vantage.server.openapi.Description;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;

@@ -2,11 +2,11 @@ package io.vantage.server.apps;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.vantage.dispatch.AppStatistics;
-import io.vantage.dispatch.Apps;
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.concurrent.Async;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.runtime.AppStatistics;
+import io.vantage.runtime.Apps;
 import io.vantage.server.apps.AppOnReplica.State;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -17,8 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -39,8 +37,7 @@ final class AppReconciler implements AutoCloseable {
   private final Set<String> configured;
   private final Jars jars;
   private final Optional<Path> log;
-  private final ScheduledExecutorService worker =
-      Executors.newSingleThreadScheduledExecutor(task -> Dispatcher.daemon("apps", task));
+  private final ScheduledExecutorService worker = Async.thread("apps");
   private final ConcurrentMap<String, Actual> actual = new ConcurrentHashMap<>();
 
   /** The running releases of installed apps. */
@@ -155,12 +152,7 @@ final class AppReconciler implements AutoCloseable {
   }
 
   private void after(long seconds, Runnable task) {
-    try {
-      worker.schedule(task, seconds, TimeUnit.SECONDS);
-    } catch (RejectedExecutionException e) {
-      // The replica is stopping, and its apps with it.
-      return;
-    }
+    Async.tryExecute(later -> worker.schedule(later, seconds, TimeUnit.SECONDS), task);
   }
 
   /** Brings all apps to their requested state. Must be called on the worker thread. */

@@ -6,14 +6,13 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.io.MoreFiles;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.dispatch.Dispatcher;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,7 +33,6 @@ import java.util.regex.Pattern;
  */
 final class Jars implements AutoCloseable {
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
-  private static final int SHA256_LENGTH = 64;
 
   /** Minimum age of deleted jars: a jar without references may be about to be installed. */
   private static final Duration GRACE = Duration.ofMinutes(10);
@@ -45,12 +43,17 @@ final class Jars implements AutoCloseable {
   private static final Duration CHUNK_DEADLINE = Duration.ofSeconds(5);
   private static final byte[] KEPT = {1};
 
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Position.class);
+
+  /** A position in a jar: where a chunk begins, or where the jar ends. */
+  private record Position(String sha256, int offset) {}
+
   private final Cluster cluster;
   private final Path directory;
 
   /** Runs the downloads, which block. */
   private final ExecutorService downloads =
-      Executors.newFixedThreadPool(4, task -> Dispatcher.daemon("app-jars", task));
+      Executors.newFixedThreadPool(4, task -> Async.daemon("app-jars", task));
 
   /**
    * @param directory created when needed
@@ -62,8 +65,12 @@ final class Jars implements AutoCloseable {
 
   /** Starts to serve requests of other replicas. */
   void start() {
-    cluster.messaging().handle(CHUNK, (from, message) -> chunk(ByteBuffer.wrap(message)));
-    cluster.messaging().handle(KEEP, (from, message) -> keep(from, ByteBuffer.wrap(message)));
+    cluster
+        .messaging()
+        .handle(CHUNK, (from, message) -> chunk(CODEC.decode(message, Position.class)));
+    cluster
+        .messaging()
+        .handle(KEEP, (from, message) -> keep(from, CODEC.decode(message, Position.class)));
   }
 
   /** Returns the file of a jar, whether or not it exists. */
@@ -116,33 +123,22 @@ final class Jars implements AutoCloseable {
   }
 
   /** Responds with a part of a jar; an empty one if the jar is shorter or cannot be read. */
-  private CompletableFuture<byte[]> chunk(ByteBuffer in) {
-    String sha256 = sha256(in);
-    long offset = in.getLong();
+  private CompletableFuture<byte[]> chunk(Position begin) {
     // Not with the downloads: two replicas that download from each other would wait forever.
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return MoreFiles.asByteSource(file(sha256)).slice(offset, CHUNK_BYTES).read();
+            return MoreFiles.asByteSource(file(begin.sha256))
+                .slice(begin.offset, CHUNK_BYTES)
+                .read();
           } catch (IOException e) {
             return new byte[0];
           }
         });
   }
 
-  private CompletableFuture<byte[]> keep(ReplicaId from, ByteBuffer in) {
-    return fetch(sha256(in), in.getInt(), List.of(from)).thenApply(done -> KEPT);
-  }
-
-  private static String sha256(ByteBuffer in) {
-    byte[] digits = new byte[SHA256_LENGTH];
-    in.get(digits);
-    return new String(digits, StandardCharsets.US_ASCII);
-  }
-
-  private static ByteBuffer message(String sha256, int more) {
-    return ByteBuffer.allocate(SHA256_LENGTH + more)
-        .put(sha256.getBytes(StandardCharsets.US_ASCII));
+  private CompletableFuture<byte[]> keep(ReplicaId from, Position end) {
+    return fetch(end.sha256, end.offset, List.of(from)).thenApply(done -> KEPT);
   }
 
   /**
@@ -150,7 +146,7 @@ final class Jars implements AutoCloseable {
    * the deadline.
    */
   CompletableFuture<Void> spread(String sha256, int size, Duration deadline) {
-    byte[] request = message(sha256, Integer.BYTES).putInt(size).array();
+    byte[] request = CODEC.encode(new Position(sha256, size));
     int members = cluster.members().size();
     int needed = members / 2 + 1;
     return cluster
@@ -198,7 +194,7 @@ final class Jars implements AutoCloseable {
   private byte[] download(String sha256, int size, ReplicaId from) {
     ByteArrayOutputStream jar = new ByteArrayOutputStream(size);
     while (jar.size() < size) {
-      byte[] request = message(sha256, Long.BYTES).putLong(jar.size()).array();
+      byte[] request = CODEC.encode(new Position(sha256, jar.size()));
       byte[] part = cluster.messaging().request(from, CHUNK, request, CHUNK_DEADLINE).join();
       checkState(
           part.length > 0 && jar.size() + part.length <= size, "%s does not have the jar", from);

@@ -15,9 +15,8 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
-import io.vantage.dispatch.AppSettingsReader;
+import io.vantage.runtime.AppSettingsReader;
 import io.vantage.server.text.Nearest;
-import java.lang.reflect.InvocationTargetException;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -79,9 +78,6 @@ public final class JsonSettings implements AppSettingsReader {
                 .collect(Collectors.joining("."))
             : "";
     Throwable cause = problem.getCause();
-    if (cause instanceof InvocationTargetException thrown && thrown.getCause() != null) {
-      cause = thrown.getCause();
-    }
     String rule = cause instanceof IllegalArgumentException ? cause.getMessage() : rule(problem);
     return where.isEmpty() ? rule : where + ": " + rule;
   }

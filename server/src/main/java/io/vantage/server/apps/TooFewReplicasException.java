@@ -2,8 +2,6 @@ package io.vantage.server.apps;
 
 /** Too few replicas could be reached to store a jar. */
 public final class TooFewReplicasException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   TooFewReplicasException(String message) {
     super(message);
   }

@@ -1,6 +1,5 @@
 package io.vantage.server.cli;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.local.LocalCluster;
@@ -182,7 +181,7 @@ final class ClusterCommand {
           !cluster.isCurrent()
               && !others.isEmpty()
               && others.stream().noneMatch(replica -> replica.isOf(cluster));
-      ArrayNode array = new JsonMapper().createArrayNode();
+      ArrayNode array = JsonText.object().arrayNode();
       for (LocalReplica replica : anotherRuns ? cluster.running() : cluster.replicas()) {
         Optional<RunningReplica> answer =
             others.stream().filter(each -> each.data().equals(replica.data())).findFirst();

@@ -2,7 +2,6 @@ package io.vantage.server.cli;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.InetAddresses;
@@ -197,7 +196,7 @@ final class InitCommand extends LocalCommand {
   }
 
   private String json(List<Replica> members) {
-    ArrayNode array = new JsonMapper().createArrayNode();
+    ArrayNode array = JsonText.object().arrayNode();
     for (Replica member : members) {
       ObjectNode node = array.addObject().put("replica", member.id().name());
       node.put("host", member.host()).put("port", member.port());

@@ -7,9 +7,12 @@ import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
+import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,6 +21,11 @@ import picocli.CommandLine.Parameters;
 /** The commands that list what the API lists: a path, and the columns of a table. */
 final class Lists {
   private Lists() {}
+
+  /** Returns the names of these commands, sorted. */
+  static List<String> names() {
+    return CommandLine.getCommandMethods(Lists.class, null).stream().map(Method::getName).toList();
+  }
 
   /** The optional argument that limits a list to one switch. */
   static final class DeviceArgument {

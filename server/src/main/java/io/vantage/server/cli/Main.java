@@ -2,6 +2,7 @@ package io.vantage.server.cli;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.vantage.server.config.BadConfigurationException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,25 +53,13 @@ public final class Main implements Runnable {
           .put("init", InitCommand.class)
           .put("node", RunCommand.class)
           .put("cluster", ClusterCommand.class)
-          .put("replicas", Lists.class)
+          .putAll(Maps.toMap(Lists.names(), name -> Lists.class))
           .put("replica", ReplicaCommand.class)
-          .put("partitions", Lists.class)
           .put("leader", LeaderCommand.class)
           .put("seer", SeerCommand.class)
-          .put("devices", Lists.class)
           .put("device", DeviceCommand.class)
-          .put("ports", Lists.class)
-          .put("alarms", Lists.class)
-          .put("links", Lists.class)
-          .put("hosts", Lists.class)
-          .put("topology", Lists.class)
-          .put("flows", Lists.class)
           .put("flow", FlowCommand.class)
-          .put("groups", Lists.class)
-          .put("meters", Lists.class)
-          .put("intents", Lists.class)
           .put("intent", IntentCommand.class)
-          .put("apps", Lists.class)
           .put("app", AppCommand.class)
           .put("events", EventsCommand.class)
           .put("doctor", Main.class)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A text table whose columns are as wide as their widest cell. */
 public final class Table {
@@ -15,11 +16,7 @@ public final class Table {
   }
 
   public Table row(Object... cells) {
-    List<String> row = new ArrayList<>();
-    for (Object cell : cells) {
-      row.add(String.valueOf(cell));
-    }
-    rows.add(row);
+    rows.add(Stream.of(cells).map(String::valueOf).toList());
     return this;
   }
 

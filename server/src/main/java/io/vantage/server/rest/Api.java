@@ -158,13 +158,9 @@ public final class Api {
     new Api(routes, document, Optional.empty()).add("", "", resource);
   }
 
-  /** Serves the operations of objects: their methods with a {@link Route}. */
-  void add(String tag, String description, Object... resources) {
+  /** Serves the operations of an object: its methods with a {@link Route}. */
+  void add(String tag, String description, Object resource) {
     document.tag(tag, description);
-    Stream.of(resources).forEach(resource -> add(tag, resource));
-  }
-
-  private void add(String tag, Object resource) {
     for (Operation operation : document.add(tag, resource.getClass())) {
       boolean reads = operation.method.equals("GET");
       if (operation.list().isPresent()) {

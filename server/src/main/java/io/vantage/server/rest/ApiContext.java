@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
@@ -109,11 +108,8 @@ public record ApiContext(
       throw Problem.notFound("no switch", name, view().topology().devices().keySet());
     } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
       throw Problem.notFound("no partition", id, cluster.partitions().keySet());
-    } else if (argument instanceof ReplicaId id) {
-      List<ReplicaId> all = cluster.members().stream().map(Replica::id).toList();
-      if (!all.contains(id)) {
-        throw Problem.notFound("no replica", id, all);
-      }
+    } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
+      throw Problem.notFound("no replica", id, cluster.ids());
     }
   }
 

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param url URL of this replica's API, once it is served
  */
+@Description("Replicas, partitions and their leaders.")
 record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   private static final String MEMBER = "rest/member";
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -216,15 +217,12 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   @Description("Lists the current health of every replica")
   List<MemberAnswer> listMembers() {
     List<CompletableFuture<MemberAnswer>> answers =
-        backend.cluster().members().stream().map(member -> ask(member.id())).toList();
+        backend.cluster().ids().stream().map(this::ask).toList();
     return answers.stream().map(CompletableFuture::join).toList();
   }
 
   private CompletableFuture<MemberAnswer> ask(ReplicaId id) {
-    CompletableFuture<byte[]> answer =
-        id.equals(backend.cluster().local())
-            ? here()
-            : backend.cluster().messaging().request(id, MEMBER, new byte[0], PATIENCE);
+    var answer = backend.cluster().messaging().request(id, MEMBER, new byte[0], PATIENCE);
     return answer
         .thenApply(bytes -> Json.read(bytes, Told.class))
         .thenApply(own -> new MemberAnswer(id, true, own.ready, own.reasons, Optional.of(own.url)))

@@ -1,8 +1,8 @@
 package io.vantage.server.rest;
 
-import io.vantage.dispatch.Apps;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
+import io.vantage.runtime.Apps;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Configuration values shared by all replicas, except those that are internal to the cluster. */
+@Description("Configuration values that all replicas share.")
 record ConfigurationResource(ApiContext backend) {
   private static final String ONE = "configuration/{key}";
 

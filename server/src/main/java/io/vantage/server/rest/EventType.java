@@ -2,6 +2,7 @@ package io.vantage.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.DatapathId;
 import io.vantage.network.DeviceMove;
@@ -11,12 +12,10 @@ import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.rest.NetworkResource.DeviceAnswer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The types of events that clients can subscribe to, and their JSON forms. A restored partition has
@@ -47,7 +46,8 @@ enum EventType {
           changed(
               event.change(),
               "flow",
-              FlowResource.FlowAnswer.of(event.entry(), event.entry().reason(), Optional.empty()))),
+              FlowsResource.FlowAnswer.of(
+                  event.entry(), event.entry().reason(), Optional.empty()))),
   GROUP_CHANGED(
       NetworkEvent.GroupChanged.class,
       event -> List.of(event.entry().group().device()),
@@ -89,7 +89,7 @@ enum EventType {
   }
 
   private static final Map<Class<?>, EventType> BY_KIND =
-      Arrays.stream(values()).collect(Collectors.toMap(type -> type.kind, type -> type));
+      Maps.uniqueIndex(List.of(values()), type -> type.kind);
 
   private final Class<?> kind;
   private final Function<Object, List<DatapathId>> devices;

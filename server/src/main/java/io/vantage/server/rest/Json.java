@@ -1,5 +1,7 @@
 package io.vantage.server.rest;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -121,7 +123,7 @@ final class Json {
           .text(ETag.class, ETag::parse, "ETag that the object must have, * for any", "\"7\"")
           .names(FlowState.class)
           .names(IntentStatus.State.class)
-          .names(FlowResource.Wait.class)
+          .names(FlowsResource.Wait.class)
           .choice(SeerResource.Strategy.class, SeerResource.Strategy.all())
           .shown(OpenFlowVersion.class, String.class, OpenFlowVersion::toString)
           .shown(PortNumber.class, PortNumber.SCHEMA, PortNumber::shown)
@@ -136,8 +138,8 @@ final class Json {
           .sent(ACTIONS, ACTIONS_SENT, Json::actions)
           .shown(Cookie.class, COOKIE, cookie -> "0x" + Long.toHexString(cookie.value()))
           .sent(Cookie.class, COOKIE, Json::cookie)
-          .shown(GroupEntry.class, GroupResource.GroupAnswer.class, GroupResource.GroupAnswer::of)
-          .shown(MeterEntry.class, MeterResource.MeterAnswer.class, MeterResource.MeterAnswer::of)
+          .shown(GroupEntry.class, GroupsResource.GroupAnswer.class, GroupsResource.GroupAnswer::of)
+          .shown(MeterEntry.class, MetersResource.MeterAnswer.class, MetersResource.MeterAnswer::of)
           .shown(Figure.class, "{\"type\": [\"number\", \"null\"]}", Figure::shown)
           .shown(Receipt.class, ReceiptAnswer.class, ReceiptAnswer::of)
           .sent(Receipt.class, "{\"type\": \"string\"}", ReceiptAnswer::parse);
@@ -179,10 +181,10 @@ final class Json {
     private static final Pattern RULE = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
     Key {
-      if (!RULE.matcher(name).matches()) {
-        throw new IllegalArgumentException(
-            "must consist of 1 to 100 letters, digits, dots, - or _, got " + name);
-      }
+      checkArgument(
+          RULE.matcher(name).matches(),
+          "must consist of 1 to 100 letters, digits, dots, - or _, got %s",
+          name);
     }
   }
 
@@ -229,9 +231,7 @@ final class Json {
     /** Parses {@code DEVICE/PORT}. */
     static ConnectPoint parse(String text) {
       int slash = text.lastIndexOf('/');
-      if (slash <= 0) {
-        throw new IllegalArgumentException("must be DEVICE/PORT, for example 1/2, got " + text);
-      }
+      checkArgument(slash > 0, "must be DEVICE/PORT, for example 1/2, got %s", text);
       return new ConnectPoint(
           DatapathId.parse(text.substring(0, slash)), PortNumbers.parse(text.substring(slash + 1)));
     }
@@ -303,10 +303,9 @@ final class Json {
   private static Match match(JsonNode node) {
     if (node.isTextual()) {
       return MatchText.parse(node.asText());
-    } else if (!node.isObject()) {
-      throw new IllegalArgumentException(
-          "must be an object of fields or a string, got " + Types.kind(node));
     }
+    checkArgument(
+        node.isObject(), "must be an object of fields or a string, got %s", Types.kind(node));
     Map<String, String> values = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       if (!field.getValue().isTextual() && !field.getValue().isIntegralNumber()) {
@@ -327,10 +326,10 @@ final class Json {
   }
 
   private static String text(JsonNode action) {
-    if (!action.isTextual()) {
-      throw new IllegalArgumentException(
-          "must be a list of strings such as \"output:2\", got " + Types.kind(action));
-    }
+    checkArgument(
+        action.isTextual(),
+        "must be a list of strings such as \"output:2\", got %s",
+        Types.kind(action));
     return action.asText();
   }
 

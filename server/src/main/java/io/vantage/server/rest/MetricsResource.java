@@ -1,56 +1,67 @@
 package io.vantage.server.rest;
 
 import io.javalin.http.Context;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.dispatch.AppStatistics;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.FlowState;
 import io.vantage.network.NetworkView;
+import io.vantage.runtime.AppStatistics;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Metrics of this replica in the Prometheus text format (0.0.4). */
+/** Metrics of this replica in the Prometheus text format (0.0.4), all read anew at each request. */
+@Description("Metrics for Prometheus.")
 record MetricsResource(ApiContext backend) {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   @Route(value = "GET /metrics", answers = "text/plain", replicated = false)
   @Description("Returns the metrics of this replica for Prometheus")
   void getMetrics(Context context) {
-    StringBuilder all = new StringBuilder();
+    PrometheusMeterRegistry all = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    new JvmMemoryMetrics().bindTo(all);
+    new JvmThreadMetrics().bindTo(all);
+    new ProcessorMetrics().bindTo(all);
+    new UptimeMetrics().bindTo(all);
     cluster(all);
     network(all);
     apps(all);
     seer(all);
-    process(all);
-    context.contentType("text/plain; version=0.0.4; charset=utf-8");
-    context.result(all.toString());
+    context.contentType("text/plain; version=0.0.4; charset=utf-8").result(all.scrape());
   }
 
-  private void cluster(StringBuilder all) {
+  private void cluster(MeterRegistry all) {
     ReplicaId local = backend.cluster().local();
     Map<PartitionId, PartitionLog> logs = backend.cluster().partitions();
-    metric(all, "ready", "1 if this replica is ready, else 0.")
+    new Metric(all, "ready", "1 if this replica is ready, else 0.")
         .is(backend.health().get().ready() ? 1 : 0);
-    metric(all, "leads", "1 if this replica leads the partition, else 0.")
+    new Metric(all, "leads", "1 if this replica leads the partition, else 0.")
         .each("partition", logs, log -> log.leadership().isLedBy(local) ? 1 : 0);
-    metric(all, "term", "Raft term of the partition; increases with every election.")
+    new Metric(all, "term", "Raft term of the partition; increases with every election.")
         .each("partition", logs, log -> log.leadership().term());
-    metric(all, "applied_index", "Index of the latest commit that this replica has applied.")
+    new Metric(all, "applied_index", "Index of the latest commit that this replica has applied.")
         .each("partition", logs, PartitionLog::appliedIndex);
   }
 
-  private void network(StringBuilder all) {
+  private void network(MeterRegistry all) {
     NetworkView view = backend.view();
     var topology = view.topology();
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
@@ -58,28 +69,28 @@ record MetricsResource(ApiContext backend) {
     for (DatapathId device : topology.devices().keySet()) {
       view.flows(device).forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
     }
-    metric(all, "switches", "Known switches.").is(topology.devices().size());
-    metric(all, "switches_connected", "Known switches that are connected to a master.")
+    new Metric(all, "switches", "Known switches.").is(topology.devices().size());
+    new Metric(all, "switches_connected", "Known switches that are connected to a master.")
         .is(topology.devices().values().stream().filter(Device::connected).count());
-    metric(all, "links", "Links between switches, counting each direction.")
+    new Metric(all, "links", "Links between switches, counting each direction.")
         .is(topology.links().size());
-    metric(all, "hosts", "Known hosts.").is(topology.hosts().size());
-    metric(all, "flows", "Flow rules by their state on the switches.")
+    new Metric(all, "hosts", "Known hosts.").is(topology.hosts().size());
+    new Metric(all, "flows", "Flow rules by their state on the switches.")
         .each("state", flows, Long::longValue);
   }
 
-  private void apps(StringBuilder all) {
+  private void apps(MeterRegistry all) {
     Map<String, AppStatistics> apps = backend.apps().statistics();
-    metric(all, "app_packets_total", "Packets passed to an app on this replica.")
+    new Metric(all, "app_packets_total", "Packets passed to an app on this replica.")
         .each("app", apps, AppStatistics::packets);
-    metric(all, "app_late_total", "Calls of an app that exceeded its time budget.")
+    new Metric(all, "app_late_total", "Calls of an app that exceeded its time budget.")
         .each("app", apps, AppStatistics::late);
-    metric(all, "app_failures_total", "Exceptions thrown by an app.")
+    new Metric(all, "app_failures_total", "Exceptions thrown by an app.")
         .each("app", apps, AppStatistics::failures);
   }
 
   /** Metrics of the whole cluster, the same on every replica: do not sum them. */
-  private void seer(StringBuilder all) {
+  private void seer(MeterRegistry all) {
     try {
       SeerStatus status = ApiContext.await(backend.seer().status(), PATIENCE, "no answer");
       status.trackRecord().ifPresent(record -> seer(all, record));
@@ -88,43 +99,33 @@ record MetricsResource(ApiContext backend) {
     }
   }
 
-  private static void seer(StringBuilder all, TrackRecord record) {
-    metric(all, "seer_moves_total", "Leadership moves by SEER in the whole cluster.")
+  private static void seer(MeterRegistry all, TrackRecord record) {
+    new Metric(all, "seer_moves_total", "Leadership moves by SEER in the whole cluster.")
         .is(record.moves());
-    metric(all, "seer_response_milliseconds", "Total response time if SEER had moved no leader.")
+    new Metric(
+            all, "seer_response_milliseconds", "Total response time if SEER had moved no leader.")
         .is(Math.round(record.stayedMillis()));
     String saved = "Part of seer_response_milliseconds saved by moving leaders.";
-    metric(all, "seer_saved_milliseconds", saved).is(Math.round(record.savedMillis()));
+    new Metric(all, "seer_saved_milliseconds", saved).is(Math.round(record.savedMillis()));
   }
 
-  private static void process(StringBuilder all) {
-    var runtime = ManagementFactory.getRuntimeMXBean();
-    var memory = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    metric(all, "uptime_seconds", "Time since this replica started.")
-        .is(runtime.getUptime() / 1000);
-    metric(all, "heap_used_bytes", "Used heap, including garbage.").is(memory.getUsed());
-    metric(all, "heap_max_bytes", "Maximum heap size.").is(memory.getMax());
-  }
-
-  /** Begins a metric: a counter if its name ends in {@code _total}, else a gauge. */
-  private static Metric metric(StringBuilder all, String name, String help) {
-    String kind = name.endsWith("_total") ? "counter" : "gauge";
-    all.append("# HELP vantage_%1$s %2$s\n# TYPE vantage_%1$s %3$s\n".formatted(name, help, kind));
-    return new Metric(all, "vantage_" + name);
-  }
-
-  /** A metric at the end of the text, with one sample per label value. */
-  private record Metric(StringBuilder all, String name) {
-    void is(long value) {
-      all.append(name).append(' ').append(value).append('\n');
+  /** A counter if its name ends in {@code _total}, else a gauge. */
+  private record Metric(MeterRegistry all, String name, String help) {
+    void is(long value, String... labels) {
+      if (name.endsWith("_total")) {
+        Counter.builder("vantage_" + name)
+            .description(help)
+            .tags(labels)
+            .register(all)
+            .increment(value);
+      } else {
+        Gauge.builder("vantage_" + name, () -> value).description(help).tags(labels).register(all);
+      }
     }
 
-    /** Adds a sample for each key; names of apps, partitions and states need no escaping. */
+    /** Adds a sample for each key. */
     <T> void each(String label, Map<?, T> items, ToLongFunction<T> value) {
-      items.forEach(
-          (key, item) ->
-              new Metric(all, "%s{%s=\"%s\"}".formatted(name, label, key))
-                  .is(value.applyAsLong(item)));
+      items.forEach((key, item) -> is(value.applyAsLong(item), label, key.toString()));
     }
   }
 }

@@ -30,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /** Switches, ports, links, hosts, and the paths between them as the apps compute them. */
+@Description("Switches, ports, links, hosts and paths.")
 record NetworkResource(ApiContext backend) {
   @Description("A port of a switch.")
   record PortAnswer(

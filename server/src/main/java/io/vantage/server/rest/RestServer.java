@@ -1,9 +1,11 @@
 package io.vantage.server.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
+import com.google.common.reflect.ClassPath;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.vantage.cluster.Replica;
@@ -15,6 +17,11 @@ import io.vantage.server.page.WebPage;
 import io.vantage.server.rest.Problem.ProblemAnswer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +36,8 @@ public final class RestServer implements AutoCloseable {
           + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
 
   /** The documentation of all operations. */
-  record DocumentResource(Supplier<ObjectNode> document) {
+  @Description("Documentation of this API.")
+  record DescriptionResource(Supplier<ObjectNode> document) {
     @Route(value = "GET docs", answers = "text/html", replicated = false)
     @Description("Returns this documentation as an interactive page")
     void getDocs(Context context) throws IOException {
@@ -38,7 +46,7 @@ public final class RestServer implements AutoCloseable {
           "Content-Security-Policy",
           "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline';"
               + " style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'");
-      context.result(Resources.toByteArray(DocumentResource.class.getResource("docs.html")));
+      context.result(Resources.toByteArray(DescriptionResource.class.getResource("docs.html")));
     }
 
     @Route(value = "GET openapi.json", replicated = false)
@@ -48,16 +56,16 @@ public final class RestServer implements AutoCloseable {
     }
   }
 
-  private final EventResource events;
+  private final EventsResource events;
   private final CompletableFuture<String> url = new CompletableFuture<>();
   private final HttpServer server;
 
   /** Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound. */
   public RestServer(ApiContext backend) {
-    this(backend, new EventResource(backend, EventResource.Limits.DEFAULTS));
+    this(backend, new EventsResource(backend, EventsResource.Limits.DEFAULTS));
   }
 
-  RestServer(ApiContext backend, EventResource events) {
+  RestServer(ApiContext backend, EventsResource events) {
     this.events = events;
     HttpSettings http = backend.settings().http();
     server = new HttpServer(http.bind(), http.port(), routes -> register(routes, backend));
@@ -80,34 +88,38 @@ public final class RestServer implements AutoCloseable {
     WebPage.register(routes);
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
     Api api = new Api(routes, document, Optional.of(backend));
-    api.add(
-        "cluster",
-        "Replicas, partitions and their leaders.",
-        new ClusterResource(backend, url),
-        new MetricsResource(backend));
-    api.add("network", "Switches, ports, links, hosts and paths.", new NetworkResource(backend));
-    api.add(
-        "statistics", "Port counters of switches, and alarms.", new StatisticsResource(backend));
-    api.add("flows", "Flow rules and their state on the switches.", new FlowResource(backend));
-    api.add("groups", "Groups of switches.", new GroupResource(backend));
-    api.add("meters", "Meters of switches.", new MeterResource(backend));
-    api.add(
-        "intents",
-        "Connections between hosts or ports that the controller keeps up.",
-        new IntentResource(backend));
-    api.add(
-        "configuration",
-        "Configuration values that all replicas share.",
-        new ConfigurationResource(backend));
-    api.add("seer", "Leader placement.", new SeerResource(backend));
-    api.add(
-        "apps",
-        "Apps and their status on each replica.",
-        new AppResource(backend.apps(), backend.view()));
-    api.add("wan", "The emulated wide-area network, if there is one.", new WideAreaProxy(backend));
-    api.add("events", "Events as they happen.", events);
-    DocumentResource described = new DocumentResource(Suppliers.memoize(document::toJson));
-    api.add("description", "Documentation of this API.", described);
+    List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));
+    resources.add(new DescriptionResource(Suppliers.memoize(document::toJson)));
+    resources.addAll(plainResources(backend));
+    resources.sort(Comparator.comparing(RestServer::tag));
+    for (Object each : resources) {
+      api.add(tag(each), each.getClass().getAnnotation(Description.class).value(), each);
+    }
+  }
+
+  /** Returns {@code flows} for a {@code FlowsResource}. */
+  private static String tag(Object resource) {
+    return Ascii.toLowerCase(resource.getClass().getSimpleName().replace("Resource", ""));
+  }
+
+  /** Creates every resource of this package that needs only the context. */
+  private static List<Object> plainResources(ApiContext backend) {
+    URL[] module = {RestServer.class.getProtectionDomain().getCodeSource().getLocation()};
+    List<Object> resources = new ArrayList<>();
+    try (URLClassLoader alone = new URLClassLoader(module, null)) { // the whole class path is slow
+      for (var each : ClassPath.from(alone).getTopLevelClasses(RestServer.class.getPackageName())) {
+        if (each.getName().endsWith("Resource")) {
+          for (var constructor : Class.forName(each.getName()).getDeclaredConstructors()) {
+            if (List.of(constructor.getParameterTypes()).equals(List.of(ApiContext.class))) {
+              resources.add(constructor.newInstance(backend));
+            }
+          }
+        }
+      }
+    } catch (IOException | ReflectiveOperationException e) {
+      throw new IllegalStateException("the resources of the API cannot be created", e);
+    }
+    return resources;
   }
 
   /** Returns the bound port, also if port 0 was requested. */

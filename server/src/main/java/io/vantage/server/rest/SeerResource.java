@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Leader placement. Every replica forwards requests to the elector. */
+@Description("Leader placement.")
 record SeerResource(ApiContext backend) {
   private static final String SUBJECT = "rest/seer";
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -299,15 +300,13 @@ record SeerResource(ApiContext backend) {
     }
     ReplicaId elector = leadership.leader().get();
     CompletableFuture<byte[]> answer =
-        elector.equals(cluster.local())
-            ? here(partition)
-            : cluster
-                .messaging()
-                .request(elector, SUBJECT, partition.getBytes(UTF_8), PATIENCE)
-                .exceptionally(
-                    failure -> {
-                      throw Problem.unavailable("the elector " + elector + " does not answer");
-                    });
+        cluster
+            .messaging()
+            .request(elector, SUBJECT, partition.getBytes(UTF_8), PATIENCE)
+            .exceptionally(
+                failure -> {
+                  throw Problem.unavailable("the elector " + elector + " does not answer");
+                });
     return json(answer, PATIENCE.plusSeconds(1), "the elector does not answer");
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Port counters, read from the switches on request, and alarms. */
+@Description("Port counters of switches, and alarms.")
 record StatisticsResource(ApiContext backend) {
   /** Path of the port counters below a switch; serving them waits for the switch. */
   static final String COUNTERS = "/ports/counters";

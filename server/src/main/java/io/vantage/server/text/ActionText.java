@@ -1,5 +1,7 @@
 package io.vantage.server.text;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.model.Action;
 import io.vantage.model.ActionType;
 import io.vantage.model.Field;
@@ -72,9 +74,8 @@ public final class ActionText {
   }
 
   private static int number(ActionType<?> type, String argument) {
-    if (type.bits() == 0 && !argument.isEmpty()) {
-      throw new IllegalArgumentException("takes no argument");
-    } else if (type.bits() == 0) {
+    if (type.bits() == 0) {
+      checkArgument(argument.isEmpty(), "takes no argument");
       return 0;
     } else if (type.type() == Action.PushVlan.class && argument.isEmpty()) {
       return 0x8100;
@@ -85,9 +86,8 @@ public final class ActionText {
   private static Action output(String argument) {
     int colon = argument.indexOf(':');
     int port = PortNumbers.parse(colon < 0 ? argument : argument.substring(0, colon));
-    if (port == PortNumbers.ANY || port == 0) {
-      throw new IllegalArgumentException("is not a port that packets can leave through");
-    }
+    checkArgument(
+        port != PortNumbers.ANY && port != 0, "is not a port that packets can leave through");
     return colon < 0
         ? new Action.Output(port)
         : new Action.Output(
@@ -100,25 +100,19 @@ public final class ActionText {
     if (arrow > 0) { // as Open vSwitch writes it
       return setField(argument.substring(arrow + 2), argument.substring(0, arrow));
     }
-    if (equals < 1) {
-      throw new IllegalArgumentException("must be set_field:FIELD=VALUE");
-    }
+    checkArgument(equals > 0, "must be set_field:FIELD=VALUE");
     return setField(argument.substring(0, equals), argument.substring(equals + 1));
   }
 
   private static Action setField(String name, String value) {
     MatchField field = MatchText.field(name, value);
-    if (field.field() == Field.IN_PORT || value.contains("/")) {
-      throw new IllegalArgumentException(
-          value.contains("/") ? "a mask is not allowed here" : "in_port cannot be set");
-    }
+    checkArgument(!value.contains("/"), "a mask is not allowed here");
+    checkArgument(field.field() != Field.IN_PORT, "in_port cannot be set");
     return new Action.SetField(field);
   }
 
   private static String need(String argument, String form) {
-    if (argument.isEmpty()) {
-      throw new IllegalArgumentException("must be " + form);
-    }
+    checkArgument(!argument.isEmpty(), "must be %s", form);
     return argument;
   }
 

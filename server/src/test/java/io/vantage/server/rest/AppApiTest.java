@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vantage.dispatch.Apps;
 import io.vantage.kit.AppJars;
+import io.vantage.runtime.Apps;
 import io.vantage.server.rest.TestApi.Answer;
 import java.time.Duration;
 import java.util.Arrays;

@@ -37,7 +37,7 @@ class EventLimitsTest {
 
   private final TestApi api =
       new TestApi(
-          KEPT, new EventResource.Limits(SUBSCRIBERS, KEPT * 4 / 5, Duration.ofMillis(200)));
+          KEPT, new EventsResource.Limits(SUBSCRIBERS, KEPT * 4 / 5, Duration.ofMillis(200)));
   private final List<EventTap> taps = new ArrayList<>();
 
   @AfterEach

@@ -36,7 +36,7 @@ class EventsApiTest {
   private static final int KEPT = 2_000;
 
   private final TestApi api =
-      new TestApi(KEPT, new EventResource.Limits(1_000, KEPT, Duration.ofMillis(200)));
+      new TestApi(KEPT, new EventsResource.Limits(1_000, KEPT, Duration.ofMillis(200)));
   private final List<EventTap> taps = new ArrayList<>();
 
   @AfterEach

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.reflect.ClassPath;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -18,6 +19,7 @@ import io.vantage.network.Drain;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.server.rest.TestApi.Answer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -195,6 +197,22 @@ class OpenApiTest {
   @AfterEach
   void stopApi() {
     api.close();
+  }
+
+  /** A resource with an unusual constructor would be left out silently. */
+  @Test
+  void shouldServeEveryResource() throws IOException {
+    List<String> tags =
+        ClassPath.from(getClass().getClassLoader())
+            .getTopLevelClasses(getClass().getPackageName())
+            .stream()
+            .map(each -> each.getSimpleName().toLowerCase(Locale.ROOT))
+            .filter(name -> name.endsWith("resource"))
+            .map(name -> name.replace("resource", ""))
+            .toList();
+
+    assertThat(tags).contains("flows");
+    assertThat(document.path("tags").findValuesAsText("name")).containsAll(tags);
   }
 
   @Test

@@ -11,8 +11,6 @@ import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
-import io.vantage.dispatch.Dispatcher;
-import io.vantage.dispatch.TimeSource;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
@@ -44,9 +42,11 @@ import io.vantage.network.Receipt;
 import io.vantage.network.ReplicatedNetwork;
 import io.vantage.network.StateKey;
 import io.vantage.path.Paths;
-import io.vantage.seer.elector.RequestCounters;
+import io.vantage.runtime.Dispatcher;
+import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.Strategies;
+import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
@@ -100,7 +100,7 @@ public final class TestApi implements AutoCloseable {
   private final Seer seer;
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
   private final MoveDriver moves;
-  private final EventResource subscriptions;
+  private final EventsResource subscriptions;
   private final RestServer server;
   private final Dispatcher dispatcher;
   private final AppControl apps;
@@ -127,11 +127,11 @@ public final class TestApi implements AutoCloseable {
   private volatile Health health = new Health(List.of());
 
   public TestApi() {
-    this(RecentEvents.KEPT, EventResource.Limits.DEFAULTS);
+    this(RecentEvents.KEPT, EventsResource.Limits.DEFAULTS);
   }
 
   /** Keeps this many events per partition. */
-  TestApi(int eventsKept, EventResource.Limits eventLimits) {
+  TestApi(int eventsKept, EventsResource.Limits eventLimits) {
     List<PartitionId> partitions = SingleReplicaCluster.partitionIds(2);
     view = new LocalView(partitions);
     RecentEvents events = new RecentEvents(partitions, eventsKept);
@@ -204,7 +204,7 @@ public final class TestApi implements AutoCloseable {
             events,
             paths,
             Set.of(HIDDEN_KEY));
-    subscriptions = new EventResource(backend, eventLimits);
+    subscriptions = new EventsResource(backend, eventLimits);
     server = new RestServer(backend, subscriptions);
   }
 

@@ -64,7 +64,9 @@ public final class EmulatedNetwork implements LabNetwork {
   private final List<EmulatedHost> hosts = new ArrayList<>();
   private final Map<TopologySpec.End, Wire> wires = new ConcurrentHashMap<>();
   private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
-  private final LongAdder stormDrops = new LongAdder();
+
+  /** Frames dropped because they looped or were too many: above zero means a storm. */
+  final LongAdder stormDrops = new LongAdder();
 
   /** Builds a network and connects every switch to every controller. */
   public EmulatedNetwork(TopologySpec topology, List<InetSocketAddress> controllers) {
@@ -157,14 +159,6 @@ public final class EmulatedNetwork implements LabNetwork {
         });
   }
 
-  /**
-   * Returns the number of frames dropped because they looped or were too many: above zero means a
-   * storm.
-   */
-  long stormDrops() {
-    return stormDrops.sum();
-  }
-
   public List<EmulatedHost> hosts() {
     return List.copyOf(hosts);
   }
@@ -209,7 +203,6 @@ public final class EmulatedNetwork implements LabNetwork {
   @Override
   public void close() {
     wires.clear(); // ends a storm, which would go on until the event loops refuse its frames
-    switches.values().forEach(EmulatedSwitch::stop);
     boolean terminated =
         loops
             .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)

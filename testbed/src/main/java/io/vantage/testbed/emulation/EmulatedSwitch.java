@@ -21,14 +21,15 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
-import io.vantage.openflow.codec.Commands;
-import io.vantage.openflow.codec.Errors;
-import io.vantage.openflow.codec.Events;
-import io.vantage.openflow.codec.InexpressibleException;
-import io.vantage.openflow.codec.MalformedMessageException;
-import io.vantage.openflow.codec.MessageType;
-import io.vantage.openflow.codec.MultipartType;
-import io.vantage.openflow.codec.Setup;
+import io.vantage.openflow.protocol.Commands;
+import io.vantage.openflow.protocol.Errors;
+import io.vantage.openflow.protocol.Events;
+import io.vantage.openflow.protocol.InexpressibleException;
+import io.vantage.openflow.protocol.MalformedMessageException;
+import io.vantage.openflow.protocol.MessageType;
+import io.vantage.openflow.protocol.MultipartType;
+import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.simulated.Controllers;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
@@ -38,7 +39,6 @@ import io.vantage.testbed.emulation.datapath.Datapath;
 import io.vantage.testbed.emulation.datapath.Frame;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +66,6 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
   private final BiConsumer<Integer, Frame> wires;
   private final SwitchDescription description;
-  private final List<ControllerSession> sessions = new ArrayList<>();
 
   /**
    * Creates a switch that is not connected yet.
@@ -117,21 +116,9 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
   // ---- thread-safe methods
 
-  /** Connects to the controllers, and reconnects whenever necessary. */
+  /** Connects to the controllers, and reconnects whenever necessary until the loop shuts down. */
   public void connect(List<InetSocketAddress> addresses) {
-    loop.execute(
-        () -> {
-          for (InetSocketAddress address : addresses) {
-            ControllerSession added = new ControllerSession(address);
-            sessions.add(added);
-            added.open();
-          }
-        });
-  }
-
-  /** Closes every connection and does not reconnect. */
-  public void stop() {
-    loop.execute(() -> sessions.forEach(ControllerSession::close));
+    loop.execute(() -> addresses.forEach(address -> new ControllerSession(address).open()));
   }
 
   /** Returns the parts of the reply to a multipart request; runs on the event loop. */
@@ -155,15 +142,14 @@ final class EmulatedSwitch implements Datapath.Outlet {
   @ChannelHandler.Sharable // by one connection after the other
   private final class ControllerSession extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    private static final long FIRST_WAIT_MILLIS = 100;
-    private static final long LONGEST_WAIT_MILLIS = 2_000;
+    private static final Duration FIRST_WAIT = Duration.ofMillis(100);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
     private static final WriteBufferWaterMark WATER_MARK =
         new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     private final Bootstrap connector;
+    private final Backoff backoff = new Backoff(FIRST_WAIT, LONGEST_WAIT);
     private Channel channel;
-    private long waitMillis = FIRST_WAIT_MILLIS;
-    private boolean closed;
 
     ControllerSession(InetSocketAddress controller) {
       this.connector =
@@ -192,7 +178,8 @@ final class EmulatedSwitch implements Datapath.Outlet {
     // ---- the connection
 
     void open() {
-      if (!closed) {
+      // A loop that shuts down closes its channels, but none that is opened after that.
+      if (!loop.isShuttingDown()) {
         channel = connector.connect().channel();
         // Netty also closes a channel that could not connect.
         channel.closeFuture().addListener(lost -> retry());
@@ -200,17 +187,10 @@ final class EmulatedSwitch implements Datapath.Outlet {
     }
 
     private void retry() {
-      if (!closed) {
-        // Jitter keeps a thousand switches from reconnecting in step.
-        long wait = waitMillis / 2 + ThreadLocalRandom.current().nextLong(waitMillis / 2 + 1);
-        waitMillis = Math.min(waitMillis * 2, LONGEST_WAIT_MILLIS);
-        loop.schedule(this::open, wait, TimeUnit.MILLISECONDS);
-      }
-    }
-
-    void close() {
-      closed = true;
-      channel.close();
+      // Jitter keeps a thousand switches from reconnecting in step.
+      long half = backoff.next().toMillis() / 2;
+      long wait = half + ThreadLocalRandom.current().nextLong(half + 1);
+      loop.schedule(this::open, wait, TimeUnit.MILLISECONDS);
     }
 
     /** Returns whether the controller keeps up with what it is sent. */
@@ -285,7 +265,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
       int xid = MessageType.xid(message);
       switch (MessageType.of(message)) {
         case MessageType.HELLO -> {
-          waitMillis = FIRST_WAIT_MILLIS;
+          backoff.reset();
           controllers.add(this);
         }
         case MessageType.ECHO_REQUEST, MessageType.BARRIER_REQUEST ->

@@ -5,6 +5,7 @@ import com.google.common.collect.Multisets;
 import com.google.common.collect.TreeMultiset;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.transport.TcpTransport;
+import io.vantage.concurrent.Async;
 import io.vantage.network.Network;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.placement.Load;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -124,9 +124,7 @@ public final class BenchTasksCommand extends LocalCommand {
                     Limits.defaults(),
                     Throwable::printStackTrace)));
       }
-      CompletableFuture.allOf(
-              replicas.stream().map(Controller::start).toArray(CompletableFuture<?>[]::new))
-          .get(1, TimeUnit.MINUTES);
+      Async.allOf(replicas.stream().map(Controller::start).toList()).get(1, TimeUnit.MINUTES);
       for (int i = 0; i < experiment.requests().size(); i++) {
         Experiment.Request request = experiment.requests().get(i);
         Network network = replicas.get(request.source()).network();

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.google.common.collect.ImmutableList;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,12 +72,8 @@ final class EvaluationFiles {
   }
 
   /** Returns a list of objects; unknown values are null. */
-  static String json(List<? extends Record> rows) {
-    try {
-      return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(rows);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  static String json(List<? extends Record> rows) throws IOException {
+    return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(rows);
   }
 
   private static List<String> csv(List<? extends Record> records) {

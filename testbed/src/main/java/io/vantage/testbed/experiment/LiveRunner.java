@@ -3,9 +3,10 @@ package io.vantage.testbed.experiment;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import io.vantage.cluster.PartitionId;
-import io.vantage.seer.elector.MachineLoad;
+import io.vantage.model.MacAddress;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.SeerSettings;
+import io.vantage.seer.measurement.MachineLoad;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.experiment.Run.Lead;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -49,6 +50,8 @@ record LiveRunner(ClusterProcesses cluster, List<String> devices, Wan wan) imple
 
   /** Few enough that a late run finds as many rules as an early one. */
   private static final int ADDRESSES = 1_000;
+
+  private static final long FIRST_ADDRESS = 0x020e_0000_0000L;
 
   /**
    * Serves requests under every leader until that gets no faster, since the code of the replicas is
@@ -156,8 +159,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> devices, Wan wan) imple
     private void request(int number) {
       Experiment.Request request = experiment.requests().get(number);
       String path = "/api/v1/devices/" + devices.get(number % devices.size()) + "/flows";
-      int address = number % ADDRESSES;
-      String match = "eth_dst=02:0e:00:00:%02x:%02x".formatted(address >> 8, address & 255);
+      String match = "eth_dst=" + new MacAddress(FIRST_ADDRESS + number % ADDRESSES);
       Map<String, Object> rule = Map.of("priority", 78, "match", match, "actions", "drop");
       while (!Thread.currentThread().isInterrupted()) {
         try {

@@ -1,5 +1,7 @@
 package io.vantage.testbed.experiment;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -166,9 +168,7 @@ final class VirtualRun {
   private void await(BooleanSupplier condition, Duration limit, String trouble) {
     long end = simulation.now() + limit.toNanos();
     while (!condition.getAsBoolean()) {
-      if (simulation.now() > end) {
-        throw new IllegalStateException("after " + limit.toSeconds() + " s " + trouble);
-      }
+      checkState(simulation.now() <= end, "after %s s %s", limit.toSeconds(), trouble);
       simulation.sleep(GLANCE);
     }
   }

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Joiner;
 import com.google.common.base.Throwables;
-import io.vantage.cluster.atomix.engine.Workaround;
+import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.server.cli.CliException;
 import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;

@@ -4,6 +4,8 @@ import static com.google.common.util.concurrent.Uninterruptibles.joinUninterrupt
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.concurrent.Async;
+import io.vantage.model.MacAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class CommandLoad implements AutoCloseable {
   private static final int PRIORITY = 77;
+  private static final long FIRST_ADDRESS = 0x020d_0000_0000L;
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
   private static final Duration LAST_REQUEST = Duration.ofSeconds(10);
@@ -54,8 +57,7 @@ public final class CommandLoad implements AutoCloseable {
       int first = i;
       LongestGap gap = new LongestGap();
       gaps.add(gap);
-      Thread client = new Thread(() -> run(first, pause, gap), "command-load-" + i);
-      client.setDaemon(true);
+      Thread client = Async.daemon("command-load-" + i, () -> run(first, pause, gap));
       client.start();
       this.clients.add(client);
     }
@@ -65,7 +67,8 @@ public final class CommandLoad implements AutoCloseable {
     int replica = client % rest.replicas();
     while (running) {
       int number = sequence.incrementAndGet();
-      Acknowledged rule = new Acknowledged(devices.get(number % devices.size()), address(number));
+      String address = new MacAddress(FIRST_ADDRESS + number).toString();
+      Acknowledged rule = new Acknowledged(devices.get(number % devices.size()), address);
       Map<String, Object> match = Map.of("eth_dst", rule.ethDst());
       Object body = List.of(Map.of("priority", PRIORITY, "match", match, "actions", List.of()));
       while (running) {
@@ -82,11 +85,6 @@ public final class CommandLoad implements AutoCloseable {
       }
       sleepUninterruptibly(pause);
     }
-  }
-
-  private static String address(int number) {
-    return "02:0d:%02x:%02x:%02x:%02x"
-        .formatted(number >>> 24, number >>> 16 & 255, number >>> 8 & 255, number & 255);
   }
 
   /**

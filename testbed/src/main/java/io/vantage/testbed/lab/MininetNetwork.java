@@ -1,8 +1,10 @@
 package io.vantage.testbed.lab;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.vantage.concurrent.Async;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -31,9 +32,7 @@ public class MininetNetwork implements LabNetwork {
   private final Process process;
   private final BufferedReader answers;
   private final BufferedWriter commands;
-  private final ExecutorService reader =
-      Executors.newSingleThreadExecutor(
-          new ThreadFactoryBuilder().setNameFormat("mininet-answers").setDaemon(true).build());
+  private final ExecutorService reader = Async.thread("mininet-answers");
   private final Size size;
 
   /**
@@ -122,9 +121,7 @@ public class MininetNetwork implements LabNetwork {
         throw new IllegalStateException("Mininet ended: " + endOfLog());
       }
       JsonNode answer = JSON.readTree(line);
-      if (answer.has("error")) {
-        throw new IllegalStateException(answer.get("error").asText());
-      }
+      checkState(!answer.has("error"), answer.path("error").asText());
       return answer;
     } catch (TimeoutException e) {
       throw new IllegalStateException(

@@ -47,7 +47,10 @@ final class PacketInLoad {
         report.failure =
             Optional.of("the controller did not request the features of every switch within 10 s");
       }
-      loop(selector, options.warmUp, true);
+      loop(selector, options.warmUp / 2, true);
+      // A controller may forget hosts that appeared before it had taken over their switch.
+      switches.forEach(each -> each.announced = 0);
+      loop(selector, options.warmUp / 2, true);
       report.reset();
       switches.subList(0, options.deaf).forEach(each -> each.stopReading(selector));
       Optional<Duration> before = cpuTime();

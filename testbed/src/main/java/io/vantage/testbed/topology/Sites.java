@@ -1,6 +1,7 @@
 package io.vantage.testbed.topology;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.stream.Collectors.joining;
 
 import io.vantage.testbed.topology.TopologySpec.SwitchLink;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
@@ -71,10 +72,10 @@ public final class Sites {
    */
   public int[] named(List<String> names) {
     int[] found = names.stream().mapToInt(this::named).toArray();
-    if (Arrays.stream(found).distinct().count() < found.length) {
-      throw new IllegalArgumentException(
-          "--at " + String.join(",", names) + ": two replicas at the same place");
-    }
+    checkArgument(
+        Arrays.stream(found).distinct().count() == found.length,
+        "--at %s: two replicas at the same place",
+        String.join(",", names));
     return found;
   }
 
@@ -86,17 +87,13 @@ public final class Sites {
         found.add(site);
       }
     }
-    if (found.size() != 1) {
-      throw new IllegalArgumentException(
-          "--at '%s': %s in %s; places are for example %s"
-              .formatted(
-                  name,
-                  found.isEmpty() ? "no place of that name" : "more than one such place",
-                  name(),
-                  String.join(
-                      ", ",
-                      topology.switches().stream().limit(6).map(SwitchNode::label).toList())));
-    }
+    checkArgument(
+        found.size() == 1,
+        "--at '%s': %s in %s; places are for example %s",
+        name,
+        found.isEmpty() ? "no place of that name" : "more than one such place",
+        name(),
+        topology.switches().stream().limit(6).map(SwitchNode::label).collect(joining(", ")));
     return found.get(0);
   }
 
@@ -106,10 +103,8 @@ public final class Sites {
    * exchanges places as long as that helps.
    */
   public int[] median(int replicas) {
-    if (replicas > size()) {
-      throw new IllegalArgumentException(
-          "--replicas %d: %s has only %d switches".formatted(replicas, name(), size()));
-    }
+    checkArgument(
+        replicas <= size(), "--replicas %s: %s has only %s switches", replicas, name(), size());
     int starts = Math.max(1, Math.min(size(), STARTS_TIMES_PAIRS / (size() * size())));
     int[] best = medianFrom(0, replicas);
     for (int start = 1; start < starts; start++) {
@@ -185,11 +180,10 @@ public final class Sites {
       double millis = link.delay().toNanos() / 1e6 + HOP_MILLIS;
       Graphs.addEdge(graph, link.a().datapathId(), link.b().datapathId(), millis);
     }
-    if (!new ConnectivityInspector<>(graph).isConnected()) {
-      throw new IllegalArgumentException(
-          "topology '%s' is not connected; every switch must reach every other"
-              .formatted(topology.name()));
-    }
+    checkArgument(
+        new ConnectivityInspector<>(graph).isConnected(),
+        "topology '%s' is not connected; every switch must reach every other",
+        topology.name());
     DijkstraShortestPath<Long, DefaultWeightedEdge> search = new DijkstraShortestPath<>(graph);
     return sites.stream()
         .map(search::getPaths)

@@ -46,7 +46,7 @@ public final class Relay implements AutoCloseable {
       new NioEventLoopGroup(THREADS, new DefaultThreadFactory("wan", true));
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("wan-timer", true));
-  private final Set<Lane> lanes = ConcurrentHashMap.newKeySet();
+  private final Set<DelayLine> lines = ConcurrentHashMap.newKeySet();
   private final Map<InetSocketAddress, Target> targets = new LinkedHashMap<>();
 
   /**
@@ -79,7 +79,7 @@ public final class Relay implements AutoCloseable {
       close();
       throw e;
     }
-    wan.listen(() -> lanes.forEach(Lane::wake));
+    wan.listen(() -> lines.forEach(DelayLine::wake));
   }
 
   /** Fails now if an address is not available; later, the relay can only retry. */
@@ -141,20 +141,22 @@ public final class Relay implements AutoCloseable {
   }
 
   private void join(Route route, Channel caller, Channel callee) {
-    Lane there = new Lane(caller, callee, () -> wan.conditions(route.from, route.to), timer);
-    Lane back = new Lane(callee, caller, () -> wan.conditions(route.to, route.from), timer);
+    DelayLine there =
+        new DelayLine(caller, callee, () -> wan.conditions(route.from, route.to), timer);
+    DelayLine back =
+        new DelayLine(callee, caller, () -> wan.conditions(route.to, route.from), timer);
     there.opposite = back;
     back.opposite = there;
-    for (Lane lane : List.of(there, back)) {
-      lanes.add(lane);
-      lane.from.pipeline().addLast(lane);
+    for (DelayLine line : List.of(there, back)) {
+      lines.add(line);
+      line.from.pipeline().addLast(line);
     }
-    // While one end is open, either lane may hold data or have stopped reading because of a cut.
+    // While one end is open, either line may hold data or have stopped reading because of a cut.
     caller
         .closeFuture()
         .addListener(
             first ->
-                callee.closeFuture().addListener(last -> lanes.removeAll(List.of(there, back))));
+                callee.closeFuture().addListener(last -> lines.removeAll(List.of(there, back))));
     callee.closeFuture().addListener(closed -> targets.get(route.target).check());
     there.open();
     back.open();

@@ -43,6 +43,9 @@ class DocsCommandTest {
         .content()
         .contains("Vantage REST API", "fetch(&quot;data:application/json;base64,");
     assertThat(home.resolve("reference/metrics.html")).content().contains("vantage_applied_index");
+    assertThat(home.resolve("reference/javadoc/io/vantage/northbound/AppContext.html"))
+        .content()
+        .contains("onPacketIn", "cluster/ReplicaId.html");
   }
 
   @Test

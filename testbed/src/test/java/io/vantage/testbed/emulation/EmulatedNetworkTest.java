@@ -49,7 +49,7 @@ class EmulatedNetworkTest {
       PingReport report = network.pingAll();
 
       assertThat(report).isEqualTo(new PingReport(6, 6, 6));
-      assertThat(network.stormDrops()).isZero();
+      assertThat(network.stormDrops.sum()).isZero();
     }
   }
 
@@ -60,7 +60,7 @@ class EmulatedNetworkTest {
 
       host.inquire(host.address(), PATIENCE);
 
-      Awaitility.await().atMost(PATIENCE).until(() -> network.stormDrops() > 0);
+      Awaitility.await().atMost(PATIENCE).until(() -> network.stormDrops.sum() > 0);
     }
   }
 

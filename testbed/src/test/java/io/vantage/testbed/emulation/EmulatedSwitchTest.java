@@ -60,9 +60,8 @@ class EmulatedSwitchTest {
 
   @AfterEach
   void hangUp() {
-    tested.stop();
-    controller.close();
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    controller.close();
   }
 
   private void connect() throws Exception {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.cluster.atomix.engine.Workaround;
+import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.server.cli.Main;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -12,7 +12,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.openflow.codec.Errors;
+import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;

@@ -1,5 +1,0 @@
-/**
- * Atomix's Raft engine as Vantage runs it: {@link io.vantage.cluster.atomix.engine.RaftReplica} and
- * the workarounds for the engine's defects, which {@code docs/cures.md} lists with their tests.
- */
-package io.vantage.cluster.atomix.engine;

@@ -1,0 +1,71 @@
+package io.vantage.cluster.raft;
+
+import io.atomix.utils.concurrent.Scheduled;
+import io.atomix.utils.concurrent.ThreadContext;
+import io.vantage.cluster.raft.engine.RaftReplica;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Callers that wait until the local state reaches an index. Thread-safe. */
+final class AppliedWaiters {
+  private record Waiter(long index, long number, CompletableFuture<Void> future) {}
+
+  private final RaftReplica replica;
+  private final ThreadContext thread;
+  private final AtomicLong numbers = new AtomicLong();
+  private final Set<Waiter> waiting =
+      new ConcurrentSkipListSet<>(
+          Comparator.comparingLong(Waiter::index).thenComparingLong(Waiter::number));
+
+  /**
+   * @param thread completes the futures
+   */
+  AppliedWaiters(RaftReplica replica, ThreadContext thread) {
+    this.replica = replica;
+    this.thread = thread;
+  }
+
+  /** Returns a future that completes once the index is reached, or fails at the deadline. */
+  CompletableFuture<Void> await(long index, Duration deadline) {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    Waiter waiter = new Waiter(index, numbers.incrementAndGet(), future);
+    waiting.add(waiter);
+    String late =
+        "%s: index %d not applied within %d ms"
+            .formatted(replica.partition, index, deadline.toMillis());
+    Scheduled timer =
+        thread.schedule(deadline, () -> future.completeExceptionally(new TimeoutException(late)));
+    future.whenComplete(
+        (reached, error) -> {
+          timer.cancel();
+          waiting.remove(waiter);
+        });
+    applied(); // perhaps meanwhile
+    return future;
+  }
+
+  /** Notes that the state machine has applied an entry. */
+  void applied() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    long visible = replica.visibleIndex();
+    for (Waiter waiter : waiting) {
+      if (waiter.index > visible) {
+        return;
+      } else if (waiting.remove(waiter)) {
+        thread.execute(() -> waiter.future.complete(null));
+      }
+    }
+  }
+
+  /** Fails all callers whose index has not been reached, because nothing more will be applied. */
+  void fail(RuntimeException cause) {
+    waiting.forEach(waiter -> waiter.future.completeExceptionally(cause));
+  }
+}

@@ -1,0 +1,171 @@
+package io.vantage.cluster.raft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.atomix.storage.StorageException;
+import io.atomix.utils.concurrent.BlockingAwareThreadPoolContextFactory;
+import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ClusterMessaging;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.raft.engine.ReplicaMessaging;
+import io.vantage.cluster.raft.engine.ReplicaResources;
+import io.vantage.cluster.raft.engine.ReplicatedService;
+import io.vantage.cluster.raft.engine.Workaround;
+import io.vantage.cluster.raft.storage.DiskGuard;
+import io.vantage.cluster.transport.Transport;
+import io.vantage.concurrent.Async;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A cluster replica on Atomix's Raft engine. Thread-safe. */
+public final class AtomixCluster implements Cluster {
+  private static final Logger LOG = LoggerFactory.getLogger(AtomixCluster.class);
+  private static final long CLOSE_SECONDS = 5;
+
+  private final ClusterSettings settings;
+  private final Transport transport;
+  private final ReplicaDirectory directory;
+  final ReplicaMessaging messaging;
+  private final ThreadContextFactory sessionThreads;
+  private final SortedMap<PartitionId, AtomixPartition> partitions = new TreeMap<>();
+  private volatile boolean upToDate;
+  private boolean closed;
+
+  /**
+   * Opens the logs in the configured directory. The replica joins the cluster on {@link #start()}.
+   *
+   * @param machines creates the empty state machine of a partition; called once per partition
+   * @param diskFailed called when the disk fails or is full; must end this replica at once, because
+   *     it is unknown what reached the disk. A restarted replica continues with whatever did
+   * @throws java.io.UncheckedIOException if the directory cannot be used
+   * @throws IllegalStateException if another process uses the directory
+   */
+  public AtomixCluster(
+      ClusterSettings settings,
+      Transport transport,
+      Function<PartitionId, StateMachine> machines,
+      Consumer<Throwable> diskFailed) {
+    this(
+        settings,
+        transport,
+        diskFailed,
+        Workaround.all(),
+        (id, onStop) ->
+            new ReplicatedService(
+                machines.apply(id), Workaround.all().contains(Workaround.REQUEST_IDS), onStop));
+  }
+
+  /** A factory for a partition's service, which calls {@code onStop} when it has to stop. */
+  interface Services {
+    ReplicatedService make(PartitionId id, Consumer<Throwable> onStop);
+  }
+
+  AtomixCluster(
+      ClusterSettings settings,
+      Transport transport,
+      Consumer<Throwable> diskFailed,
+      Set<Workaround> workarounds,
+      Services services) {
+    this.settings = settings;
+    this.transport = transport;
+    directory = ReplicaDirectory.reserve(settings);
+    messaging = new ReplicaMessaging(settings);
+    sessionThreads =
+        new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
+    ReplicaResources shared =
+        new ReplicaResources(
+            settings, workarounds, messaging, new DiskGuard(diskFailed), sessionThreads);
+    try {
+      for (PartitionId id : settings.partitions()) {
+        partitions.put(id, new AtomixPartition(id, shared, services, directory.incarnation()));
+      }
+    } catch (RuntimeException e) {
+      close();
+      throw e instanceof StorageException ? new IllegalStateException(e.getMessage(), e) : e;
+    }
+  }
+
+  @Override
+  public ReplicaId local() {
+    return settings.local();
+  }
+
+  @Override
+  public List<Replica> members() {
+    return settings.members();
+  }
+
+  @Override
+  public SortedMap<PartitionId, PartitionLog> partitions() {
+    return Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
+  }
+
+  @Override
+  public PartitionLog partition(PartitionId id) {
+    return engine(id);
+  }
+
+  AtomixPartition engine(PartitionId id) {
+    AtomixPartition partition = partitions.get(id);
+    checkArgument(partition != null, "no partition %s; there are %s", id, partitions.keySet());
+    return partition;
+  }
+
+  @Override
+  public ClusterMessaging messaging() {
+    return messaging;
+  }
+
+  @Override
+  public CompletableFuture<Void> start() {
+    // In this order: the engine cannot handle requests before it has its configuration.
+    partitions.values().forEach(AtomixPartition::start);
+    messaging.open(transport);
+    return all(AtomixPartition::ready).thenRun(() -> upToDate = true);
+  }
+
+  /** Does this in all partitions; completes when it is done in all. */
+  private CompletableFuture<Void> all(Function<AtomixPartition, CompletableFuture<Void>> what) {
+    return Async.allOf(partitions.values().stream().map(what).toList());
+  }
+
+  @Override
+  public boolean isUpToDate() {
+    return upToDate && partitions.values().stream().noneMatch(log -> log.fault().isPresent());
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    messaging.close();
+    try {
+      all(AtomixPartition::close).get(CLOSE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("{}: not all partitions were closed in order", settings.local(), e);
+    }
+    sessionThreads.close();
+    directory.close();
+  }
+}

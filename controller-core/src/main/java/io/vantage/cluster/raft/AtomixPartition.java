@@ -1,0 +1,268 @@
+package io.vantage.cluster.raft;
+
+import io.atomix.utils.concurrent.ThreadContext;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Committed;
+import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Leadership;
+import io.vantage.cluster.OverloadedException;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome;
+import io.vantage.cluster.raft.engine.Batch;
+import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.engine.ReplicaResources;
+import io.vantage.cluster.raft.storage.EngineThread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A partition on the Raft engine. Its own state belongs to the partition thread. */
+final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
+  private static final Logger LOG = LoggerFactory.getLogger(AtomixPartition.class);
+
+  /** The last values that listeners received. */
+  private record Told(Leadership leadership, boolean settledHere) {}
+
+  private final PartitionId id;
+  final ThreadContext thread;
+  final RaftReplica replica;
+  private final LeadershipTransfer transfers;
+  private final FailoverElection failover;
+  final ProposalQueues queues;
+  private final AppliedWaiters waiters;
+  private final AtomicInteger queued = new AtomicInteger();
+  private final AtomicBoolean notifying = new AtomicBoolean();
+  private final List<Consumer<Leadership>> listeners = new ArrayList<>();
+  private Told told = new Told(new Leadership(PartitionId.SYSTEM, 0, Optional.empty()), false);
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private volatile RuntimeException stopped;
+
+  /**
+   * @param incarnation larger than at any earlier start of this replica
+   */
+  AtomixPartition(
+      PartitionId id, ReplicaResources shared, AtomixCluster.Services services, long incarnation) {
+    this.id = id;
+    thread = new EngineThread("partition-" + shared.settings().local() + "-" + id, shared.disk());
+    replica = new RaftReplica(id, shared, services.make(id, this::stop), this);
+    transfers = new LeadershipTransfer(replica);
+    failover = new FailoverElection(replica);
+    queues = new ProposalQueues(replica, thread, incarnation);
+    waiters = new AppliedWaiters(replica, thread);
+  }
+
+  /** Joins the partition; see {@link #ready()}. */
+  void start() {
+    replica.start();
+    queues.start();
+  }
+
+  /**
+   * Completes once a leader is known here, everything it had committed before is applied, and this
+   * replica may vote. Fails if the partition is closed first.
+   */
+  CompletableFuture<Void> ready() {
+    onLeadership(
+        leadership -> {
+          if (leadership.leader().isPresent()) {
+            queues.prepare();
+            completeIfReady();
+          }
+        });
+    replica.rejoin.done.thenRun(() -> thread.execute(this::completeIfReady));
+    failIfStopped(ready);
+    return ready;
+  }
+
+  private void completeIfReady() {
+    if (replica.leadership().leader().isPresent()
+        && replica.isCaughtUp()
+        && replica.rejoin.done.isDone()) {
+      ready.complete(null);
+    }
+  }
+
+  // ---- PartitionLog
+
+  @Override
+  public PartitionId id() {
+    return id;
+  }
+
+  @Override
+  public Leadership leadership() {
+    return replica.leadership();
+  }
+
+  @Override
+  public boolean isSettledLeader() {
+    return stopped == null && replica.isSettled();
+  }
+
+  @Override
+  public void onLeadership(Consumer<Leadership> listener) {
+    thread.execute(
+        () -> {
+          listeners.add(listener);
+          tell(listener, replica.leadership());
+        });
+  }
+
+  @Override
+  public CompletableFuture<Committed> propose(byte[] update) {
+    ClusterSettings.Limits limits = replica.settings.limits();
+    int limit = limits.updateBytes() - Batch.PER_UPDATE;
+    if (update.length > limit) {
+      return CompletableFuture.failedFuture(
+          new IllegalArgumentException(
+              "an update of %d bytes exceeds the limit of %d, which follows from Limits.entryBytes"
+                  .formatted(update.length, limit)));
+    }
+    RuntimeException end = stopped;
+    if (end != null) {
+      return CompletableFuture.failedFuture(end);
+    }
+    if (queued.incrementAndGet() > limits.queuedUpdates()) {
+      queued.decrementAndGet();
+      return CompletableFuture.failedFuture(
+          new OverloadedException(
+              id + ": " + limits.queuedUpdates() + " updates are waiting already"));
+    }
+    CompletableFuture<Committed> future = new CompletableFuture<>();
+    future.whenComplete((committed, error) -> queued.decrementAndGet());
+    queues.offer(update, future);
+    failIfStopped(future);
+    return future;
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitApplied(long index, Duration deadline) {
+    if (replica.visibleIndex() >= index) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> future = waiters.await(index, deadline);
+    failIfStopped(future);
+    return future;
+  }
+
+  /** Fails a future that was queued too late for {@link #stop} or {@link #close} to see it. */
+  private void failIfStopped(CompletableFuture<?> future) {
+    RuntimeException end = stopped;
+    if (end != null) {
+      future.completeExceptionally(end);
+    }
+  }
+
+  @Override
+  public Optional<String> fault() {
+    return stopped()
+        .map(cause -> "it has stopped here: " + cause.getMessage())
+        .or(replica.recovery::fault);
+  }
+
+  @Override
+  public long appliedIndex() {
+    return replica.visibleIndex();
+  }
+
+  @Override
+  public CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit) {
+    return transfers.transfer(target, limit);
+  }
+
+  @Override
+  public void preferSuccessors(List<ReplicaId> replicas) {
+    failover.prefer(replicas);
+  }
+
+  @Override
+  public List<ReplicaId> preferredSuccessors() {
+    return failover.preferred;
+  }
+
+  // ---- RaftReplica.Observer, on the Raft or apply thread
+
+  @Override
+  public void leadershipChanged() {
+    if (notifying.compareAndSet(false, true)) {
+      thread.execute(this::spreadLeadership);
+    }
+  }
+
+  private void spreadLeadership() {
+    notifying.set(false);
+    replica.waitQueue.release();
+    Told now = new Told(replica.leadership(), replica.isSettled());
+    if (now.leadership.leader().isPresent()) {
+      queues.all.forEach(ProposalQueue::leadershipChanged);
+    }
+    if (!now.equals(told)) {
+      told = now;
+      listeners.forEach(listener -> tell(listener, now.leadership));
+    }
+  }
+
+  private void tell(Consumer<Leadership> listener, Leadership leadership) {
+    try {
+      listener.accept(leadership);
+    } catch (RuntimeException e) {
+      LOG.error("{}: a leadership listener failed", id, e);
+    }
+  }
+
+  @Override
+  public void applied(long index) {
+    if (!ready.isDone() && replica.isCaughtUp()) {
+      thread.execute(this::completeIfReady);
+    }
+    waiters.applied();
+  }
+
+  /** Recovers the state if possible, else stops the partition here. Runs on the apply thread. */
+  void stop(Throwable cause) {
+    if (replica.recovery.isPossible() && !(cause instanceof IncompatibleUpdateException)) {
+      replica.recovery.begin(cause);
+      return;
+    }
+    LOG.error(
+        "{}: stopped on {}, since its state machine cannot apply the log: {}",
+        id,
+        replica.settings.local(),
+        cause.getMessage(),
+        cause);
+    stopped = new IllegalStateException(id + " has stopped on " + replica.settings.local(), cause);
+    replica.retire();
+    thread.execute(this::failAll);
+  }
+
+  private void failAll() {
+    queues.all.forEach(queue -> queue.fail(stopped));
+    waiters.fail(stopped);
+  }
+
+  /** Returns why this partition has stopped on this replica, if it has. */
+  Optional<Throwable> stopped() {
+    return Optional.ofNullable(stopped).map(Throwable::getCause);
+  }
+
+  /** Leaves the partition; pending calls fail. */
+  CompletableFuture<Void> close() {
+    stopped = new IllegalStateException(id + " is closed");
+    thread.execute(
+        () -> {
+          failAll();
+          ready.completeExceptionally(stopped);
+          thread.close();
+        });
+    return replica.shutdown();
+  }
+}

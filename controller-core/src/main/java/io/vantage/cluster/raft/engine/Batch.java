@@ -1,0 +1,134 @@
+package io.vantage.cluster.raft.engine;
+
+import io.vantage.cluster.IncompatibleUpdateException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The updates of one log entry, numbered so that the state machine can tell a repeated batch from a
+ * new one.
+ *
+ * @param queue replica and queue that propose the batch, such as {@code r1/0}
+ * @param incarnation grows each time that replica starts
+ * @param sequence grows with each batch of the incarnation
+ */
+public record Batch(String queue, long incarnation, long sequence, List<byte[]> updates) {
+  private static final byte VERSION = 1;
+
+  /** Bytes that each update takes in a batch in addition to its own. */
+  public static final int PER_UPDATE = Integer.BYTES;
+
+  public byte[] encode() {
+    byte[] name = queue.getBytes(StandardCharsets.UTF_8);
+    int size = 1 + Short.BYTES + name.length + 2 * Long.BYTES + Integer.BYTES;
+    for (byte[] update : updates) {
+      size += PER_UPDATE + update.length;
+    }
+    ByteBuffer out = ByteBuffer.allocate(size);
+    out.put(VERSION).putShort((short) name.length).put(name);
+    out.putLong(incarnation).putLong(sequence).putInt(updates.size());
+    for (byte[] update : updates) {
+      out.putInt(update.length).put(update);
+    }
+    return out.array();
+  }
+
+  public static Batch decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    try {
+      byte version = in.get();
+      if (version != VERSION) {
+        throw new IncompatibleUpdateException(
+            "batch of version " + version + ", this replica knows " + VERSION);
+      }
+      byte[] name = take(in, in.getShort());
+      long incarnation = in.getLong();
+      long sequence = in.getLong();
+      int count = in.getInt();
+      List<byte[]> updates = new ArrayList<>(Math.min(count, bytes.length));
+      for (int i = 0; i < count; i++) {
+        updates.add(take(in, in.getInt()));
+      }
+      return new Batch(
+          new String(name, StandardCharsets.UTF_8), incarnation, sequence, List.copyOf(updates));
+    } catch (BufferUnderflowException e) {
+      throw new IncompatibleUpdateException("truncated batch of " + bytes.length + " bytes", e);
+    }
+  }
+
+  static byte[] take(ByteBuffer in, int length) {
+    if (length < 0 || length > in.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return bytes;
+  }
+
+  /** The state machine's response to a batch. */
+  public sealed interface Answer {
+    byte APPLIED = 0;
+    byte STALE = 1;
+    byte OUTDATED = 2;
+
+    /**
+     * The batch was applied, now or when it first arrived.
+     *
+     * @param results one per update, in order
+     */
+    record Applied(long index, List<Result> results) implements Answer {}
+
+    /** A newer incarnation of this queue has already proposed; nothing was applied. */
+    record Stale(long incarnation) implements Answer {}
+
+    /** A later batch of this queue was already applied; nothing was applied now. */
+    record Outdated() implements Answer {}
+
+    /**
+     * The result of one update.
+     *
+     * @param ok false if the state machine threw an exception; {@code bytes} is then its message
+     */
+    record Result(boolean ok, byte[] bytes) {}
+
+    static byte[] encode(Answer answer) {
+      if (answer instanceof Stale stale) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put(STALE).putLong(stale.incarnation()).array();
+      }
+      if (!(answer instanceof Applied applied)) {
+        return new byte[] {OUTDATED};
+      }
+      int size = 1 + Long.BYTES + Integer.BYTES;
+      for (Result result : applied.results()) {
+        size += 1 + Integer.BYTES + result.bytes().length;
+      }
+      ByteBuffer out = ByteBuffer.allocate(size);
+      out.put(APPLIED).putLong(applied.index()).putInt(applied.results().size());
+      for (Result result : applied.results()) {
+        out.put((byte) (result.ok() ? 1 : 0)).putInt(result.bytes().length).put(result.bytes());
+      }
+      return out.array();
+    }
+
+    static Answer decode(byte[] bytes) {
+      ByteBuffer in = ByteBuffer.wrap(bytes);
+      byte kind = in.get();
+      if (kind == STALE) {
+        return new Stale(in.getLong());
+      }
+      if (kind == OUTDATED) {
+        return new Outdated();
+      }
+      long index = in.getLong();
+      int count = in.getInt();
+      List<Result> results = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        results.add(new Result(in.get() == 1, take(in, in.getInt())));
+      }
+      return new Applied(index, results);
+    }
+  }
+}

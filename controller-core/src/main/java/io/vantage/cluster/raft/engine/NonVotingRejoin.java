@@ -1,0 +1,239 @@
+package io.vantage.cluster.raft.engine;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.protocols.raft.protocol.RaftResponse;
+import io.atomix.protocols.raft.storage.log.RaftLogWriter;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.raft.storage.VoteGuard;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rejoin procedure of a replica whose disk may have lost its votes and acknowledged entries. If
+ * it voted at once, the new leader could lack committed entries that this replica once
+ * acknowledged. So it asks the others first:
+ *
+ * <ul>
+ *   <li>Its disk is not empty, and no other replica knows that it held more: it votes. Replicas
+ *       keep asking each other, so that they notice a disk that was rolled back to an older state.
+ *   <li>No replica has entries in its log (after a while, the answers of a majority suffice): the
+ *       cluster is new, and it votes.
+ *   <li>Otherwise it waits until enough replicas have told it their term: every majority it may
+ *       have been part of must include one of them. It follows no leader of an earlier term, and
+ *       votes once it has everything that its leader has committed, including an entry of the
+ *       leader's own term.
+ * </ul>
+ *
+ * <pre>{@code
+ * asks the others --- disk is intact, or cluster is new ------> votes
+ *        |                                                        ^
+ *        | disk was lost or rolled back                           |
+ *        v                                                        |
+ * follows without a vote --- has all that its leader committed ---+
+ * }</pre>
+ *
+ * <p>All methods run on the Raft thread unless noted.
+ */
+public final class NonVotingRejoin {
+  private static final Logger LOG = LoggerFactory.getLogger(NonVotingRejoin.class);
+  private static final String SUBJECT = "past";
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /**
+   * What a replica reports about its own past and that of the replica that asks.
+   *
+   * @param committed index up to which it has committed entries on its disk
+   * @param yours the same index of the replica that asks, as far as known
+   */
+  private record Past(boolean admitted, long term, long lastIndex, long committed, long yours) {}
+
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Past.class);
+
+  private final RaftReplica replica;
+  private final VoteGuard guard;
+  private final ClusterSettings settings;
+  private final List<ReplicaId> others;
+  private final Map<ReplicaId, Past> pasts = new HashMap<>();
+
+  /** Index up to which each other replica is known to have had committed entries on its disk. */
+  private final Map<ReplicaId, Long> held = new ConcurrentHashMap<>();
+
+  /** Completes when this replica may vote. Thread-safe. */
+  public final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  private long firstAnswerNanos;
+  private volatile boolean knowsTerm;
+  private boolean diskLost;
+  private boolean told;
+
+  NonVotingRejoin(RaftReplica replica, VoteGuard guard) {
+    this.replica = replica;
+    this.guard = guard;
+    this.settings = replica.settings;
+    this.others = settings.ids().stream().filter(id -> !id.equals(settings.local())).toList();
+    this.diskLost = !guard.remembers();
+    if (!replica.uses(Workaround.EMPTY_DISK) || others.isEmpty()) {
+      done.complete(null);
+    }
+    replica.answer(SUBJECT, (from, payload) -> tell(from));
+  }
+
+  private byte[] tell(ReplicaId newcomer) {
+    checkState(!replica.isClosed(), "%s is closed", settings.local());
+    replica.resetBackOff(newcomer);
+    long last = lastIndex();
+    return CODEC.encode(
+        new Past(
+            done.isDone(),
+            replica.getTerm(),
+            last,
+            Math.min(last, replica.getCommitIndex()),
+            held.getOrDefault(newcomer, 0L)));
+  }
+
+  /** Returns the last index on the disk, which may have a snapshot and no entries after a crash. */
+  private long lastIndex() {
+    RaftLogWriter log = replica.getLogWriter();
+    long snapshot = replica.snapshotIndex();
+    return log.getLastEntry() == null && snapshot > 0 ? snapshot : log.getLastIndex();
+  }
+
+  /** Starts asking the others. Thread-safe. */
+  public void begin() {
+    replica.getThreadContext().execute(this::ask);
+  }
+
+  /**
+   * Records what a follower's response to this leader reveals about its disk: nothing if the
+   * request named no entry.
+   */
+  void note(ReplicaId follower, AppendRequest request, AppendResponse response) {
+    boolean namesEntry = request.prevLogTerm() != 0 || !request.entries().isEmpty();
+    if (namesEntry && response.status() == RaftResponse.Status.OK && response.succeeded()) {
+      long committed = Math.min(response.lastLogIndex(), replica.getCommitIndex());
+      held.merge(follower, committed, Math::max);
+    }
+  }
+
+  private void ask() {
+    if (replica.isClosed()) {
+      return;
+    }
+    boolean waits = !done.isDone() && !knowsTerm;
+    replica.getThreadContext().schedule(waits ? settings.timing().heartbeat() : PAUSE, this::ask);
+    for (ReplicaId other : others) {
+      replica
+          .ask(other, SUBJECT, new byte[0])
+          .thenAcceptAsync(
+              answer -> heard(other, CODEC.decode(answer, Past.class)), replica.getThreadContext());
+    }
+  }
+
+  private void heard(ReplicaId other, Past past) {
+    held.merge(other, past.committed, Math::max);
+    if (done.isDone() || knowsTerm || replica.isClosed()) {
+      return;
+    }
+    if (pasts.isEmpty()) {
+      firstAnswerNanos = System.nanoTime();
+    }
+    pasts.put(other, past);
+    replica.setTerm(past.term); // what the leader of an earlier term has committed is not all
+    if (!diskLost && past.yours > lastIndex()) {
+      diskLost = true;
+      guard.forget();
+    }
+    if (!diskLost) {
+      if (haveAnswered(settings.timing().peer())) {
+        done.complete(null);
+      }
+      return;
+    }
+    boolean isNew =
+        lastIndex() == 0 && pasts.values().stream().allMatch(each -> each.lastIndex == 0);
+    // A replica with data may answer last; until then, do not take the cluster for a new one.
+    if (isNew && haveAnswered(settings.timing().election().multipliedBy(3))) {
+      admit(0);
+      return;
+    }
+    int members = settings.members().size();
+    long admitted = pasts.values().stream().filter(Past::admitted).count();
+    int needed = Math.min(others.size(), (members + 1) / 2);
+    if (!isNew && !told) {
+      told = true;
+      LOG.info(
+          "{}: the disk of {} is new or was set back to an older state: it has no vote until {}"
+              + " others have answered and it has caught up",
+          replica.partition,
+          settings.local(),
+          needed);
+    }
+    if (admitted >= needed) {
+      knowsTerm = true;
+      if (members == 2) {
+        // The other one has all that was ever committed, and cannot lead without this vote.
+        admit(replica.getTerm());
+      }
+    }
+  }
+
+  /** Returns whether all others have answered or, after a while, enough for a majority. */
+  private boolean haveAnswered(Duration patience) {
+    boolean late = System.nanoTime() - firstAnswerNanos > patience.toNanos();
+    return pasts.size() == others.size()
+        || (late && 1 + pasts.size() > settings.members().size() / 2);
+  }
+
+  /** Handles an append; fails it while this replica cannot tell whether its leader is outdated. */
+  CompletableFuture<AppendResponse> follow(
+      AppendRequest request, Supplier<CompletableFuture<AppendResponse>> handling) {
+    held.merge(StaticMembership.replicaOf(request.leader()), request.commitIndex(), Math::max);
+    if (done.isDone()) {
+      return handling.get();
+    }
+    if (!knowsTerm) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(settings.local() + " asks the others for its past"));
+    }
+    return handling
+        .get()
+        .thenApplyAsync(
+            response -> {
+              if (response.succeeded() && !done.isDone() && hasAllOf(request)) {
+                admit(replica.getTerm());
+              }
+              return response;
+            },
+            replica.getThreadContext());
+  }
+
+  /**
+   * Returns whether the log holds everything that the leader had committed when it sent this. A
+   * leader knows earlier commits once an entry of its own term is committed (Raft, section 5.4.2).
+   */
+  private boolean hasAllOf(AppendRequest request) {
+    long committed = replica.getCommitIndex();
+    return !replica.isClosed()
+        && request.term() == replica.getTerm()
+        && committed > 0
+        && committed >= request.commitIndex()
+        && replica.hasEntry(committed, request.term());
+  }
+
+  private void admit(long lastTerm) {
+    guard.renounce(lastTerm);
+    done.complete(null);
+  }
+}

@@ -1,0 +1,198 @@
+package io.vantage.cluster.raft.engine;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.atomix.cluster.MemberId;
+import io.atomix.cluster.messaging.ClusterCommunicationService;
+import io.vantage.cluster.ClusterMessaging;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The messaging of both users of a {@link Transport.Endpoint}: the engine, as a {@link
+ * ClusterCommunicationService}, and the rest of Vantage, as {@link ClusterMessaging}. Their
+ * subjects cannot collide. Thread-safe.
+ */
+public final class ReplicaMessaging
+    implements ClusterCommunicationService, ClusterMessaging, Transport.Receiver {
+  private static final String ENGINE = "raft/";
+  private static final String USER = "user/";
+
+  private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
+  private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();
+  private final ClusterSettings settings;
+  private volatile Transport.Endpoint endpoint;
+
+  public ReplicaMessaging(ClusterSettings settings) {
+    this.settings = settings;
+  }
+
+  public void open(Transport transport) {
+    endpoint = transport.open(settings.local(), settings.members(), this);
+  }
+
+  public void close() {
+    Transport.Endpoint open = endpoint;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  @Override
+  public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
+    Handler handler = handlers.get(subject);
+    if (handler == null) {
+      return CompletableFuture.failedFuture(new IllegalStateException("no handler for " + subject));
+    }
+    try {
+      return handler.apply(from, payload);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Registers a listener for replicas whose process has ended. It runs on a network thread. */
+  public void onEnded(Consumer<ReplicaId> listener) {
+    endListeners.add(listener);
+  }
+
+  @Override
+  public void ended(ReplicaId replica) {
+    endListeners.forEach(listener -> listener.accept(replica));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> request(
+      ReplicaId to, String subject, byte[] payload, Duration deadline) {
+    return to.equals(settings.local())
+        ? receive(to, USER + subject, payload).copy().orTimeout(deadline.toMillis(), MILLISECONDS)
+        : requestInternal(to, USER + subject, payload, deadline);
+  }
+
+  @Override
+  public void handle(String subject, Handler handler) {
+    handlers.put(USER + subject, handler);
+  }
+
+  /** Registers a handler of our own protocol, whose subjects are separate from those of users. */
+  public void handleInternal(String subject, Handler handler) {
+    handlers.put(subject, handler);
+  }
+
+  public CompletableFuture<byte[]> requestInternal(
+      ReplicaId to, String subject, byte[] payload, Duration deadline) {
+    Transport.Endpoint open = endpoint;
+    if (open == null) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("the cluster has not been started"));
+    }
+    return open.request(to, subject, payload, deadline);
+  }
+
+  @Override
+  public <M, R> CompletableFuture<R> send(
+      String subject,
+      M message,
+      Function<M, byte[]> encoder,
+      Function<byte[], R> decoder,
+      MemberId to,
+      Duration timeout) {
+    return requestInternal(
+            StaticMembership.replicaOf(to),
+            ENGINE + subject,
+            encoder.apply(message),
+            timeout != null ? timeout : deadlineOf(subject))
+        .thenApply(decoder);
+  }
+
+  /** Raft repeats its own requests soon; those that wait for a commit get more time. */
+  private Duration deadlineOf(String subject) {
+    return switch (subject.substring(subject.lastIndexOf('-') + 1)) {
+      case "append", "configure" -> settings.timing().peer();
+      case "vote", "poll" -> settings.timing().election();
+      case "install" -> settings.timing().election().multipliedBy(4);
+      default -> settings.timing().longestAnswer();
+    };
+  }
+
+  @Override
+  public <M, R> CompletableFuture<Void> subscribe(
+      String subject,
+      Function<byte[], M> decoder,
+      Function<M, CompletableFuture<R>> handler,
+      Function<R, byte[]> encoder) {
+    handlers.put(
+        ENGINE + subject,
+        (from, payload) -> handler.apply(decoder.apply(payload)).thenApply(encoder));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void unsubscribe(String subject) {
+    handlers.remove(ENGINE + subject);
+  }
+
+  /** Listens for requests to repeat events, which our services do not send. */
+  @Override
+  public <M> CompletableFuture<Void> subscribe(
+      String subject, Function<byte[], M> decoder, Consumer<M> handler, Executor executor) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  // ---- not used by the engine's Raft
+
+  @Override
+  public <M> CompletableFuture<Void> subscribe(
+      String subject,
+      Function<byte[], M> decoder,
+      BiConsumer<MemberId, M> handler,
+      Executor executor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M, R> CompletableFuture<Void> subscribe(
+      String subject,
+      Function<byte[], M> decoder,
+      Function<M, R> handler,
+      Function<R, byte[]> encoder,
+      Executor executor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> CompletableFuture<Void> unicast(
+      String subject, M message, Function<M, byte[]> encoder, MemberId to, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> void multicast(
+      String subject, M message, Function<M, byte[]> encoder, Set<MemberId> to, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> void broadcast(
+      String subject, M message, Function<M, byte[]> encoder, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> void broadcastIncludeSelf(
+      String subject, M message, Function<M, byte[]> encoder, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+}

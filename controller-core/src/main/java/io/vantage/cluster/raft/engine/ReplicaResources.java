@@ -1,0 +1,49 @@
+package io.vantage.cluster.raft.engine;
+
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.storage.RaftStorage;
+import io.atomix.storage.StorageLevel;
+import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.raft.storage.DiskGuard;
+import io.vantage.cluster.raft.storage.LogFiles;
+import io.vantage.cluster.raft.storage.LogStrings;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** What the partitions of a replica share. */
+public record ReplicaResources(
+    ClusterSettings settings,
+    Set<Workaround> workarounds,
+    ReplicaMessaging messaging,
+    DiskGuard disk,
+    ThreadContextFactory sessionThreads) {
+
+  /** Returns the directory of a partition's log, snapshots and vote. */
+  Path directory(PartitionId partition) {
+    return settings.directory().resolve(partition.name());
+  }
+
+  /** Returns the files of a partition, repaired if the last process ended while it wrote them. */
+  RaftStorage open(PartitionId partition) {
+    if (workarounds.contains(Workaround.LOG_FILES)) {
+      LogFiles.clean(directory(partition), partition.name());
+    }
+    return RaftStorage.builder()
+        .withPrefix(partition.name())
+        .withDirectory(directory(partition).toFile())
+        .withStorageLevel(StorageLevel.MAPPED)
+        .withFlushOnCommit(false) // RaftReplica does so earlier
+        .withMaxSegmentSize(settings.limits().segmentBytes())
+        .withMaxEntrySize(settings.limits().entryBytes())
+        .withDynamicCompaction(true)
+        .withFreeDiskBuffer(Double.MIN_VALUE)
+        .withFreeMemoryBuffer(Double.MIN_VALUE)
+        .withNamespace(
+            workarounds.contains(Workaround.LOG_STRINGS)
+                ? LogStrings.ENTRIES
+                : RaftNamespaces.RAFT_STORAGE)
+        .build();
+  }
+}

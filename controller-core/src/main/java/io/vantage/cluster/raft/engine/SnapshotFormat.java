@@ -1,0 +1,140 @@
+package io.vantage.cluster.raft.engine;
+
+import io.atomix.primitive.service.BackupInput;
+import io.atomix.primitive.service.BackupOutput;
+import io.vantage.cluster.IncompatibleUpdateException;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.util.Enumeration;
+import java.util.zip.CRC32;
+
+/**
+ * The format of a snapshot in the engine's buffers. The checksum of the chunks reveals a truncated
+ * snapshot. Sizes are in bytes.
+ *
+ * <pre>{@code
+ * mark 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
+ * }</pre>
+ */
+final class SnapshotFormat {
+  private static final int MARK = 0x56534E31;
+  private static final int CHUNK = 32 << 10;
+
+  /** Writes the content. */
+  interface Writer {
+    void write(DataOutputStream out) throws IOException;
+  }
+
+  /** Reads the content; may stop before its end. */
+  interface Reader {
+    void read(DataInputStream in) throws IOException;
+  }
+
+  private SnapshotFormat() {}
+
+  static void write(BackupOutput output, Writer writer) {
+    output.writeInt(MARK);
+    try (DataOutputStream out =
+        new DataOutputStream(new BufferedOutputStream(new ChunkOutput(output), CHUNK))) {
+      writer.write(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write a snapshot", e);
+    }
+  }
+
+  static void read(BackupInput input, Reader reader) {
+    int mark = input.readInt();
+    if (mark >>> Byte.SIZE != MARK >>> Byte.SIZE) {
+      throw new IllegalStateException(
+          "damaged snapshot: it begins with " + Integer.toHexString(mark));
+    }
+    if (mark != MARK) {
+      throw new IncompatibleUpdateException(
+          "snapshot of another format: " + Integer.toHexString(mark));
+    }
+    try (DataInputStream in = new DataInputStream(new SequenceInputStream(new Chunks(input)))) {
+      try {
+        reader.read(in);
+      } finally {
+        // Read on to the checksum: if it is wrong, the result of the reader does not matter.
+        in.transferTo(OutputStream.nullOutputStream());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read a snapshot", e);
+    }
+  }
+
+  /** Writes each chunk as soon as it gets it. */
+  private static final class ChunkOutput extends OutputStream {
+    private final BackupOutput output;
+    private final CRC32 crc = new CRC32();
+
+    ChunkOutput(BackupOutput output) {
+      this.output = output;
+    }
+
+    @Override
+    public void write(int value) {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      crc.update(bytes, offset, length);
+      for (int done = 0; done < length; done += CHUNK) {
+        int some = Math.min(CHUNK, length - done);
+        output.writeInt(some);
+        output.write(bytes, offset + done, some);
+      }
+    }
+
+    @Override
+    public void close() {
+      output.writeInt(0);
+      output.writeLong(crc.getValue());
+    }
+  }
+
+  /** The chunks, up to the end or a failure. */
+  private static final class Chunks implements Enumeration<InputStream> {
+    private final BackupInput input;
+    private final CRC32 crc = new CRC32();
+    private int length;
+    private boolean ended;
+
+    Chunks(BackupInput input) {
+      this.input = input;
+    }
+
+    /** Called once per chunk. */
+    @Override
+    public boolean hasMoreElements() {
+      if (ended) {
+        return false;
+      }
+      ended = true;
+      length = input.readInt();
+      if (length < 0 || length > CHUNK) {
+        throw new UncheckedIOException(new IOException("chunk of " + length + " bytes"));
+      } else if (length == 0 && input.readLong() != crc.getValue()) {
+        throw new UncheckedIOException(new IOException("wrong checksum"));
+      }
+      ended = length == 0;
+      return !ended;
+    }
+
+    @Override
+    public InputStream nextElement() {
+      byte[] chunk = input.readBytes(length);
+      crc.update(chunk);
+      return new ByteArrayInputStream(chunk);
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.vantage.cluster.raft.storage;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of a log. The engine creates a new file without flushing it. If power fails before the
+ * first entry is flushed, the file exists but is empty. The engine then considers the whole log
+ * empty, votes for a leader that lacks this replica's entries, and cannot lead itself; if the
+ * header is missing too, it cannot open the log.
+ *
+ * <p>Parts of a half-written or truncated entry may also remain after the last one. The engine
+ * takes them for the length of the next entry: a leader that reaches them loses an entry on its way
+ * to the followers, and a replica that restarts cannot open the log.
+ */
+public final class LogFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
+  private static final int VERSION = 1;
+  private static final int HEADER = 64;
+
+  private LogFiles() {}
+
+  /**
+   * Repairs a log before the engine opens it. Deletes the newest file if it holds no entry, since
+   * nothing in it was acknowledged. Clears everything after the last entry in the remaining files.
+   * Rewrites the newest of them to force it to disk: after a failed flush, its content may be only
+   * in memory, though the operating system considers it written.
+   *
+   * @throws IllegalStateException if any other file is damaged
+   */
+  public static void clean(Path directory, String log) {
+    try {
+      deleteHalfLock(directory.resolve("." + log + ".lock"));
+      List<Path> files = new ArrayList<>(files(directory, log));
+      if (files.isEmpty()) {
+        return;
+      }
+      Path newest = files.remove(files.size() - 1);
+      for (Path file : files) {
+        ByteBuffer content = read(file);
+        if (!hasHeader(content) || hasHalfEntry(content)) {
+          throw new IllegalStateException(
+              "%s is damaged; if there are other replicas, move %s away and they send its contents"
+                  .formatted(file, directory));
+        }
+        if (clearBehind(end(content), content, file)) {
+          write(content, file);
+        }
+      }
+      ByteBuffer content = read(newest);
+      if (!hasHeader(content) || end(content) == HEADER) {
+        LOG.info("{} was only just begun: deleted", newest);
+        Files.delete(newest);
+      } else {
+        clearBehind(end(content), content, newest);
+        write(content, newest);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Deletes the engine's lock file if the process ended before its name was in it: the engine would
+   * take it for another replica's, for ever.
+   */
+  private static void deleteHalfLock(Path lock) throws IOException {
+    byte[] name = Files.exists(lock) ? Files.readAllBytes(lock) : new byte[] {1};
+    if (name.length == 0 || name[0] == 0) {
+      Files.delete(lock);
+    }
+  }
+
+  /**
+   * Returns whether an entry has a wrong length or checksum. A file is flushed before the engine
+   * creates the next one, so half an entry in an older file is damage, and others may follow it.
+   */
+  private static boolean hasHalfEntry(ByteBuffer content) {
+    int end = end(content);
+    return end + Integer.BYTES <= content.capacity() && content.getInt(end) != 0;
+  }
+
+  private static boolean clearBehind(int end, ByteBuffer content, Path file) {
+    byte[] zeros = new byte[content.capacity() - end];
+    if (Arrays.equals(content.array(), end, content.capacity(), zeros, 0, zeros.length)) {
+      return false;
+    }
+    LOG.info("{} has remains behind its last entry: cleared", file);
+    content.put(end, zeros);
+    return true;
+  }
+
+  /** Writes a file and forces it to disk. */
+  public static void write(ByteBuffer content, Path file) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      while (content.hasRemaining()) {
+        channel.write(content);
+      }
+      channel.force(true);
+    }
+  }
+
+  /** Returns the files in the order in which they were created, which their numbers tell. */
+  private static List<Path> files(Path directory, String log) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.filter(file -> file.getFileName().toString().matches(log + "-\\d+\\.log"))
+          .sorted(
+              Comparator.comparingInt((Path file) -> file.toString().length())
+                  .thenComparing(Comparator.naturalOrder()))
+          .toList();
+    }
+  }
+
+  private static ByteBuffer read(Path file) throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(file));
+  }
+
+  private static boolean hasHeader(ByteBuffer file) {
+    return file.remaining() >= HEADER && file.getInt(0) == VERSION;
+  }
+
+  /** Returns the offset after the last entry. An entry is stored as length, checksum, content. */
+  private static int end(ByteBuffer file) {
+    int end = HEADER;
+    while (true) {
+      int begin = end + 2 * Integer.BYTES;
+      int length = begin < file.capacity() ? file.getInt(end) : 0;
+      if (length <= 0 || length > file.capacity() - begin) {
+        return end;
+      }
+      CRC32 checksum = new CRC32();
+      checksum.update(file.slice(begin, length));
+      if ((int) checksum.getValue() != file.getInt(end + Integer.BYTES)) {
+        return end;
+      }
+      end = begin + length;
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package io.vantage.cluster.raft.storage;
+
+import io.atomix.protocols.raft.storage.RaftStorage;
+import io.atomix.protocols.raft.storage.snapshot.Snapshot;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotDescriptor;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotReader;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotWriter;
+import io.atomix.storage.buffer.Buffer;
+import io.atomix.storage.buffer.HeapBuffer;
+import io.atomix.utils.time.WallClockTimestamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The snapshots of a partition. A replica's own snapshot and one from the leader can be in progress
+ * at once and have the same index; the engine would write both into one file and delete that file
+ * when the second is complete. Here each is a draft in its own file, which becomes the snapshot
+ * once it is complete, unless there is one at least as new. Thread-safe.
+ */
+public final class SnapshotFiles extends SnapshotStore {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
+  private static final String WHOLE = ".snapshot";
+  private static final String DRAFT = ".draft";
+  private static final String DAMAGED = "damaged";
+
+  /** Checksum in files written before there were checksums. */
+  private static final int UNKNOWN = 0;
+
+  /** An unused part of the engine's header. */
+  private static final int CHECKSUM_AT = SnapshotDescriptor.BYTES - Long.BYTES;
+
+  private static final int CONTENT_AT = SnapshotDescriptor.BYTES;
+  private static final int SERVICE_AT = CONTENT_AT + 2 * Integer.BYTES;
+
+  private final RaftStorage storage;
+  private final DiskGuard disk;
+  private final AtomicLong drafts = new AtomicLong();
+
+  private SnapshotFiles(RaftStorage storage, DiskGuard disk) {
+    super(storage);
+    this.storage = storage;
+    this.disk = disk;
+  }
+
+  /** Opens the newest complete snapshot. Deletes half-written ones and sets damaged ones aside. */
+  public static SnapshotFiles open(RaftStorage storage, DiskGuard disk) {
+    Path directory = storage.directory().toPath();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        if (file.toString().endsWith(DRAFT)) {
+          Files.delete(file);
+        } else if (file.toString().endsWith(WHOLE) && !isWhole(file)) {
+          LOG.error("{} is damaged; it is kept as {}", file, DAMAGED);
+          Files.move(file, directory.resolve(DAMAGED), StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot look through snapshots", e);
+    }
+    return new SnapshotFiles(storage, disk);
+  }
+
+  /**
+   * Returns whether the file has the index that its name says, is filled by the partition's only
+   * service, and has the right checksum. Otherwise the engine would restore the state under a wrong
+   * index and lose the leader's snapshot of the same name; search the damaged content for more
+   * services, perhaps forever; or forget sessions, and with them updates that other replicas apply.
+   */
+  private static boolean isWhole(Path file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    if (bytes.capacity() < SERVICE_AT) {
+      return false;
+    }
+    int content = bytes.getInt(CONTENT_AT);
+    int service = bytes.getInt(CONTENT_AT + Integer.BYTES);
+    long checksum = bytes.getLong(CHECKSUM_AT);
+    return file.toString().endsWith("-" + bytes.getLong(0) + WHOLE)
+        && content == Integer.BYTES + service
+        && service >= 0
+        && service <= bytes.capacity() - SERVICE_AT
+        && (checksum == UNKNOWN || checksum == checksum(bytes.array(), content));
+  }
+
+  /** Returns the checksum of the content and its length. */
+  private static long checksum(byte[] file, int content) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(file, CONTENT_AT, Integer.BYTES + content);
+    return checksum.getValue();
+  }
+
+  /** Also called by the engine to persist a snapshot that it has received or taken. */
+  @Override
+  public Snapshot newSnapshot(long index, WallClockTimestamp timestamp) {
+    return new Draft(
+        SnapshotDescriptor.builder()
+            .withIndex(index)
+            .withTimestamp(timestamp.unixTimestamp())
+            .build());
+  }
+
+  private Path file(long index, String suffix) {
+    return storage.directory().toPath().resolve(storage.prefix() + "-" + index + suffix);
+  }
+
+  private synchronized Snapshot complete(Draft draft) {
+    Snapshot current = getCurrentSnapshot();
+    if (current != null && current.index() >= draft.index()) {
+      draft.delete();
+      return current;
+    }
+    try {
+      Files.move(draft.file, file(draft.index(), WHOLE), StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      disk.check(e);
+      throw new UncheckedIOException("cannot complete a snapshot", e);
+    }
+    return super.newSnapshot(draft.index(), draft.timestamp()).complete();
+  }
+
+  /**
+   * A snapshot in the engine's format, written once and readable only when complete. It reaches the
+   * disk in one go: the engine would continue after a failure and write the end twice.
+   */
+  private final class Draft extends Snapshot {
+    private final Path file;
+
+    Draft(SnapshotDescriptor descriptor) {
+      super(descriptor, SnapshotFiles.this);
+      file = file(index(), "-" + drafts.incrementAndGet() + DRAFT);
+    }
+
+    @Override
+    public SnapshotWriter openWriter() {
+      Buffer buffer = HeapBuffer.allocate(SnapshotDescriptor.BYTES, Integer.MAX_VALUE);
+      SnapshotDescriptor.builder(buffer)
+          .withIndex(index())
+          .withTimestamp(timestamp().unixTimestamp())
+          .build();
+      return openWriter(new SnapshotWriter(buffer.writeInt(0), this), descriptor);
+    }
+
+    @Override
+    protected void closeWriter(SnapshotWriter writer) {
+      Buffer buffer = writer.buffer();
+      int content = buffer.position() - CONTENT_AT - Integer.BYTES;
+      byte[] bytes = buffer.writeInt(CONTENT_AT, content).array();
+      buffer.writeLong(CHECKSUM_AT, checksum(bytes, content));
+      try {
+        // Includes the unused rest: the engine damages files whose size is not a power of two.
+        LogFiles.write(ByteBuffer.wrap(bytes), file);
+      } catch (IOException e) {
+        disk.check(e);
+        throw new UncheckedIOException("cannot write a snapshot", e);
+      }
+      super.closeWriter(writer);
+    }
+
+    @Override
+    public SnapshotReader openReader() {
+      throw new IllegalStateException("not complete");
+    }
+
+    @Override
+    public boolean isPersisted() {
+      return true;
+    }
+
+    @Override
+    public Snapshot complete() {
+      return SnapshotFiles.this.complete(this);
+    }
+
+    @Override
+    public void delete() {
+      try {
+        Files.deleteIfExists(file);
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot delete a snapshot", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Helpers for threads and futures, which every part of a replica may use. */
+package io.vantage.concurrent;

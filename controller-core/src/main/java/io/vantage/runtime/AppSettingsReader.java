@@ -1,0 +1,11 @@
+package io.vantage.runtime;
+
+/** Parses an app's settings from the text that the cluster stores. Thread-safe. */
+public interface AppSettingsReader {
+  /**
+   * Returns a record with the values in the text, and the defaults for missing ones.
+   *
+   * @throws IllegalArgumentException naming the key and the rule that it violates
+   */
+  <C extends Record> C read(String text, C defaults);
+}

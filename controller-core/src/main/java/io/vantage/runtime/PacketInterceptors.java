@@ -1,0 +1,56 @@
+package io.vantage.runtime;
+
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.PacketIn;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.Switch;
+import io.vantage.southbound.WarningLimiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.LoggerFactory;
+
+/** The interceptors that apps have registered, in that order. Thread-safe. */
+final class PacketInterceptors {
+  private final List<PacketInterceptor> all = new CopyOnWriteArrayList<>();
+  private final WarningLimiter failures =
+      new WarningLimiter(
+          LoggerFactory.getLogger(PacketInterceptors.class), 1, Duration.ofMinutes(1));
+
+  /** Adds an interceptor until the subscription is closed. */
+  NetworkView.Subscription add(PacketInterceptor interceptor) {
+    all.add(interceptor);
+    return () -> all.remove(interceptor);
+  }
+
+  /** Returns whether an interceptor has handled the packet. */
+  boolean arriving(PacketIn packet, Switch from) {
+    for (PacketInterceptor interceptor : all) {
+      try {
+        if (interceptor.arriving(packet, from)) {
+          return true;
+        }
+      } catch (RuntimeException e) {
+        failures.warn("an interceptor failed on a packet-in", e);
+      }
+    }
+    return false;
+  }
+
+  /** Returns the actions to apply; empty if an interceptor failed, so that nothing may pass. */
+  Optional<List<Action>> leaving(DatapathId device, byte[] frame, List<Action> actions) {
+    List<Action> allowed = actions;
+    for (PacketInterceptor interceptor : all) {
+      try {
+        allowed = interceptor.leaving(device, frame, allowed);
+      } catch (RuntimeException e) {
+        failures.warn("an interceptor failed on a frame that was to leave", e);
+        return Optional.empty();
+      }
+    }
+    return Optional.of(allowed);
+  }
+}

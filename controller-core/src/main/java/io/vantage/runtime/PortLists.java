@@ -1,0 +1,101 @@
+package io.vantage.runtime;
+
+import com.google.common.base.Suppliers;
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.Port;
+import io.vantage.model.packet.Frames;
+import io.vantage.network.Topology;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Output lists for multicast frames on one switch. The ports are known until the topology changes,
+ * or what discovery knows of them. Thread-safe.
+ */
+final class PortLists {
+  private final DatapathId device;
+  private final Edges edges;
+  private volatile Ports newest;
+
+  PortLists(DatapathId device, Edges edges) {
+    this.device = device;
+    this.edges = edges;
+    this.newest = new Ports();
+  }
+
+  /** Returns outputs that flood without a loop, except to the ingress port. */
+  List<Action> flood(int inPort) {
+    return outputs(current().flooded.get(), new ConnectPoint(device, inPort));
+  }
+
+  /**
+   * Returns outputs to all edge ports of the switch but one. Frames to unmanaged switches get the
+   * controller's source address: otherwise such a switch would locate the sender here, and the
+   * other ports that it joins could not recognise the frame as a copy.
+   */
+  List<Action> edge(ConnectPoint except) {
+    Map<Boolean, List<ConnectPoint>> ports = current().edgeByShared.get();
+    List<Action> outputs = outputs(ports.get(false), except);
+    List<Action> shared = outputs(ports.get(true), except);
+    if (!shared.isEmpty()) {
+      outputs.add(new Action.SetField(Field.ETH_SRC.is(Frames.CONTROLLER)));
+      outputs.addAll(shared);
+    }
+    return outputs;
+  }
+
+  private static List<Action> outputs(List<ConnectPoint> ports, ConnectPoint except) {
+    List<Action> outputs = new ArrayList<>();
+    for (ConnectPoint port : ports) {
+      if (!port.equals(except)) {
+        outputs.add(new Action.Output(port.port()));
+      }
+    }
+    return outputs;
+  }
+
+  /** Returns ports that may turn out to be edge ports, except the given one. */
+  List<ConnectPoint> undecided(ConnectPoint except) {
+    return current().undecided.stream().filter(port -> !port.equals(except)).toList();
+  }
+
+  private Ports current() {
+    Ports known = newest;
+    // A topology is one instance until it changes.
+    if (known.version != edges.discovery().version() || known.topology != edges.topology().get()) {
+      known = new Ports();
+      newest = known;
+    }
+    return known;
+  }
+
+  /** Ports of the switch for one topology and one state of discovery. */
+  private final class Ports {
+    // These two first: the lists may be newer, never older.
+    private final long version = edges.discovery().version();
+    private final Topology topology = edges.topology().get();
+    private final List<ConnectPoint> undecided = those(edges::isUndecided);
+    private final Supplier<Map<Boolean, List<ConnectPoint>>> edgeByShared =
+        Suppliers.memoize(
+            () ->
+                those(edges::isEdge).stream().collect(Collectors.partitioningBy(edges::isShared)));
+    private final Supplier<List<ConnectPoint>> flooded = Suppliers.memoize(this::flooded);
+
+    private List<ConnectPoint> flooded() {
+      Set<Integer> tree = edges.paths().floodPorts(device); // once: two may make a loop
+      return those(port -> tree.contains(port.port()) && edges.discovery().isSettled(port));
+    }
+
+    private List<ConnectPoint> those(Predicate<ConnectPoint> which) {
+      return topology.portsOf(device).stream().map(Port::connectPoint).filter(which).toList();
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package io.vantage.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.Compactor;
+import io.vantage.cluster.raft.engine.Workaround;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.junit.InVirtualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Logs stay short, and what they held comes back from snapshots. */
+@InVirtualTime
+class CompactionTest {
+  private static final PartitionId P1 = PartitionId.data(1);
+  private static final Duration SOON = Duration.ofSeconds(40);
+
+  @TempDir private Path directory;
+  private final InMemoryNetwork network = new InMemoryNetwork(1);
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private LocalCluster cluster(Set<Workaround> workarounds) {
+    return new LocalCluster(
+        3,
+        directory,
+        network,
+        workarounds,
+        settings ->
+            settings
+                .withDataPartitions(1)
+                .withTiming(ClusterSettings.Timing.of(400, 80))
+                .withCompactBytes(1 << 20));
+  }
+
+  private long logBytes(ReplicaId id) {
+    return Compactor.bytes(directory.resolve(id.name()).resolve("p1"), ".log");
+  }
+
+  /** Proposes about this much, in large updates. */
+  private static void write(LocalCluster cluster, ReplicaId at, String prefix, long bytes) {
+    Load load = new Load(prefix, () -> cluster.log(at, P1), 20_000, true).start(16);
+    Awaitility.await().atMost(SOON).until(() -> load.completed() * 20_000 > bytes);
+    load.stop();
+    Awaitility.await().atMost(SOON).until(load::isIdle);
+    assertThat(load.failed()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKeepTheLogShortUnderLoad(boolean compact) {
+    Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
+    if (!compact) {
+      workarounds.remove(Workaround.COMPACT);
+    }
+    try (LocalCluster cluster = cluster(workarounds).start()) {
+      ReplicaId at = cluster.follower(P1);
+      for (int part = 0; part < 2; part++) {
+        write(cluster, at, "part" + part + "-", 4 << 20);
+        if (compact) {
+          Awaitility.await()
+              .atMost(SOON)
+              .until(() -> cluster.ids().stream().allMatch(id -> logBytes(id) < 3 << 20));
+        }
+      }
+      if (!compact) {
+        Awaitility.await().atMost(SOON).until(() -> logBytes(at) > 7 << 20);
+      } else {
+        // A slow follower may have been sent a snapshot.
+        assertThat(cluster.machine(cluster.leader(P1), P1).restores()).isZero();
+      }
+    }
+  }
+
+  /** Whoever becomes leader reads the last segment once per follower, entry by entry. */
+  @Test
+  void shouldKeepSegmentsSmallSoThatANewLeaderHasLittleToRead() throws IOException {
+    try (LocalCluster cluster = cluster(Workaround.all()).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      write(cluster, leader, "u", 2 << 20);
+      for (ReplicaId id : cluster.ids()) {
+        // Not walked: a file may be compacted away between its listing and a look at it.
+        try (Stream<Path> files = Files.list(directory.resolve(id.name()).resolve("p1"))) {
+          List<Path> segments = files.filter(file -> file.toString().endsWith(".log")).toList();
+          if (id.equals(leader)) { // a slow follower may have begun anew, behind a snapshot
+            // Those before may have been compacted away: the number in the name tells of them.
+            assertThat(segments).anyMatch(file -> !file.endsWith("p1-1.log"));
+          }
+          assertThat(segments).allMatch(file -> file.toFile().length() <= 256 << 10);
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldBringALaggingAndAnEmptyReplicaUpToDateByALargeSnapshot() throws IOException {
+    try (LocalCluster cluster = cluster(Workaround.all()).start()) {
+      ReplicaId lagging = cluster.follower(P1);
+      ReplicaId leader = cluster.leader(P1);
+      cluster.log(leader, P1).propose(RecordingMachine.update("first")).join();
+      cluster.agreed(P1);
+      cluster.stop(lagging);
+      compactWithBallast(cluster, leader, "ballast12000000");
+      cluster.launch(lagging);
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> cluster.machine(lagging, P1).ballastBytes() == 12_000_000);
+      assertThat(cluster.agreed(P1)).startsWith("first").contains("ballast12000000");
+
+      cluster.stop(lagging);
+      delete(directory.resolve(lagging.name()));
+      cluster.launch(lagging);
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> cluster.machine(lagging, P1).ballastBytes() == 12_000_000);
+      cluster.log(lagging, P1).propose(RecordingMachine.update("alive")).join();
+      assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
+      cluster.move(P1, lagging);
+      assertThat(cluster.leader(P1)).isEqualTo(lagging);
+    }
+  }
+
+  @Test
+  void shouldStopRatherThanApplyBehindAGap() throws IOException {
+    Set<Workaround> workarounds =
+        EnumSet.complementOf(EnumSet.of(Workaround.LOST_SNAPSHOT, Workaround.LOST_STATE));
+    try (LocalCluster cluster = cluster(workarounds).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId wiped = cluster.follower(P1);
+      cluster.stop(wiped);
+      compactWithBallast(cluster, leader, "ballast1000");
+      cluster.launch(wiped);
+      Awaitility.await().atMost(SOON).until(() -> cluster.machine(wiped, P1).size() > 0);
+      // Again if the leader has a snapshot by now that it has not sent yet, or is another one.
+      for (int i = 0; i < 5 && cluster.at(wiped).engine(P1).stopped().isEmpty(); i++) {
+        cluster.stop(wiped);
+        delete(directory.resolve(wiped.name()));
+        cluster.launch(wiped);
+        AtomixPartition partition = cluster.at(wiped).engine(P1);
+        Awaitility.await()
+            .atMost(SOON)
+            .until(() -> partition.stopped().isPresent() || cluster.machine(wiped, P1).size() > 0);
+      }
+      assertThat(cluster.at(wiped).engine(P1).stopped().get()).hasMessageContaining("is missing");
+      assertThat(cluster.machine(wiped, P1).applied()).isEmpty();
+      cluster.log(leader, P1).propose(RecordingMachine.update("alive")).join();
+    }
+  }
+
+  @Test
+  void shouldComeBackFromItsOwnSnapshotWhenAllRestart() {
+    try (LocalCluster cluster = cluster(Workaround.all()).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      compactWithBallast(cluster, leader, "ballast3000000");
+      cluster.log(leader, P1).propose(RecordingMachine.update("last")).join();
+      int size = cluster.agreed(P1).size();
+      cluster.ids().forEach(cluster::stop);
+      cluster.start();
+      cluster.log(leader, P1).propose(RecordingMachine.update("again")).join();
+      assertThat(cluster.agreed(P1)).hasSize(size + 1).endsWith("last", "again");
+      assertThat(cluster.machine(leader, P1).restores()).isEqualTo(1);
+      assertThat(cluster.machine(leader, P1).ballastBytes()).isEqualTo(3_000_000);
+    }
+  }
+
+  private void compactWithBallast(LocalCluster cluster, ReplicaId leader, String ballast) {
+    cluster.log(leader, P1).propose(RecordingMachine.update(ballast)).join();
+    write(cluster, leader, "fill-", 2 << 20);
+    Awaitility.await()
+        .atMost(SOON)
+        .until(() -> cluster.at(leader).engine(P1).replica.compactor.snapshots.sum() > 0);
+    write(cluster, leader, "more-", 1 << 20);
+  }
+
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /** Its link carries more than the load, but a snapshot takes longer than the log to grow. */
+  @Test
+  void shouldNotDropWhatADistantFollowerStillNeeds() {
+    LocalCluster distant =
+        new LocalCluster(
+            3,
+            directory,
+            network,
+            settings ->
+                settings
+                    .withTiming(ClusterSettings.Timing.of(4_000, 250))
+                    .withCompactBytes(1 << 19));
+    try (LocalCluster cluster = distant.start()) {
+      ReplicaId late = cluster.follower(P1);
+      ReplicaId leader = cluster.leader(P1);
+      cluster.stop(late);
+      compactWithBallast(cluster, leader, "ballast1200000");
+      network.delay(leader, late, Duration.ofMillis(800));
+      network.delay(late, leader, Duration.ofMillis(800));
+      cluster.launch(late);
+      int behind = Integer.MAX_VALUE;
+      for (int second = 0; second < 400 && behind > 10; second++) {
+        cluster.log(leader, P1).propose(RecordingMachine.update("s" + second, 20_000)).join();
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+        behind = cluster.machine(leader, P1).size() - cluster.machine(late, P1).size();
+      }
+      assertThat(behind).isLessThanOrEqualTo(10);
+    }
+  }
+}

@@ -1,0 +1,471 @@
+package io.vantage.cluster.raft;
+
+import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.atomix.cluster.MemberId;
+import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.utils.serializer.Serializer;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Leadership;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TransferOutcome.Aborted;
+import io.vantage.cluster.TransferOutcome.Reason;
+import io.vantage.cluster.raft.engine.LeaderMaintenance;
+import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.junit.InVirtualTime;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Losses, delays, cuts and crashes under load: every acknowledged update is there, once. */
+@InVirtualTime
+class FaultTest {
+  private static final PartitionId P1 = PartitionId.data(1);
+  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @TempDir private Path directory;
+  private final long seed = Long.getLong("seed", System.nanoTime());
+  private InMemoryNetwork network;
+  private final List<Load> loads = new ArrayList<>();
+
+  @BeforeEach
+  void open() {
+    System.out.println("seed " + seed);
+    network = new InMemoryNetwork(seed);
+  }
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private void load(LocalCluster cluster, int window) {
+    for (ReplicaId id : cluster.ids()) {
+      Load load = new Load(id + "-", () -> cluster.log(id, P1), 0, true);
+      loads.add(load.start(window));
+    }
+  }
+
+  private void awaitProgress(int updates) {
+    long target = acknowledged() + updates;
+    Awaitility.await("progress").atMost(SOON).until(() -> acknowledged() >= target);
+  }
+
+  private long acknowledged() {
+    return loads.stream().mapToLong(load -> load.acknowledged().size()).sum();
+  }
+
+  private void endAndCheck(LocalCluster cluster, boolean noneMayFail) {
+    loads.forEach(Load::stop);
+    Awaitility.await("idle").atMost(SOON).until(() -> loads.stream().allMatch(Load::isIdle));
+    List<String> applied = cluster.agreed(P1);
+    for (Load load : loads) {
+      assertThat(load.problemsIn(applied)).isEmpty();
+      if (noneMayFail) {
+        assertThat(load.failed()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void shouldCommitExactlyOnceWhenMessagesAreLostDoubledAndDelayed() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      for (ReplicaId from : cluster.ids()) {
+        for (ReplicaId to : cluster.ids()) {
+          network.loss(from, to, 0.02);
+          network.duplicates(from, to, 0.05);
+          network.delay(from, to, Duration.ofMillis(1));
+          network.jitter(from, to, Duration.ofMillis(10));
+        }
+      }
+      load(cluster, 8);
+      awaitProgress(1000);
+      endAndCheck(cluster, true);
+    }
+  }
+
+  @Test
+  void shouldKeepEveryAcknowledgedUpdateWhenEachReplicaCrashesInTurn() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId[] turn = {
+        cluster.leader(P1), cluster.follower(P1), cluster.leader(P1), LocalCluster.id(1)
+      };
+      for (ReplicaId victim : turn) {
+        ReplicaId proposer =
+            cluster.ids().stream().filter(id -> !id.equals(victim)).findFirst().orElseThrow();
+        Load load =
+            new Load(
+                "before-" + loads.size() + victim + "-", () -> cluster.log(proposer, P1), 0, true);
+        loads.add(load.start(16));
+        awaitProgress(200);
+        cluster.stop(victim);
+        awaitProgress(200);
+        cluster.launch(victim);
+        awaitProgress(200);
+        load.stop();
+        Awaitility.await().atMost(SOON).until(load::isIdle);
+      }
+      endAndCheck(cluster, true);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldFindWhereALogDiffersInFewRoundTrips(boolean behindSnapshot) {
+    int entries = 300;
+    AtomicInteger refused = new AtomicInteger();
+    AtomicInteger installed = new AtomicInteger();
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId old = cluster.leader(P1);
+      cluster.log(old, P1).propose(RecordingMachine.update("common")).join();
+      network.isolate(old, cluster.ids());
+      RaftReplica deposed = cluster.at(old).engine(P1).replica;
+      for (int i = 0; i < entries; i++) {
+        onRaftThread(
+            deposed,
+            () -> {
+              LeaderMaintenance.appendEmpty(deposed);
+              return null;
+            });
+      }
+      List<ReplicaId> others = cluster.ids().stream().filter(id -> !id.equals(old)).toList();
+      ReplicaId other = others.get(0);
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> !cluster.log(other, P1).leadership().leader().equals(Optional.of(old)));
+      for (int i = 0; i < 2 * entries; i++) {
+        cluster.log(other, P1).propose(RecordingMachine.update("new-" + i)).join();
+      }
+      // A new leader knows nothing of the others' logs.
+      others.forEach(id -> cluster.move(P1, id));
+      if (behindSnapshot) {
+        others.forEach(id -> takeSnapshot(cluster.at(id).engine(P1)));
+      }
+      network.filter(
+          (from, to, subject, answer, payload) -> {
+            if (answer && from.equals(old) && subject.equals("raft/p1-append")) {
+              AppendResponse response = WIRE.decode(payload);
+              refused.addAndGet(response.succeeded() ? 0 : 1);
+            }
+            if (!answer && subject.equals("raft/p1-install")) {
+              installed.incrementAndGet();
+            }
+            return true;
+          });
+      // Until the leader has no configuration under way, which would let the search begin before.
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
+      network.heal();
+      Awaitility.await().atMost(SOON).until(() -> cluster.agreed(P1).size() > 2 * entries);
+    }
+    assertThat(refused.get()).isBetween(1, 20);
+    assertThat(installed.get()).isEqualTo(behindSnapshot ? 1 : 0);
+  }
+
+  private static void takeSnapshot(AtomixPartition partition) {
+    onRaftThread(
+        partition.replica,
+        () -> {
+          partition.replica.compactor.compactNow();
+          return null;
+        });
+    Awaitility.await()
+        .atMost(SOON)
+        .until(
+            () -> {
+              partition.propose(RecordingMachine.update("next")).join();
+              return partition.replica.compactor.snapshots.sum() > 0;
+            });
+  }
+
+  private static void awaitLeader(LocalCluster cluster, ReplicaId leader) {
+    Awaitility.await()
+        .atMost(SOON)
+        .until(() -> cluster.log(leader, P1).leadership().isLedBy(leader));
+  }
+
+  /** Where logs differ, the leader goes back too far, and its own may begin behind that. */
+  @Test
+  void shouldKeepWhatItHoldsWhenTheLeaderSendsItsLogFromTheBeginning() {
+    List<String> kept = List.of("a", "b", "c");
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId old = cluster.leader(P1);
+      List<ReplicaId> others = cluster.ids().stream().filter(id -> !id.equals(old)).toList();
+      ReplicaId leader = others.get(0);
+      ReplicaId behind = others.get(1);
+      for (int i = 0; i < 10; i++) {
+        cluster.log(old, P1).propose(RecordingMachine.update("first", 30_000)).join();
+      }
+      takeSnapshot(cluster.at(leader).engine(P1));
+      RaftReplica next = cluster.at(leader).engine(P1).replica;
+      assertThat(onRaftThread(next, () -> next.getLogReader().getFirstIndex())).isGreaterThan(1);
+      network.isolate(behind, cluster.ids());
+      kept.forEach(id -> cluster.log(old, P1).propose(RecordingMachine.update(id, 20_000)).join());
+      network.isolate(old, cluster.ids());
+      RaftReplica deposed = cluster.at(old).engine(P1).replica;
+      for (int i = 0; i < 100; i++) {
+        onRaftThread(
+            deposed,
+            () -> {
+              LeaderMaintenance.appendEmpty(deposed);
+              return null;
+            });
+      }
+      cluster.stop(old);
+      // The third one gets no large entry, and the old leader one append of them.
+      AtomicInteger large = new AtomicInteger();
+      network.filter(
+          (from, to, subject, answer, payload) ->
+              payload.length < 20_000 || (to.equals(old) && large.incrementAndGet() == 1));
+      network.heal();
+      awaitLeader(cluster, leader);
+      cluster.stop(leader);
+      cluster.launch(leader);
+      awaitLeader(cluster, leader);
+      cluster.launch(old);
+      Awaitility.await().atMost(SOON).until(() -> large.get() > 1);
+
+      cluster.stop(leader);
+
+      network.filter((from, to, subject, answer, payload) -> true);
+      cluster.leader(P1);
+      assertThat(cluster.agreed(P1)).endsWith(kept.toArray(String[]::new));
+    }
+  }
+
+  @Test
+  void shouldServeTheMajorityWhileALeaderIsCutOffAndTakeItBackAfterwards() {
+    try (LocalCluster cluster = LocalCluster.inMemory(5, directory, network, 1).start()) {
+      load(cluster, 4);
+      for (int round = 0; round < 3; round++) {
+        awaitProgress(200);
+        ReplicaId leader = cluster.leader(P1);
+        network.isolate(leader, cluster.ids());
+        Awaitility.await("new leader")
+            .atMost(SOON)
+            .until(
+                () ->
+                    cluster.ids().stream()
+                        .anyMatch(
+                            id -> !id.equals(leader) && cluster.log(id, P1).isSettledLeader()));
+        awaitProgress(200);
+        network.heal();
+      }
+      awaitProgress(200);
+      endAndCheck(cluster, false);
+    }
+  }
+
+  /** The engine's leader tries more and more seldom to reach one that does not answer. */
+  @Test
+  void shouldServeAReplicaThatWasAwayForLongSoonAfterItsReturn() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId away = cluster.follower(P1);
+      RaftReplica replica = cluster.at(leader).engine(P1).replica;
+      RaftMemberContext member = replica.getCluster().getMemberState(MemberId.from(away.name()));
+      network.isolate(away, cluster.ids());
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> onRaftThread(replica, member::getFailureCount) > 0);
+      // As many as in a minute.
+      onRaftThread(
+          replica, () -> IntStream.range(0, 10).map(i -> member.incrementFailureCount()).sum());
+
+      network.heal();
+
+      cluster.log(leader, P1).propose(RecordingMachine.update("a")).join();
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> cluster.machine(away, P1).size() == 1);
+    }
+  }
+
+  @Test
+  void shouldLoseNothingWhenAllReplicasRestart() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      load(cluster, 4);
+      awaitProgress(300);
+      loads.forEach(Load::stop);
+      Awaitility.await().atMost(SOON).until(() -> loads.stream().allMatch(Load::isIdle));
+      cluster.ids().forEach(cluster::stop);
+      cluster.start();
+      cluster.log(LocalCluster.id(1), P1).propose(RecordingMachine.update("again")).join();
+      endAndCheck(cluster, true);
+      assertThat(cluster.agreed(P1)).endsWith("again");
+    }
+  }
+
+  @Test
+  void shouldNotCommitAnUpdateThatWasGivenUpWhenThereIsALeaderAgain() {
+    Duration deadline = Duration.ofSeconds(1);
+    LocalCluster started =
+        new LocalCluster(
+            3,
+            directory,
+            network,
+            settings ->
+                settings.withTiming(ClusterSettings.Timing.of(400, 80).withProposal(deadline)));
+    try (LocalCluster cluster = started.start()) {
+      ReplicaId follower = cluster.follower(P1);
+      PartitionLog away = cluster.log(follower, P1);
+      network.isolate(follower, cluster.ids());
+      Awaitility.await().atMost(SOON).until(() -> away.leadership().leader().isEmpty());
+      assertThatThrownBy(() -> away.propose(RecordingMachine.update("early")).join())
+          .hasCauseInstanceOf(TimeoutException.class);
+      Awaitility.await("longer than it is sent")
+          .during(deadline.multipliedBy(4))
+          .until(() -> away.leadership().leader().isEmpty());
+
+      network.heal();
+      // From the same thread, and so after the other one if that were still sent.
+      Awaitility.await()
+          .atMost(SOON)
+          .pollInSameThread()
+          .ignoreExceptions()
+          .untilAsserted(() -> away.propose(RecordingMachine.update("later")).join());
+
+      assertThat(cluster.agreed(P1)).contains("later").doesNotContain("early");
+    }
+  }
+
+  /** While nothing is written, its log is as good as any. */
+  @Test
+  void shouldKeepALeaderThatOnlyOneReplicaDoesNotHear() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      Leadership before = cluster.log(leader, P1).leadership();
+      network.cut(leader, cluster.follower(P1));
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(20));
+      assertThat(cluster.log(leader, P1).leadership()).isEqualTo(before);
+    }
+  }
+
+  /** One that the majority has deposed, without being able to tell it. */
+  @Test
+  void shouldNotTakeItselfForUpToDateByWhatADeposedLeaderKnows() {
+    LocalCluster patient =
+        new LocalCluster(
+            5,
+            directory,
+            network,
+            settings -> settings.withTiming(ClusterSettings.Timing.of(4_000, 80)));
+    try (LocalCluster cluster = patient.start()) {
+      ReplicaId old = cluster.leader(P1);
+      ReplicaId late = cluster.follower(P1);
+      cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
+      cluster.agreed(P1);
+      cluster.stop(late);
+      ReplicaId next = cluster.follower(P1);
+      network.isolate(old, cluster.running());
+      cluster.stand(P1, next, old);
+      Awaitility.await().atMost(SOON).until(() -> cluster.log(next, P1).isSettledLeader());
+      cluster.log(next, P1).propose(RecordingMachine.update("second")).join();
+      network.cut(next, late);
+
+      cluster.launch(late);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
+
+      RaftReplica replica = cluster.at(late).engine(P1).replica;
+      assertThat(replica.isCaughtUp()).isFalse();
+      network.heal();
+      Awaitility.await().atMost(SOON).until(replica::isCaughtUp);
+      assertThat(cluster.machine(late, P1).applied()).containsExactly("first", "second");
+    }
+  }
+
+  /** A connection that was reset looks as if its process had ended. */
+  @Test
+  void shouldNotReplaceALeaderAgainThatHasComeBack() {
+    LocalCluster patient =
+        new LocalCluster(
+            3,
+            directory,
+            network,
+            settings -> settings.withTiming(ClusterSettings.Timing.of(8_000, 250)));
+    try (LocalCluster cluster = patient.start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId other = cluster.follower(P1);
+      RaftReplica replica = cluster.at(leader).engine(P1).replica;
+      long term = replica.getTerm();
+      network.filter(
+          (from, to, subject, answer, payload) ->
+              !subject.equals("raft/p1-vote") || !(from.equals(other) || to.equals(other)));
+      cluster.at(other).messaging.ended(leader);
+      Awaitility.await().atMost(SOON).until(() -> replica.getTerm() > term);
+      cluster.stand(P1, leader, leader);
+      assertThat(cluster.leader(P1)).isEqualTo(leader);
+      Leadership back = cluster.log(leader, P1).leadership();
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(8));
+      assertThat(cluster.log(leader, P1).leadership()).isEqualTo(back);
+    }
+  }
+
+  /** Restarts a follower that then receives a snapshot for half a minute. */
+  private ReplicaId receiver(LocalCluster cluster, ReplicaId leader) {
+    ReplicaId late = cluster.follower(P1);
+    cluster.stop(late);
+    cluster.log(leader, P1).propose(RecordingMachine.update("ballast3000000")).join();
+    for (int i = 0; i < 20; i++) {
+      cluster.log(leader, P1).propose(RecordingMachine.update("u" + i, 30_000)).join();
+    }
+    takeSnapshot(cluster.at(leader).engine(P1));
+    network.bandwidth(leader, late, 100_000);
+    cluster.launch(late);
+    RaftReplica replica = cluster.at(leader).engine(P1).replica;
+    RaftMemberContext member = replica.getCluster().getMemberState(MemberId.from(late.name()));
+    Awaitility.await()
+        .atMost(SOON)
+        .until(() -> onRaftThread(replica, member::getNextSnapshotOffset) > 3);
+    return late;
+  }
+
+  /** The engine sends no heartbeats with a snapshot. */
+  @Test
+  void shouldKeepALeaderThatOneReplicaDoesNotHearWhileTheOtherReceivesASnapshot() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId late = receiver(cluster, leader);
+      Leadership before = cluster.log(leader, P1).leadership();
+      cluster.ids().stream()
+          .filter(id -> !id.equals(leader) && !id.equals(late))
+          .forEach(other -> network.cut(leader, other));
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(10));
+      assertThat(cluster.log(leader, P1).leadership()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void shouldNotHoldRequestsForATargetThatReceivesASnapshot() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId late = receiver(cluster, leader);
+      var outcome = cluster.log(leader, P1).transfer(late, Duration.ofSeconds(6));
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+      assertThat(cluster.at(leader).engine(P1).replica.waitQueue.isHeld()).isFalse();
+      assertThat(outcome.join())
+          .isInstanceOfSatisfying(
+              Aborted.class, end -> assertThat(end.reason()).isEqualTo(Reason.TARGET_LAGS));
+    }
+  }
+}

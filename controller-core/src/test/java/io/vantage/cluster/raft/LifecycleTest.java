@@ -1,0 +1,310 @@
+package io.vantage.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.utils.serializer.Serializer;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.OverloadedException;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.TestSettings;
+import io.vantage.cluster.raft.engine.Workaround;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.cluster.transport.TcpTransport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starting, stopping and what must not be left behind. */
+class LifecycleTest {
+  private static final PartitionId P1 = PartitionId.data(1);
+  private static final Duration SOON = Duration.ofSeconds(20);
+
+  @TempDir private Path directory;
+
+  private LocalCluster cluster() {
+    return new LocalCluster(
+        3,
+        directory,
+        new TcpTransport(),
+        Workaround.all(),
+        settings -> settings.withDataPartitions(2));
+  }
+
+  @Test
+  void shouldLeaveNeitherThreadsNorOpenFilesBehind() {
+    startAndStop();
+    Set<String> threads = threads();
+    startAndStop();
+    Awaitility.await("threads to end")
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(threads()).isSubsetOf(threads));
+    // Threads have the same names each time: some of the last ones may still be ending.
+    Awaitility.await("files to be closed")
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(openFiles()).isEmpty());
+  }
+
+  private void startAndStop() {
+    try (LocalCluster cluster = cluster().start()) {
+      cluster.log(LocalCluster.id(1), P1).propose(RecordingMachine.update("a")).join();
+      ReplicaId follower = cluster.follower(P1);
+      cluster.log(follower, P1).transfer(follower, Duration.ofSeconds(2)).join();
+    }
+  }
+
+  @Test
+  void shouldHaveStartedOnlyWhenItHasAppliedWhatWasCommittedBefore() {
+    Serializer wire = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId late = cluster.follower(P1);
+      ReplicaId leader = cluster.leader(P1);
+      cluster.stop(late);
+      for (int i = 0; i < 20; i++) {
+        cluster.log(leader, P1).propose(RecordingMachine.update("u" + i)).join();
+      }
+
+      // It hears of its leader, but gets no entries yet.
+      network.filter(
+          (from, to, subject, answer, payload) -> {
+            if (answer || !to.equals(late) || !subject.equals("raft/p1-append")) {
+              return true;
+            }
+            AppendRequest request = wire.decode(payload);
+            return request.entries().isEmpty();
+          });
+      CompletableFuture<Void> started = cluster.launch(late);
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> cluster.log(late, P1).leadership().leader().isPresent());
+      Awaitility.await().during(Duration.ofMillis(300)).until(() -> !started.isDone());
+
+      network.filter((from, to, subject, answer, payload) -> true);
+      started.orTimeout(20, TimeUnit.SECONDS).join();
+      assertThat(cluster.machine(late, P1).applied()).contains("u19");
+    }
+  }
+
+  /** Or one that comes up then would take itself for up to date. */
+  @Test
+  void shouldTellNoCommitIndexOfAnEarlierTermAsANewLeader() {
+    Serializer wire = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId next = cluster.follower(P1);
+      cluster.log(next, P1).propose(RecordingMachine.update("a")).join();
+      long before = cluster.log(cluster.leader(P1), P1).appliedIndex();
+      Set<Long> told = ConcurrentHashMap.newKeySet();
+      network.filter(
+          (from, to, subject, answer, payload) -> {
+            if (!answer && from.equals(next) && subject.equals("raft/p1-append")) {
+              AppendRequest request = wire.decode(payload);
+              told.add(request.commitIndex());
+            }
+            return true;
+          });
+
+      cluster.move(P1, next);
+      cluster.log(next, P1).propose(RecordingMachine.update("b")).join();
+
+      assertThat(told).contains(0L).noneMatch(index -> index > 0 && index <= before);
+    }
+  }
+
+  private static Set<String> threads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .map(Thread::getName)
+        .filter(name -> name.matches("(raft|partition|replica-net).*"))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private List<Path> openFiles() throws IOException {
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+      return descriptors.map(LifecycleTest::target).filter(f -> f.startsWith(directory)).toList();
+    }
+  }
+
+  private static Path target(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor);
+    } catch (IOException closedMeanwhile) {
+      return descriptor;
+    }
+  }
+
+  @Test
+  void shouldRefuseADirectoryThatIsInUse() {
+    List<Replica> members = List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1));
+    ClusterSettings settings =
+        TestSettings.lan(LocalCluster.id(1), members, directory).withDataPartitions(0).given();
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        AtomixCluster first =
+            new AtomixCluster(settings, network, id -> new RecordingMachine(), failure -> {})) {
+      assertThat(first.partitions()).containsOnlyKeys(PartitionId.SYSTEM);
+      assertThatThrownBy(
+              () ->
+                  new AtomixCluster(settings, network, id -> new RecordingMachine(), failure -> {}))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("is used by another process");
+      assertThatThrownBy(() -> first.partition(P1))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessage("no partition p1; there are [system]");
+    }
+  }
+
+  @Test
+  void shouldRefuseADirectoryWithAnotherNumberOfPartitions() {
+    List<Replica> members = List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1));
+    TestSettings settings = TestSettings.lan(LocalCluster.id(1), members, directory);
+    try (InMemoryNetwork network = new InMemoryNetwork(1)) {
+      for (int i = 0; i < 2; i++) {
+        new AtomixCluster(
+                settings.withDataPartitions(2).given(),
+                network,
+                id -> new RecordingMachine(),
+                e -> {})
+            .close();
+      }
+      assertThatThrownBy(
+              () ->
+                  new AtomixCluster(
+                      settings.withDataPartitions(3).given(),
+                      network,
+                      id -> new RecordingMachine(),
+                      e -> {}))
+          .hasMessageContaining("partitions must be 2, not 3");
+    }
+  }
+
+  @Test
+  void shouldRefuseADirectoryOfAClusterWithOtherMembers() {
+    Replica one = new Replica(LocalCluster.id(1), "127.0.0.1", 1);
+    Replica two = new Replica(LocalCluster.id(2), "127.0.0.1", 2);
+    try (InMemoryNetwork network = new InMemoryNetwork(1)) {
+      try (AtomixCluster alone = open(List.of(one), network)) {
+        alone.start().join();
+      }
+      assertThatThrownBy(() -> open(List.of(one, two), network))
+          .hasMessageContaining("members must be these, not r1, r2");
+    }
+  }
+
+  /** As if the power had failed while the engine created the file. */
+  @Test
+  void shouldStartWithAnEmptyLockOfTheEngine() throws IOException {
+    Path system = Files.createDirectory(directory.resolve("system"));
+    Files.createFile(system.resolve(".system.lock"));
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        AtomixCluster cluster =
+            open(List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1)), network)) {
+      assertThat(cluster.start()).succeedsWithin(Duration.ofSeconds(10));
+    }
+  }
+
+  private AtomixCluster open(List<Replica> members, InMemoryNetwork network) {
+    return new AtomixCluster(
+        TestSettings.lan(LocalCluster.id(1), members, directory).withDataPartitions(0).given(),
+        network,
+        id -> new RecordingMachine(),
+        failure -> {});
+  }
+
+  @Test
+  void shouldSayWhichPortIsTaken() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<Replica> members =
+          List.of(new Replica(LocalCluster.id(1), "127.0.0.1", taken.getLocalPort()));
+      ClusterSettings settings =
+          TestSettings.lan(LocalCluster.id(1), members, directory).withDataPartitions(0).given();
+      try (AtomixCluster cluster =
+          new AtomixCluster(
+              settings, new TcpTransport(), id -> new RecordingMachine(), failure -> {})) {
+        assertThatThrownBy(cluster::start)
+            .isInstanceOf(UncheckedIOException.class)
+            .hasMessageContaining("replica r1 cannot listen on 127.0.0.1:" + taken.getLocalPort())
+            .hasMessageContaining("Address already in use");
+      }
+    }
+  }
+
+  @Test
+  void shouldHangUpOnStrangers() throws IOException {
+    try (LocalCluster cluster = cluster().start();
+        Socket stranger = new Socket()) {
+      Replica r1 = cluster.at(1).members().get(0);
+      stranger.connect(new InetSocketAddress(r1.host(), r1.port()), 1000);
+      stranger.setSoTimeout(5000);
+      stranger
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
+      stranger.getOutputStream().flush();
+      assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+      cluster.log(LocalCluster.id(1), P1).propose(RecordingMachine.update("a")).join();
+    }
+  }
+
+  @Test
+  void shouldFailAllThatWaitsOrComesLaterWhenAReplicaIsClosed() throws InterruptedException {
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId away = cluster.follower(P1);
+      PartitionLog log = cluster.log(away, P1);
+      network.isolate(away, cluster.ids());
+      Queue<CompletableFuture<?>> futures = new ConcurrentLinkedQueue<>();
+      AtomicBoolean closed = new AtomicBoolean();
+      Thread caller =
+          new Thread(
+              () -> {
+                for (int after = 0; after < 100; after += closed.get() ? 1 : 0) {
+                  List<CompletableFuture<?>> both =
+                      List.of(
+                          log.propose(RecordingMachine.update("w")),
+                          log.awaitApplied(1_000_000, Duration.ofMinutes(5)));
+                  // While it closes, millions may fail at once: too many to keep.
+                  both.stream()
+                      .filter(future -> closed.get() || !future.isCompletedExceptionally())
+                      .forEach(futures::add);
+                  Thread.onSpinWait();
+                }
+              });
+      caller.start();
+      Awaitility.await().atMost(SOON).until(() -> futures.size() > 1000);
+      cluster.stop(away);
+      closed.set(true);
+      caller.join(10_000);
+      assertThat(caller.isAlive()).isFalse();
+      for (CompletableFuture<?> future : futures) {
+        assertThatThrownBy(() -> future.orTimeout(20, TimeUnit.SECONDS).join())
+            .satisfiesAnyOf(
+                error -> assertThat(error).hasMessageContaining("p1 is closed"),
+                error -> assertThat(error).hasCauseInstanceOf(OverloadedException.class));
+      }
+    }
+  }
+}

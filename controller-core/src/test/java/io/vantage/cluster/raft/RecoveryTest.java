@@ -1,0 +1,418 @@
+package io.vantage.cluster.raft;
+
+import static com.google.common.base.Preconditions.checkState;
+import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.atomix.primitive.service.BackupInput;
+import io.atomix.primitive.service.BackupOutput;
+import io.atomix.primitive.service.Commit;
+import io.atomix.protocols.raft.RaftServer;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.UpdateFailedException;
+import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.engine.ReplicatedService;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.Simulation;
+import io.vantage.simulator.junit.InVirtualTime;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replica whose state cannot follow the log says so, does not lead, and recovers. */
+@InVirtualTime
+class RecoveryTest {
+  private static final PartitionId P1 = PartitionId.data(1);
+  private static final Duration AT_ONCE = Duration.ofSeconds(3);
+  private static final Duration SOON = Duration.ofSeconds(40);
+
+  @TempDir private Path directory;
+  private final InMemoryNetwork network = new InMemoryNetwork(1);
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private LocalCluster cluster() {
+    return new LocalCluster(
+        3,
+        directory,
+        network,
+        settings ->
+            settings.withTiming(ClusterSettings.Timing.of(400, 80)).withCompactBytes(1 << 19));
+  }
+
+  /** Writes until every replica has a snapshot in place of the beginning of its log. */
+  private static void compact(LocalCluster cluster) {
+    write(cluster, cluster.leader(P1), "u", () -> isCompacted(cluster));
+  }
+
+  private static boolean isCompacted(LocalCluster cluster) {
+    return cluster.running().stream().allMatch(id -> firstIndex(cluster, id) > 1);
+  }
+
+  private static long firstIndex(LocalCluster cluster, ReplicaId id) {
+    return cluster.at(id).engine(P1).replica.getLogReader().getFirstIndex();
+  }
+
+  /** Writes until this is so, without haste: a replica looks at its log once a second. */
+  private static void write(
+      LocalCluster cluster, ReplicaId at, String prefix, BooleanSupplier until) {
+    for (int i = 0; i < 10_000 && !until.getAsBoolean(); i++) {
+      cluster.log(at, P1).propose(RecordingMachine.update(prefix + i, 20_000)).join();
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(10));
+    }
+  }
+
+  private boolean hasSnapshot(ReplicaId id) {
+    return !snapshots(id).isEmpty();
+  }
+
+  private List<Path> snapshots(ReplicaId id) {
+    return files(id, ".snapshot");
+  }
+
+  private List<Path> files(ReplicaId id, String suffix) {
+    try (Stream<Path> files = Files.list(directory.resolve(id.name()).resolve("p1"))) {
+      return files.filter(file -> file.toString().endsWith(suffix)).toList();
+    } catch (IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"deleted", "damaged inside", "cut short"})
+  void shouldGetItsStateFromTheLeaderWhenItsSnapshotIs(String fate) throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
+      compact(cluster);
+      ReplicaId replica = cluster.follower(P1);
+      cluster.stop(replica);
+      for (Path snapshot : snapshots(replica)) {
+        spoil(snapshot, fate);
+      }
+      cluster.launch(replica);
+      // Though nobody writes meanwhile.
+      Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isUpToDate());
+      cluster.log(replica, P1).propose(RecordingMachine.update("alive")).join();
+      assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
+      cluster.move(P1, replica);
+    }
+  }
+
+  /** It was there when the replica looked for it. */
+  @Test
+  void shouldGetItsStateFromTheLeaderWhenItsSnapshotVanishesWhileItStarts() throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
+      compact(cluster);
+      ReplicaId replica = cluster.follower(P1);
+      cluster.stop(replica);
+      cluster.launch(replica);
+      for (Path snapshot : snapshots(replica)) {
+        Files.deleteIfExists(snapshot);
+      }
+
+      Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isUpToDate());
+      cluster.log(replica, P1).propose(RecordingMachine.update("alive")).join();
+      assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
+    }
+  }
+
+  private static void spoil(Path snapshot, String fate) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(snapshot.toFile(), "rw")) {
+      switch (fate) {
+        case "deleted" -> Files.delete(snapshot);
+        case "damaged inside" -> {
+          file.seek(file.length() / 2);
+          file.write(new byte[100]);
+        }
+        default -> file.setLength(file.length() / 2);
+      }
+    }
+  }
+
+  /** With its vote the one that is whole can lead; without, the partition would stay down. */
+  @Test
+  void shouldHelpToElectALeaderThoughItsStateIsLost() throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
+      compact(cluster);
+      List<String> before = cluster.agreed(P1);
+      ReplicaId whole = cluster.ids().get(0);
+      ReplicaId damaged = cluster.ids().get(1);
+      cluster.ids().forEach(cluster::stop);
+      for (Path snapshot : snapshots(damaged)) {
+        Files.delete(snapshot);
+      }
+      cluster.launch(whole);
+      cluster.launch(damaged);
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(damaged).isUpToDate());
+      assertThat(cluster.agreed(P1)).isEqualTo(before);
+    }
+  }
+
+  /** It would have the other one, which is behind, begin its log anew where its own begins. */
+  @Test
+  void shouldNotBeElectedAfterItsSnapshotWasLost() throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
+      compact(cluster);
+      ReplicaId whole = cluster.leader(P1);
+      ReplicaId behind = cluster.follower(P1);
+      ReplicaId damaged =
+          cluster.ids().stream()
+              .filter(id -> !id.equals(whole) && !id.equals(behind))
+              .findAny()
+              .get();
+      long last = cluster.at(behind).engine(P1).replica.getLogWriter().getLastIndex();
+      cluster.stop(behind);
+      write(cluster, whole, "more", () -> firstIndex(cluster, damaged) > last + 1);
+      List<String> before = cluster.agreed(P1);
+      cluster.stop(whole);
+      cluster.stop(damaged);
+      for (Path snapshot : snapshots(damaged)) {
+        Files.delete(snapshot);
+      }
+
+      cluster.launch(behind);
+      cluster.launch(damaged);
+      Simulation.current().orElseThrow().sleep(Duration.ofSeconds(5));
+      cluster.launch(whole);
+
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(damaged).isUpToDate());
+      assertThat(cluster.agreed(P1)).isEqualTo(before);
+    }
+  }
+
+  /** It has stood for election in vain, before it was restarted. */
+  @Test
+  void shouldGetASnapshotThoughItKnowsOfALaterTerm() {
+    try (LocalCluster cluster = cluster().start()) {
+      compact(cluster);
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId late = cluster.follower(P1);
+      RaftReplica replica = cluster.at(late).engine(P1).replica;
+      long term = replica.getTerm();
+      long last = replica.getLogWriter().getLastIndex();
+      network.isolate(late, cluster.ids());
+      cluster.stand(P1, late, leader);
+      Awaitility.await().atMost(SOON).until(() -> replica.getTerm() > term);
+      cluster.stop(late);
+      write(cluster, leader, "more", () -> firstIndex(cluster, leader) > last + 1);
+
+      network.heal();
+      cluster.launch(late);
+
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(late).isUpToDate());
+      assertThat(cluster.agreed(P1)).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void shouldNotLeadAndSayWhyWhileItsStateIsLost() {
+    try (LocalCluster cluster = cluster().start()) {
+      ReplicaId old = cluster.leader(P1);
+      AtomixPartition partition = cluster.at(old).engine(P1);
+      RaftReplica replica = partition.replica;
+      cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
+      network.isolate(old, cluster.ids());
+      partition.stop(new OutOfMemoryError("a test"));
+      assertThat(partition.isSettledLeader()).isFalse();
+      assertThat(partition.fault().orElseThrow()).contains("a test");
+      assertThat(cluster.at(old).isUpToDate()).isFalse();
+      assertThat(onRaftThread(replica, replica::getRole)).isEqualTo(RaftServer.Role.FOLLOWER);
+      network.heal();
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(old).isUpToDate());
+      cluster.log(old, P1).propose(RecordingMachine.update("second")).join();
+      assertThat(cluster.agreed(P1)).containsExactly("first", "second");
+    }
+  }
+
+  /** A snapshot of a large state, taken or restored, keeps the apply thread busy. */
+  @ParameterizedTest
+  @CsvSource({"15, false", "200, true"})
+  void shouldTakeTheStateForLostOnlyWhenOneStepTakesMinutes(int seconds, boolean lost) {
+    try (LocalCluster cluster = cluster()) {
+      cluster.services(
+          (id, onStop) ->
+              new ReplicatedService(new RecordingMachine(), true, onStop) {
+                @Override
+                public byte[] apply(Commit<byte[]> commit) {
+                  if (id.equals(P1)) {
+                    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds));
+                  }
+                  return super.apply(commit);
+                }
+              });
+      cluster.start();
+      PartitionLog log = cluster.log(cluster.leader(P1), P1);
+      log.propose(RecordingMachine.update("slow"));
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds - 1));
+      assertThat(log.fault().isPresent()).isEqualTo(lost);
+      assertThat(log.isSettledLeader()).isNotEqualTo(lost);
+    }
+  }
+
+  /** They all take their states for lost, and there is no leader to ask. */
+  @Test
+  void shouldGoOnAfterAStepThatTookMinutesOnEveryReplica() {
+    try (LocalCluster cluster = cluster()) {
+      cluster.services(
+          (id, onStop) ->
+              new ReplicatedService(new RecordingMachine(), true, onStop) {
+                private boolean slow = id.equals(P1);
+
+                @Override
+                public byte[] apply(Commit<byte[]> commit) {
+                  if (slow) {
+                    slow = false;
+                    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
+                  }
+                  return super.apply(commit);
+                }
+              });
+      cluster.start();
+      PartitionLog log = cluster.log(cluster.leader(P1), P1);
+      var slow = log.propose(RecordingMachine.update("slow"));
+      assertThatThrownBy(slow::join).hasCauseInstanceOf(TimeoutException.class);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
+      log.propose(RecordingMachine.update("next")).join();
+      assertThat(log.fault()).isEmpty();
+    }
+  }
+
+  /** Another one, which the leader would send meanwhile, would take as long. */
+  @Test
+  void shouldRestoreASnapshotOnceThatTakesMinutes() {
+    AtomicInteger restores = new AtomicInteger();
+    try (LocalCluster cluster = cluster()) {
+      cluster.services(
+          (id, onStop) ->
+              new ReplicatedService(new RecordingMachine(), true, onStop) {
+                @Override
+                public void restore(BackupInput input) {
+                  restores.incrementAndGet();
+                  Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
+                  super.restore(input);
+                }
+              });
+      cluster.start();
+      compact(cluster);
+      ReplicaId replica = cluster.follower(P1);
+      cluster.stop(replica);
+      restores.set(0);
+      cluster.launch(replica).orTimeout(300, TimeUnit.SECONDS).join();
+      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
+      assertThat(cluster.at(replica).isUpToDate()).isTrue();
+      assertThat(restores).hasValue(1);
+    }
+  }
+
+  /** Else the log grows until the disk is full, and nobody gets a state from this replica. */
+  @Test
+  void shouldTakeASnapshotAfterOneThatFailed() {
+    AtomicBoolean failed = new AtomicBoolean();
+    try (LocalCluster cluster = cluster()) {
+      cluster.services(
+          (id, onStop) ->
+              new ReplicatedService(new RecordingMachine(), true, onStop) {
+                @Override
+                public void backup(BackupOutput output) {
+                  if (id.equals(P1) && !failed.getAndSet(true)) {
+                    throw new StackOverflowError("a test");
+                  }
+                  super.backup(output);
+                }
+              });
+      PartitionLog log = cluster.start().log(cluster.leader(P1), P1);
+      for (int i = 0; i < 100; i++) {
+        log.propose(RecordingMachine.update("u" + i, 20_000)).join();
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(100));
+      }
+      assertThat(cluster.ids()).allMatch(this::hasSnapshot);
+    }
+  }
+
+  /** They would all lose their states, and nobody could lead. */
+  @Test
+  void shouldGoOnAfterAnUpdateThatFailsOnEveryReplica() {
+    try (LocalCluster cluster = cluster().start()) {
+      PartitionLog log = cluster.log(cluster.leader(P1), P1);
+      assertThatThrownBy(() -> log.propose(RecordingMachine.update("impossible")).join())
+          .hasCauseInstanceOf(UpdateFailedException.class);
+      log.propose(RecordingMachine.update("next")).join();
+      assertThat(cluster.agreed(P1)).containsExactly("next");
+    }
+  }
+
+  @Test
+  void shouldGoOnAskingForItsStateAndItsPastAfterARequestThatFailed() {
+    try (LocalCluster cluster = cluster().start()) {
+      ReplicaId replica = cluster.follower(P1);
+      cluster.log(replica, P1).propose(RecordingMachine.update("a")).join();
+      failOnce("state/p1");
+      cluster.at(replica).engine(P1).stop(new OutOfMemoryError("a test"));
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(replica).isUpToDate());
+
+      cluster.stop(replica);
+      failOnce("past/p1");
+      cluster.launch(replica).orTimeout(40, TimeUnit.SECONDS).join();
+    }
+  }
+
+  private void failOnce(String request) {
+    AtomicBoolean failed = new AtomicBoolean();
+    network.filter(
+        (from, to, subject, answer, payload) -> {
+          checkState(!subject.equals(request) || failed.getAndSet(true), "fails once");
+          return true;
+        });
+  }
+
+  /** The log restarts behind a snapshot, and has no entry yet when the process ends. */
+  @Test
+  void shouldKeepItsVoteWhenItHasASnapshotAndNoEntries() throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId replica = cluster.follower(P1);
+      cluster.log(leader, P1).propose(RecordingMachine.update("a")).join();
+      Simulation.current().orElseThrow().sleep(Duration.ofSeconds(5)); // they tell what they have
+      cluster.stop(replica);
+      write(cluster, leader, "u", () -> isCompacted(cluster));
+      network.filter(
+          (from, to, subject, answer, payload) ->
+              !to.equals(replica) || !subject.equals("raft/p1-append") || payload.length < 10_000);
+      cluster.launch(replica);
+      Awaitility.await().atMost(SOON).until(() -> hasSnapshot(replica));
+      cluster.stop(replica);
+      for (Path file : files(replica, ".log")) {
+        Files.delete(file);
+      }
+      cluster.stop(leader);
+      network.filter((from, to, subject, answer, payload) -> true);
+
+      cluster.launch(replica);
+
+      assertThat(cluster.leader(P1)).isNotEqualTo(replica);
+    }
+  }
+}

@@ -1,0 +1,536 @@
+package io.vantage.cluster.raft;
+
+import static com.google.common.base.Preconditions.checkState;
+import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.atomix.cluster.MemberId;
+import io.atomix.primitive.operation.PrimitiveOperation;
+import io.atomix.protocols.raft.RaftServer;
+import io.atomix.protocols.raft.impl.PendingCommand;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.protocols.raft.protocol.CommandRequest;
+import io.atomix.protocols.raft.protocol.CommandResponse;
+import io.atomix.protocols.raft.session.RaftSession;
+import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
+import io.atomix.utils.serializer.Serializer;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.Batch;
+import io.vantage.cluster.raft.engine.Compactor;
+import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.engine.ReplicatedService;
+import io.vantage.cluster.raft.engine.Workaround;
+import io.vantage.cluster.raft.storage.ReopeningLogReader;
+import io.vantage.cluster.raft.storage.WipingLogWriter;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.Simulation;
+import io.vantage.simulator.junit.InVirtualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each defect of the engine, with its workaround and without. */
+@InVirtualTime
+class WorkaroundTest {
+  private static final PartitionId P1 = PartitionId.data(1);
+  private static final Duration SOON = Duration.ofSeconds(30);
+
+  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+
+  @TempDir private Path directory;
+  private final InMemoryNetwork network = new InMemoryNetwork(1);
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  private LocalCluster cluster(Workaround workaround, boolean enabled) {
+    Set<Workaround> workarounds =
+        enabled ? Workaround.all() : EnumSet.complementOf(EnumSet.of(workaround));
+    return LocalCluster.inMemory(3, directory, network, 1, workarounds);
+  }
+
+  private RaftReplica leaderOf(LocalCluster cluster) {
+    return cluster.at(cluster.leader(P1)).engine(P1).replica;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldSettleWhenTheAnswersToTheFirstAppendAreLost(boolean enabled) {
+    // A follower's answers are lost from the first append with entries until the next without; in
+    // every term, since another leader would settle.
+    Set<ReplicaId> silent = ConcurrentHashMap.newKeySet();
+    Set<String> wasSilent = ConcurrentHashMap.newKeySet();
+    network.filter(
+        (from, to, subject, answer, payload) -> {
+          if (!subject.equals("raft/p1-append")) {
+            return true;
+          }
+          if (answer) {
+            return !silent.contains(from);
+          }
+          AppendRequest request = WIRE.decode(payload);
+          if (!request.entries().isEmpty() && wasSilent.add(to + " in " + request.term())) {
+            silent.add(to);
+          } else if (request.entries().isEmpty() && request.prevLogIndex() > 0) {
+            silent.remove(to);
+          }
+          return true;
+        });
+    try (LocalCluster cluster = cluster(Workaround.NUDGE, enabled)) {
+      cluster.ids().forEach(cluster::launch);
+      if (enabled) {
+        cluster.leader(P1);
+      } else {
+        Awaitility.await()
+            .atMost(SOON)
+            .during(Duration.ofSeconds(2))
+            .until(
+                () ->
+                    cluster.ids().stream().noneMatch(id -> cluster.log(id, P1).isSettledLeader()));
+      }
+    }
+  }
+
+  /** The engine alone sends two where an answer takes less than a millisecond. */
+  @Test
+  void shouldSendAnIdleFollowerOneHeartbeatAtATime() throws InterruptedException {
+    AtomicInteger sent = new AtomicInteger();
+    try (LocalCluster cluster = cluster(Workaround.NUDGE, true).start()) {
+      ReplicaId follower = cluster.follower(P1);
+      TimeUnit.SECONDS.sleep(2);
+      network.filter(
+          (from, to, subject, answer, payload) -> {
+            if (subject.equals("raft/p1-append") && !answer && to.equals(follower)) {
+              sent.incrementAndGet();
+            }
+            return true;
+          });
+      TimeUnit.MILLISECONDS.sleep(80 * 50);
+    }
+    assertThat(sent.get()).isBetween(45, 55);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotLeadOnInACutBecauseItsClockWasSetBack(boolean enabled) throws InterruptedException {
+    try (LocalCluster cluster = cluster(Workaround.CLOCK_SET_BACK, enabled).start()) {
+      cluster.leader(P1);
+      TimeUnit.SECONDS.sleep(2);
+      Simulation.current().orElseThrow().here().jump(Duration.ofHours(1));
+      TimeUnit.SECONDS.sleep(5);
+      Simulation.current().orElseThrow().here().jump(Duration.ofHours(-2));
+      TimeUnit.SECONDS.sleep(5);
+      ReplicaId old = cluster.leader(P1);
+      network.isolate(old, cluster.ids());
+      TimeUnit.SECONDS.sleep(10);
+
+      assertThat(cluster.log(old, P1).isSettledLeader()).isNotEqualTo(enabled);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldOfferAParkedCommandAgainWhoseGapHasClosed(boolean enabled) {
+    try (LocalCluster cluster = cluster(Workaround.UNSTICK, enabled).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      cluster.log(leader, P1).propose(RecordingMachine.update("a")).join();
+      RaftReplica replica = leaderOf(cluster);
+      CompletableFuture<CommandResponse> answer = new CompletableFuture<>();
+      // What the engine's two threads leave behind when the older sequence wins.
+      onRaftThread(
+          replica,
+          () -> {
+            RaftSession session =
+                replica.getSessions().getSessions().stream()
+                    .filter(s -> s.getCommandSequence() > 0)
+                    .findFirst()
+                    .orElseThrow();
+            CommandRequest request =
+                CommandRequest.builder()
+                    .withSession(session.sessionId().id())
+                    .withSequence(session.nextRequestSequence())
+                    .withOperation(
+                        PrimitiveOperation.operation(
+                            ReplicatedService.BATCH,
+                            new Batch("r9/0", 1, 1, List.of(RecordingMachine.update("parked")))
+                                .encode()))
+                    .build();
+            session.registerCommand(request.sequenceNumber(), new PendingCommand(request, answer));
+            return null;
+          });
+      if (enabled) {
+        answer.orTimeout(20, TimeUnit.SECONDS).join();
+        assertThat(cluster.agreed(P1)).containsExactly("a", "parked");
+        assertThat(replica.maintenance.resubmittedCommands.sum()).isPositive();
+      } else {
+        assertThat(answer.completeOnTimeout(null, 1, TimeUnit.SECONDS).join()).isNull();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldCloseTheReadersOfFollowersWhenALeadershipEnds(boolean enabled) throws IOException {
+    try (LocalCluster cluster = cluster(Workaround.CLOSE_READERS, enabled).start()) {
+      for (ReplicaId id : cluster.ids()) {
+        cluster.log(cluster.leader(P1), P1).propose(RecordingMachine.update("u" + id)).join();
+      }
+      move(cluster, 3);
+      int before = openReaders();
+      move(cluster, 12);
+      if (enabled) {
+        Awaitility.await().atMost(SOON).until(() -> openReaders() - before < 8);
+      } else {
+        assertThat(openReaders() - before).isGreaterThan(16);
+      }
+    }
+  }
+
+  private static void move(LocalCluster cluster, int times) {
+    for (int i = 0; i < times; i++) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId target = cluster.ids().get((cluster.ids().indexOf(leader) + 1) % 3);
+      cluster.log(leader, P1).transfer(target, Duration.ofSeconds(2)).join();
+      cluster.leader(P1);
+    }
+  }
+
+  /** Counts open descriptors of log files of p1. */
+  private int openReaders() throws IOException {
+    int count = 0;
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : (Iterable<Path>) descriptors::iterator) {
+        try {
+          Path file = Files.readSymbolicLink(descriptor);
+          count += file.startsWith(directory) && file.toString().contains("p1") ? 1 : 0;
+        } catch (IOException closedMeanwhile) {
+          count += 0;
+        }
+      }
+    }
+    return count;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldWriteTheLogThroughTheWipingWriter(boolean enabled) {
+    try (LocalCluster cluster = cluster(Workaround.WIPE, enabled).start()) {
+      assertThat(leaderOf(cluster).getLogWriter() instanceof WipingLogWriter).isEqualTo(enabled);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotLeadInATermThatItHasLearntFromAnother(boolean enabled) {
+    Set<Long> termsItLedIn = ConcurrentHashMap.newKeySet();
+    try (LocalCluster cluster = cluster(Workaround.STEP_DOWN, enabled).start()) {
+      ReplicaId old = cluster.leader(P1);
+      cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
+      cluster.agreed(P1);
+      // It is cut off, but for the configuration that a new leader sends first of all.
+      network.filter(
+          (from, to, subject, answer, payload) -> {
+            if (!answer && from.equals(old) && subject.equals("raft/p1-append")) {
+              AppendRequest request = WIRE.decode(payload);
+              termsItLedIn.add(request.term());
+            }
+            boolean configuration = subject.endsWith("configure") && !answer && to.equals(old);
+            return configuration || (!from.equals(old) && !to.equals(old));
+          });
+      orderElection(cluster, old);
+      long later = cluster.log(anotherLeader(cluster, old), P1).leadership().term();
+      RaftReplica replica = cluster.at(old).engine(P1).replica;
+      Awaitility.await().atMost(SOON).until(() -> replica.getTerm() >= later);
+      if (enabled) {
+        assertThat(onRaftThread(replica, replica::getRole)).isNotEqualTo(RaftServer.Role.LEADER);
+        network.filter((from, to, subject, answer, payload) -> true);
+        cluster.log(old, P1).propose(RecordingMachine.update("second")).join();
+        assertThat(cluster.agreed(P1)).containsExactly("first", "second");
+        assertThat(termsItLedIn).doesNotContain(later);
+      } else {
+        Awaitility.await().atMost(SOON).until(() -> termsItLedIn.contains(later));
+      }
+    }
+  }
+
+  /** Has another replica stand at once: the old leader steps down when nobody answers for long. */
+  private static void orderElection(LocalCluster cluster, ReplicaId old) {
+    cluster.stand(P1, cluster.ids().stream().filter(id -> !id.equals(old)).findFirst().get(), old);
+  }
+
+  private static ReplicaId anotherLeader(LocalCluster cluster, ReplicaId old) {
+    return Awaitility.await()
+        .atMost(SOON)
+        .until(
+            () ->
+                cluster.ids().stream()
+                    .filter(id -> !id.equals(old) && cluster.log(id, P1).isSettledLeader())
+                    .findFirst()
+                    .orElse(null),
+            id -> id != null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldReadTheLogThroughTheReopeningReader(boolean enabled) {
+    try (LocalCluster cluster = cluster(Workaround.REOPEN_READER, enabled).start()) {
+      assertThat(leaderOf(cluster).getLogReader() instanceof ReopeningLogReader).isEqualTo(enabled);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotLetAnOldFirstAppendWipeTheLog(boolean enabled) {
+    try (LocalCluster cluster = cluster(Workaround.STALE_APPEND, enabled).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      for (int i = 0; i < 20; i++) {
+        cluster.log(leader, P1).propose(RecordingMachine.update("u" + i)).join();
+      }
+      cluster.agreed(P1);
+      ReplicaId follower = cluster.follower(P1);
+      RaftReplica replica = cluster.at(follower).engine(P1).replica;
+      // No heartbeat that would repair what the old message breaks.
+      network.isolate(follower, cluster.ids());
+      long last = onRaftThread(replica, () -> replica.getLogWriter().getLastIndex());
+      // As from a leader whose log began there after a snapshot.
+      AppendRequest old =
+          AppendRequest.builder()
+              .withTerm(replica.getTerm())
+              .withLeader(MemberId.from(leader.name()))
+              .withPrevLogIndex(10)
+              .withPrevLogTerm(0)
+              .withCommitIndex(0)
+              .withEntries(new ArrayList<>(List.of(new InitializeEntry(replica.getTerm(), 1))))
+              .build();
+      cluster
+          .at(follower)
+          .messaging
+          .receive(leader, "raft/p1-append", WIRE.encode(old))
+          .orTimeout(5, TimeUnit.SECONDS)
+          .join();
+      long after = onRaftThread(replica, () -> replica.getLogWriter().getLastIndex());
+      if (enabled) {
+        assertThat(after).isEqualTo(last);
+      } else {
+        assertThat(after).isLessThan(last);
+      }
+    }
+  }
+
+  @Test
+  void shouldNotTakeItselfForUpToDateByWhatAnOldLeaderKnows() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId late = cluster.leader(P1);
+      cluster.log(late, P1).propose(RecordingMachine.update("first")).join();
+      long oldTerm = term(cluster, late);
+      ReplicaId other = cluster.follower(P1);
+      cluster.move(P1, other);
+      cluster.log(other, P1).propose(RecordingMachine.update("second")).join();
+      cluster.agreed(P1);
+      cluster.stop(late);
+      network.cut(late, other);
+      cluster.launch(late);
+
+      // Not before the third one has told it of its past.
+      Awaitility.await()
+          .atMost(SOON)
+          .ignoreExceptions()
+          .until(() -> append(cluster, late, other, emptyFirstAppend(other, oldTerm, 1)) != null);
+
+      append(cluster, late, other, emptyFirstAppend(other, term(cluster, other), 50));
+      network.heal();
+      cluster.agreed(P1);
+      RaftReplica replica = cluster.at(late).engine(P1).replica;
+      assertThat(replica.isCaughtUp()).isFalse();
+      for (int i = 0; i < 50; i++) {
+        cluster.log(other, P1).propose(RecordingMachine.update("more" + i)).join();
+      }
+      Awaitility.await().atMost(SOON).until(replica::isCaughtUp);
+    }
+  }
+
+  private static long term(LocalCluster cluster, ReplicaId leader) {
+    return cluster.log(leader, P1).leadership().term();
+  }
+
+  private static AppendRequest emptyFirstAppend(ReplicaId leader, long term, long last) {
+    return AppendRequest.builder()
+        .withTerm(term)
+        .withLeader(MemberId.from(leader.name()))
+        .withPrevLogIndex(last)
+        .withPrevLogTerm(0)
+        .withCommitIndex(last)
+        .withEntries(new ArrayList<>())
+        .build();
+  }
+
+  private static AppendResponse append(
+      LocalCluster cluster, ReplicaId to, ReplicaId from, AppendRequest request) {
+    return WIRE.decode(
+        cluster
+            .at(to)
+            .messaging
+            .receive(from, "raft/p1-append", WIRE.encode(request))
+            .orTimeout(5, TimeUnit.SECONDS)
+            .join());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotCommitWhatTheClusterNeverAgreedOnBecauseOfAnEmptyFirstAppend(boolean enabled) {
+    try (LocalCluster cluster = cluster(Workaround.STALE_APPEND, enabled).start()) {
+      ReplicaId old = cluster.leader(P1);
+      cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
+      cluster.agreed(P1);
+      network.isolate(old, cluster.ids());
+      RaftReplica replica = cluster.at(old).engine(P1).replica;
+      long before = onRaftThread(replica, () -> replica.getLogWriter().getLastIndex());
+      CompletableFuture<?> phantom =
+          cluster.log(old, P1).propose(RecordingMachine.update("phantom"));
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> onRaftThread(replica, () -> replica.getLogWriter().getLastIndex()) > before);
+      ReplicaId other = anotherLeader(cluster, old);
+      cluster.log(other, P1).propose(RecordingMachine.update("second")).join();
+
+      long last = onRaftThread(replica, () -> replica.getLogWriter().getLastIndex());
+      // As from a new leader whose log begins after a snapshot there.
+      AppendRequest heartbeat = emptyFirstAppend(other, term(cluster, other), last);
+      AppendResponse answer = append(cluster, old, other, heartbeat);
+      assertThat(answer.succeeded()).isTrue();
+      if (enabled) {
+        assertThat(replica.getCommitIndex()).isLessThan(last);
+        network.heal();
+        phantom.orTimeout(20, TimeUnit.SECONDS).join();
+        assertThat(cluster.agreed(P1)).containsExactly("first", "second", "phantom");
+      } else {
+        Awaitility.await()
+            .atMost(SOON)
+            .untilAsserted(
+                () ->
+                    assertThat(cluster.machine(old, P1).applied())
+                        .containsExactly("first", "phantom"));
+      }
+    }
+  }
+
+  /**
+   * Else a leader whose heartbeat fails once, as at a file that is being replaced, sends no more.
+   */
+  @Test
+  void shouldGoOnWithATimerWhoseTaskHasFailed() {
+    try (LocalCluster cluster = LocalCluster.inMemory(1, directory, network, 1).start()) {
+      AtomicInteger runs = new AtomicInteger();
+      Duration pause = Duration.ofMillis(10);
+      leaderOf(cluster)
+          .getThreadContext()
+          .schedule(pause, pause, () -> checkState(runs.incrementAndGet() > 1, "fails once"));
+      Awaitility.await().atMost(SOON).until(() -> runs.get() > 2);
+    }
+  }
+
+  /** As when the network doubles the first one. */
+  @Test
+  void shouldNotRestartTheLogAfterTheNextAppend() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId follower = cluster.follower(P1);
+      cluster.agreed(P1);
+      RaftReplica replica = cluster.at(follower).engine(P1).replica;
+      network.isolate(follower, cluster.ids());
+      long term = replica.getTerm();
+      long last = onRaftThread(replica, () -> replica.getLogWriter().getLastIndex());
+      Runnable first = () -> send(cluster, follower, leader, oneEntry(leader, term, last, 0));
+      Runnable second =
+          () -> send(cluster, follower, leader, oneEntry(leader, term, last + 1, term));
+      onRaftThread(
+          replica,
+          () -> {
+            first.run();
+            replica.getThreadContext().execute(second);
+            first.run();
+            return null;
+          });
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(100));
+      assertThat(onRaftThread(replica, () -> replica.getLogWriter().getLastIndex()))
+          .isEqualTo(last + 2);
+    }
+  }
+
+  /** It would store the entries under wrong indexes; right after its start, it knows no commit. */
+  @Test
+  void shouldNotRestartALogBeforeItsBeginning() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId follower = cluster.follower(P1);
+      for (int i = 0; i < 20; i++) {
+        cluster.log(leader, P1).propose(RecordingMachine.update("u" + i, 30_000)).join();
+      }
+      cluster.agreed(P1);
+      RaftReplica before = cluster.at(follower).engine(P1).replica;
+      long last =
+          onRaftThread(
+              before,
+              () -> {
+                long index = before.getLogWriter().getLastIndex();
+                Compactor.compact(before.getLog(), index, List.of(before.getLogReader()));
+                return index;
+              });
+      cluster.stop(follower);
+      network.filter(
+          (from, to, subject, answer, payload) ->
+              answer || !to.equals(follower) || !subject.equals("raft/p1-append"));
+      cluster.launch(follower);
+      RaftReplica replica = cluster.at(follower).engine(P1).replica;
+      AppendRequest first = oneEntry(leader, term(cluster, leader), 0, 0);
+
+      AppendResponse answer =
+          Awaitility.await()
+              .atMost(SOON)
+              .ignoreExceptions()
+              .until(() -> append(cluster, follower, leader, first), response -> response != null);
+
+      assertThat(answer.succeeded()).isFalse();
+      assertThat(onRaftThread(replica, () -> replica.getLogWriter().getLastIndex()))
+          .isEqualTo(last);
+    }
+  }
+
+  private static AppendRequest oneEntry(ReplicaId leader, long term, long before, long termBefore) {
+    return AppendRequest.builder()
+        .withTerm(term)
+        .withLeader(MemberId.from(leader.name()))
+        .withPrevLogIndex(before)
+        .withPrevLogTerm(termBefore)
+        .withCommitIndex(0)
+        .withEntries(new ArrayList<>(List.of(new InitializeEntry(term, 1))))
+        .build();
+  }
+
+  private static void send(
+      LocalCluster cluster, ReplicaId to, ReplicaId from, AppendRequest request) {
+    var unused = cluster.at(to).messaging.receive(from, "raft/p1-append", WIRE.encode(request));
+  }
+}

@@ -1,0 +1,515 @@
+package io.vantage.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.net.InetAddresses;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Leadership;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.VirtualTime;
+import io.vantage.kit.DefaultSettings;
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PacketIn;
+import io.vantage.model.packet.Frames;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.TestNetwork;
+import io.vantage.northbound.App;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.Switch;
+import io.vantage.path.Paths;
+import io.vantage.southbound.SwitchMessage.PacketOut;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class DispatcherTest {
+  private static final PartitionId P1 = PartitionId.data(1);
+  private static final ReplicaId R1 = new ReplicaId("r1");
+  private static final ReplicaId R2 = new ReplicaId("r2");
+  private static final MacAddress B = new MacAddress(0xb);
+
+  /** Nothing happens beside what a test does, unless it lets time pass. */
+  private final VirtualTime time = new VirtualTime();
+
+  private final TestNetwork network = TestNetwork.withPartitions(1, Optional.of(time));
+  private final Paths paths = new Paths(() -> network.view().topology());
+  private final List<byte[]> atR2 = new CopyOnWriteArrayList<>();
+  private final AtomicLong nanos = new AtomicLong();
+  private final Recorder recorder = new Recorder();
+  private final Dispatcher dispatcher = dispatcher(network.cluster());
+  private final DatapathId device = network.connect(1, P1, 4);
+  private final RecordingChannel channel = RecordingChannel.to(device, OpenFlowVersion.OF_1_3);
+
+  private final Set<ConnectPoint> undecided = new HashSet<>();
+  private final Set<ConnectPoint> shared = new HashSet<>();
+
+  private Dispatcher dispatcher(Cluster cluster) {
+    return new Dispatcher(
+        cluster,
+        network.network(),
+        paths,
+        new PortKnowledge() {
+          @Override
+          public boolean isSettled(ConnectPoint port) {
+            return !undecided.contains(port);
+          }
+
+          @Override
+          public boolean isShared(ConnectPoint port) {
+            return shared.contains(port);
+          }
+
+          @Override
+          public long version() {
+            return Objects.hash(undecided, shared);
+          }
+        },
+        new DefaultSettings(),
+        new TimeSource(time.clock(), nanos::get, factory -> time.another()));
+  }
+
+  /** Keeps the packets it sees. */
+  private static final class Recorder implements App {
+    private final List<PacketIn> seen = new CopyOnWriteArrayList<>();
+    private AppContext context;
+    private Switch last;
+
+    @Override
+    public String name() {
+      return "recorder";
+    }
+
+    @Override
+    public void start(AppContext given) {
+      context = given;
+      given.onPacketIn(
+          (packet, from) -> {
+            last = from;
+            return seen.add(packet);
+          });
+    }
+  }
+
+  @AfterEach
+  void close() {
+    dispatcher.close();
+    network.close();
+  }
+
+  private PacketIn packet(int port, int number) {
+    byte[] frame = Frames.ethernet(B, new MacAddress(number), 0, 0x88b5, new byte[0]);
+    return new PacketIn(device, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
+  }
+
+  private void answerAtR2(byte answer) {
+    network
+        .cluster()
+        .answer(
+            R2,
+            "dispatch",
+            (from, message) -> {
+              atR2.add(message);
+              return CompletableFuture.completedFuture(new byte[] {answer});
+            });
+  }
+
+  @Test
+  void shouldHandAPacketToTheAppsAtOnceOnTheMaster() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+
+    assertThat(recorder.seen).hasSize(1);
+    assertThat(recorder.last.id()).isEqualTo(device);
+  }
+
+  @Test
+  void shouldHoldPacketsUntilMasterAndTakeCopiesOnce() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    dispatcher.packetIn(channel.channel(), packet(1, 6));
+    assertThat(recorder.seen).isEmpty();
+
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    assertThat(recorder.seen).hasSize(2);
+  }
+
+  @Test
+  void shouldTakeACopyOnceThatComesWhileOtherPacketsArePlaced() {
+    DatapathId other = network.connect(2, P1, 4);
+    RecordingChannel later = RecordingChannel.to(other, OpenFlowVersion.OF_1_3);
+    PacketIn twice =
+        new PacketIn(other, 1, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, packet(1, 6).data());
+    App meanwhile =
+        new App() {
+          @Override
+          public String name() {
+            return "meanwhile";
+          }
+
+          @Override
+          public void start(AppContext context) {
+            context.onPacketIn(
+                (packet, from) -> {
+                  if (packet.device().equals(device)) {
+                    dispatcher.packetIn(later.channel(), twice);
+                    dispatcher.mastered(
+                        later.channel(), network.leadership(later.channel().device()));
+                  }
+                  return false;
+                });
+          }
+        };
+    dispatcher.start(List.of(meanwhile, recorder));
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    dispatcher.packetIn(later.channel(), twice);
+
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    assertThat(recorder.seen).extracting(PacketIn::device).containsExactly(other, device);
+  }
+
+  @Test
+  void shouldCarryPacketsOfAFormerMasterToTheLeaderOnce() {
+    answerAtR2((byte) 1);
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    network.cluster().lead(P1, Optional.of(R2));
+
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+
+    assertThat(recorder.seen).isEmpty();
+    assertThat(atR2).hasSize(1);
+    PacketIn carried =
+        ((ForwardedPacket.Arrival) ForwardedPacket.decode(atR2.get(0)).orElseThrow()).packet();
+    assertThat(carried.receivedAt()).isEqualTo(new ConnectPoint(device, 1));
+    assertThat(carried.data()).isEqualTo(packet(1, 5).data());
+  }
+
+  @Test
+  void shouldSplitAMessageThatNamesMoreThanAFewThousandPorts() {
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    List<Action> actions = new ArrayList<>();
+    IntStream.rangeClosed(1, 3_000).forEach(port -> actions.add(new Action.Output(port)));
+    actions.add(new Action.PopVlan());
+    actions.add(new Action.Output(5_000));
+
+    assertThat(dispatcher.router.acting(device).orElseThrow().packetOut(new byte[60], actions))
+        .isTrue();
+
+    List<PacketOut> sent =
+        channel.sent().stream()
+            .filter(PacketOut.class::isInstance)
+            .map(PacketOut.class::cast)
+            .toList();
+    assertThat(sent).extracting(each -> each.actions().size()).containsExactly(2_000, 1_002);
+    assertThat(sent.stream().flatMap(each -> each.actions().stream()))
+        .containsExactlyElementsOf(actions);
+  }
+
+  /** Some hardware needs 20 ms for each, and does nothing else meanwhile. */
+  @Test
+  void shouldGiveASwitchNoMoreEphemeralRulesThanItCanConfirmInTime() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+
+    long taken =
+        IntStream.range(0, 10_000)
+            .mapToObj(priority -> FlowRule.on(device).priority(priority).build())
+            .filter(recorder.last::installEphemeral)
+            .count();
+
+    assertThat(taken).isEqualTo(SwitchHandle.MOST_UNCONFIRMED);
+    assertThat(channel.sent()).hasSize(SwitchHandle.MOST_UNCONFIRMED);
+  }
+
+  @Test
+  void shouldCarryPacketsOfAFormerMasterOnlyForAWhile() {
+    answerAtR2((byte) 1);
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    network.cluster().lead(P1, Optional.of(R2));
+    dispatcher.unmastered(channel.channel());
+
+    nanos.addAndGet(SwitchHandle.HAND_OVER.toNanos() - 1);
+    dispatcher.unmastered(channel.channel());
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    assertThat(atR2).hasSize(1);
+
+    nanos.addAndGet(1);
+    dispatcher.packetIn(channel.channel(), packet(1, 6));
+    assertThat(atR2).hasSize(1);
+  }
+
+  @Test
+  void shouldNotActInALaterTermThanTheSwitchHasConfirmed() {
+    dispatcher.start(List.of(recorder));
+    Leadership confirmed = network.leadership(device);
+    network.cluster().lead(P1, Optional.of(R2));
+    network.cluster().lead(P1, Optional.of(R1));
+
+    dispatcher.mastered(channel.channel(), confirmed);
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    assertThat(recorder.seen).isEmpty();
+
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    assertThat(recorder.seen).hasSize(1);
+  }
+
+  @Test
+  void shouldLeavePacketsThatTheLeaderGetsItself() {
+    answerAtR2((byte) 1);
+    dispatcher.start(List.of(recorder));
+    network.cluster().lead(P1, Optional.of(R2));
+
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+
+    assertThat(atR2).isEmpty();
+  }
+
+  @Test
+  void shouldHandOnWhatWaitsAtAnUndecidedPortWhenAnotherReplicaTakesOver() {
+    answerAtR2((byte) 1);
+    undecided.add(new ConnectPoint(device, 1));
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    byte[] frame = Frames.announcement(new MacAddress(5), InetAddresses.forString("10.0.0.1"), 0);
+    dispatcher.packetIn(
+        channel.channel(),
+        new PacketIn(device, 1, PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame));
+    assertThat(recorder.seen).isEmpty();
+    assertThat(atR2).isEmpty();
+
+    network.cluster().lead(P1, Optional.of(R2));
+
+    assertThat(atR2).hasSize(1);
+  }
+
+  @Test
+  void shouldNeverActOnAnOpenFlow10SwitchThatOthersLead() {
+    answerAtR2((byte) 1);
+    RecordingChannel old = RecordingChannel.to(device, OpenFlowVersion.OF_1_0);
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(old.channel(), network.leadership(device));
+    dispatcher.packetIn(old.channel(), packet(1, 5));
+    network.cluster().lead(P1, Optional.of(R2));
+
+    dispatcher.packetIn(old.channel(), packet(1, 6));
+
+    assertThat(recorder.seen).hasSize(1);
+    assertThat(atR2).isEmpty();
+    assertThat(recorder.last.packetOut(packet(1, 5), 2)).isFalse();
+    assertThat(recorder.last.flood(packet(1, 5))).isFalse();
+    assertThat(old.sent()).isEmpty();
+  }
+
+  @Test
+  void shouldHoldAPacketWhileNobodyLeadsAndGiveItUpInTime() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    network.cluster().lead(P1, Optional.empty());
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    recorder.context.send(new ConnectPoint(device, 2), packet(1, 6).data());
+    assertThat(recorder.seen).isEmpty();
+    assertThat(channel.sent()).isEmpty();
+
+    network.cluster().lead(P1, Optional.of(R1));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    assertThat(recorder.seen).hasSize(1);
+    assertThat(channel.sent()).hasSize(1);
+
+    network.cluster().lead(P1, Optional.empty());
+    dispatcher.packetIn(channel.channel(), packet(1, 7));
+    nanos.addAndGet(PacketRouter.HOLD.toNanos());
+    network.cluster().lead(P1, Optional.of(R1));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    assertThat(recorder.seen).hasSize(1);
+  }
+
+  @Test
+  void shouldTryAgainWhenTheLeaderHasMovedOn() {
+    answerAtR2((byte) 0);
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    network.cluster().lead(P1, Optional.of(R2));
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    assertThat(atR2).isNotEmpty();
+
+    network.cluster().lead(P1, Optional.of(R1));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    assertThat(recorder.seen).hasSize(1);
+  }
+
+  @Test
+  void shouldRefuseWhatItDoesNotLeadAndTakeWhatItLeads() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    byte[] message = new ForwardedPacket.Arrival(packet(3, 5)).encode();
+
+    assertThat(request(message)).containsExactly(1);
+    assertThat(recorder.seen).hasSize(1);
+
+    network.cluster().lead(P1, Optional.of(R2));
+    assertThat(request(message)).containsExactly(0);
+    assertThat(request(new byte[] {1, 2, 3})).containsExactly(0);
+    assertThat(recorder.seen).hasSize(1);
+  }
+
+  private byte[] request(byte[] message) {
+    return network.cluster().messaging().request(R1, "dispatch", message, PacketRouter.HOLD).join();
+  }
+
+  @Test
+  void shouldBroadcastAtSettledEdgePortsOfAllReplicas() {
+    answerAtR2((byte) 1);
+    network.cluster().addMember(R2);
+    try (Dispatcher pair = dispatcher(network.cluster())) {
+      pair.start(List.of(recorder));
+      pair.mastered(channel.channel(), network.leadership(device));
+      DatapathId other = network.connect(2, P1, 2);
+      ConnectPoint near = new ConnectPoint(device, 1);
+      ConnectPoint far = new ConnectPoint(other, 1);
+      network.apply(
+          new NetworkCommand.UpdateLink(new Link(near, far)),
+          new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, false)));
+      byte[] frame = packet(3, 5).data();
+
+      recorder.context.broadcast(frame, new ConnectPoint(device, 3));
+
+      assertThat(channel.sent()).hasSize(1);
+      assertThat(((PacketOut) channel.sent().get(0)).actions())
+          .containsExactly(new Action.Output(4));
+      ForwardedPacket.Broadcast told =
+          (ForwardedPacket.Broadcast) ForwardedPacket.decode(atR2.get(0)).orElseThrow();
+      assertThat(told.place()).isEqualTo(new ConnectPoint(device, 3));
+      assertThat(told.frame()).isEqualTo(frame);
+    }
+  }
+
+  /** A new master takes each link for one that crosses a switch of others until it has a probe. */
+  @Test
+  void shouldSendNoBroadcastByALinkThatHasTurnedOutToBeDirect() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    ConnectPoint near = new ConnectPoint(device, 1);
+    ConnectPoint far = new ConnectPoint(network.connect(2, P1, 2), 1);
+    network.apply(new NetworkCommand.UpdateLink(new Link(near, far)));
+    byte[] frame = packet(3, 5).data();
+    shared.add(near);
+    recorder.context.broadcast(frame, new ConnectPoint(device, 3));
+
+    shared.remove(near);
+    recorder.context.broadcast(frame, new ConnectPoint(device, 3));
+
+    assertThat(channel.sent()).hasSize(2);
+    assertThat(((PacketOut) channel.sent().get(1)).actions())
+        .containsExactly(new Action.Output(2), new Action.Output(4));
+  }
+
+  /** Otherwise a host there would hear a request only when it is repeated, a second later. */
+  @Test
+  void shouldBroadcastOnASwitchOnceItHasAMasterAgain() {
+    dispatcher.start(List.of(recorder));
+    network.cluster().lead(P1, Optional.empty());
+    byte[] frame = packet(1, 5).data();
+    recorder.context.broadcast(frame, new ConnectPoint(new DatapathId(9), 1));
+
+    network.cluster().lead(P1, Optional.of(R1));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    assertThat(channel.sent())
+        .singleElement()
+        .satisfies(out -> assertThat(((PacketOut) out).data()).isEqualTo(frame))
+        .satisfies(out -> assertThat(((PacketOut) out).actions()).hasSize(4));
+  }
+
+  @Test
+  void shouldKeepRoomForPacketsWhileBroadcastsWaitForAMasterOfManySwitches() {
+    dispatcher.start(List.of(recorder));
+    for (int number = 2; number <= 100; number++) {
+      network.connect(number, P1, 1);
+    }
+    network.cluster().lead(P1, Optional.empty());
+    for (int number = 0; number < 50; number++) {
+      recorder.context.broadcast(
+          packet(1, number).data(), new ConnectPoint(new DatapathId(999), 1));
+    }
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+
+    network.cluster().lead(P1, Optional.of(R1));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    assertThat(recorder.seen).hasSize(1);
+  }
+
+  @Test
+  void shouldKeepFailuresOfAnAppFromOthers() {
+    App broken =
+        new App() {
+          @Override
+          public String name() {
+            return "broken";
+          }
+
+          @Override
+          public void start(AppContext context) {
+            context.onPacketIn(
+                (packet, from) -> {
+                  throw new IllegalStateException("a mistake");
+                });
+            context.onEvent(
+                (partition, index, event) -> {
+                  throw new IllegalStateException("another mistake");
+                });
+          }
+        };
+    dispatcher.start(List.of(broken, recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    for (int i = 1; i <= 100; i++) {
+      dispatcher.packetIn(channel.channel(), packet(1, i));
+    }
+    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, false)));
+
+    assertThat(recorder.seen).hasSize(100);
+    assertThat(dispatcher.apps().statistics().get("broken").failures()).isGreaterThan(100);
+  }
+
+  @Test
+  void shouldUseTheBufferOfThePacketIn() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    PacketIn buffered = new PacketIn(device, 1, 77, PacketIn.NO_MATCH, 0, -1, packet(1, 5).data());
+    dispatcher.packetIn(channel.channel(), buffered);
+
+    recorder.last.packetOut(buffered, 2);
+    recorder.last.flood(buffered);
+
+    List<PacketOut> outs = new ArrayList<>();
+    channel.sent().forEach(message -> outs.add((PacketOut) message));
+    assertThat(outs).allMatch(out -> out.bufferId() == 77 && out.data().length == 0);
+    assertThat(outs.get(1).actions())
+        .containsExactly(new Action.Output(2), new Action.Output(3), new Action.Output(4));
+  }
+}

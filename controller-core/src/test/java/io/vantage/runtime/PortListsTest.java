@@ -1,0 +1,59 @@
+package io.vantage.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.network.Topology;
+import io.vantage.path.Paths;
+import io.vantage.path.TopologyBuilder;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PortListsTest {
+  private static final DatapathId SWITCH = new DatapathId(1);
+
+  /** Discovery may have doubts about a port, and resolve them, without a change of topology. */
+  @Test
+  void shouldSendNothingToAPortExactlyWhileItIsUndecided() {
+    TopologyBuilder builder = new TopologyBuilder(1);
+    ConnectPoint first = TopologyBuilder.host(1);
+    ConnectPoint second = builder.free(SWITCH);
+    ConnectPoint third = builder.free(SWITCH);
+    Topology topology = builder.build();
+    Set<ConnectPoint> settled = new HashSet<>(Set.of(first, second, third));
+    PortKnowledge discovery =
+        new PortKnowledge() {
+          @Override
+          public boolean isSettled(ConnectPoint port) {
+            return settled.contains(port);
+          }
+
+          @Override
+          public long version() {
+            return settled.hashCode();
+          }
+        };
+    PortLists lists =
+        new PortLists(SWITCH, new Edges(() -> topology, new Paths(() -> topology), discovery));
+    assertThat(lists.edge(first)).isEqualTo(outputs(2, 3));
+
+    settled.remove(third);
+    assertThat(lists.edge(first)).as("a link may have been found").isEqualTo(outputs(2));
+    assertThat(lists.edge(second)).isEqualTo(outputs(1));
+    assertThat(lists.undecided(second)).containsExactly(third);
+    assertThat(lists.flood(2)).isEqualTo(outputs(1));
+    settled.add(third);
+
+    assertThat(lists.edge(second)).isEqualTo(outputs(1, 3));
+    assertThat(lists.flood(2)).isEqualTo(outputs(1, 3));
+  }
+
+  private static List<Action> outputs(int... ports) {
+    return Arrays.stream(ports).<Action>mapToObj(Action.Output::new).toList();
+  }
+}

@@ -1,0 +1,177 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.Action;
+import io.vantage.model.ActionType;
+import io.vantage.model.Field;
+import io.vantage.model.Field.Protocol;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What rules do: actions (OpenFlow 1.3, section A.2.5; 1.0, 5.2.4) and instructions (A.2.4). */
+final class Actions {
+  private static final int OUTPUT = 0;
+  private static final int SET_FIELD = 25;
+
+  /** In OpenFlow 1.0. */
+  private static final int STRIP_VLAN = 3;
+
+  private static final int GOTO_TABLE = 1;
+  private static final int APPLY_ACTIONS = 4;
+  private static final int METER = 6;
+
+  private static final Field[] FIELDS = Field.values();
+
+  private Actions() {}
+
+  /** Appends what a rule does: its instructions, or in OpenFlow 1.0 its actions. */
+  static void writeInstructions(FlowRule rule, boolean old, ByteBuf out) {
+    if (old) {
+      write(rule.actions(), true, out);
+      return;
+    }
+    if (rule.meter().isPresent()) {
+      out.writeShort(METER).writeShort(8).writeInt(rule.meter().getAsInt());
+    }
+    if (!rule.actions().isEmpty()) {
+      int start = out.writerIndex();
+      out.writeShort(APPLY_ACTIONS).writeShort(0).writeInt(0);
+      write(rule.actions(), false, out);
+      out.setShort(start + 2, out.writerIndex() - start);
+    }
+    if (rule.gotoTable().isPresent()) {
+      out.writeShort(GOTO_TABLE).writeShort(8).writeInt(rule.gotoTable().getAsInt() << 24);
+    }
+  }
+
+  /**
+   * Reads what {@link #writeInstructions} writes, up to the end of {@code in}.
+   *
+   * @param match of the rule; in OpenFlow 1.0, only it distinguishes TCP ports from UDP ports
+   */
+  static void readInstructions(ByteBuf in, boolean old, Match match, FlowRule.Builder rule) {
+    if (old) {
+      rule.actions(read(in, true, match.fields().contains(MatchField.UDP)));
+      return;
+    }
+    while (in.isReadable()) {
+      int type = in.readUnsignedShort();
+      ByteBuf body = readBody("instruction", type, in);
+      switch (type) {
+        case GOTO_TABLE -> rule.gotoTable(body.readUnsignedByte());
+        case METER -> rule.meter(body.readInt());
+        case APPLY_ACTIONS -> rule.actions(read(body.skipBytes(4), false, false));
+        default -> throw new InexpressibleException("instruction " + type);
+      }
+    }
+  }
+
+  /**
+   * @param old whether this is OpenFlow 1.0
+   * @throws UnsupportedOperationException if this version has no such action
+   */
+  static void write(List<Action> actions, boolean old, ByteBuf out) {
+    for (int i = 0; i < actions.size(); i++) {
+      if (actions.get(i) instanceof Action.Output output) {
+        write(output, old, out);
+      } else if (actions.get(i) instanceof Action.SetField set) {
+        write(set.field(), old, out);
+      } else if (!old) {
+        ActionType<?> type = ActionType.of(actions.get(i));
+        int number = type.numberOf(actions.get(i));
+        // A number of 16 bits comes before its padding.
+        out.writeShort(type.code()).writeShort(8).writeInt(number << -type.bits());
+      } else if (actions.get(i) instanceof Action.PopVlan) {
+        out.writeShort(STRIP_VLAN).writeShort(8).writeInt(0);
+      } else {
+        throw new UnsupportedOperationException("OpenFlow 1.0 has no action " + actions.get(i));
+      }
+    }
+  }
+
+  private static void write(Action.Output output, boolean old, ByteBuf out) {
+    if (old) {
+      out.writeShort(OUTPUT).writeShort(8);
+      out.writeShort(PortNumbers10.toWire(output.port())).writeShort(output.maxLength());
+    } else {
+      out.writeShort(OUTPUT).writeShort(16).writeInt(output.port());
+      out.writeShort(output.maxLength()).writeShort(0).writeInt(0);
+    }
+  }
+
+  private static void write(MatchField set, boolean old, ByteBuf out) {
+    if (!set.isExact() || set.field() == Field.IN_PORT || set.equals(MatchField.UNTAGGED)) {
+      throw new UnsupportedOperationException("a set-field action cannot set " + set);
+    }
+    int type = old ? set.field().place10().setter() : SET_FIELD;
+    if (type == 0) {
+      throw new UnsupportedOperationException("OpenFlow 1.0 cannot set " + set);
+    }
+    int start = out.writerIndex();
+    out.writeShort(type).writeShort(0);
+    if (old) {
+      Match10.writeValue(set, out);
+    } else {
+      Oxm.write(set, out);
+    }
+    out.writeZero(-(out.writerIndex() - start) & 7);
+    out.setShort(start + 2, out.writerIndex() - start);
+  }
+
+  /**
+   * Reads actions up to the end of {@code in}.
+   *
+   * @param udp whether transport ports in OpenFlow 1.0 belong to UDP, not TCP
+   */
+  static List<Action> read(ByteBuf in, boolean old, boolean udp) {
+    List<Action> actions = new ArrayList<>(2);
+    while (in.isReadable()) {
+      int type = in.readUnsignedShort();
+      ByteBuf body = readBody("action", type, in);
+      actions.add(old ? read10(type, body, udp) : read13(type, body));
+    }
+    return actions;
+  }
+
+  /** Reads what follows the type of an action or instruction: its length, and then its body. */
+  private static ByteBuf readBody(String what, int type, ByteBuf in) {
+    int length = in.readUnsignedShort();
+    if (length < 8) {
+      throw new MalformedMessageException(what + " " + type + " of " + length + " bytes");
+    }
+    return in.readSlice(length - 4);
+  }
+
+  private static Action read13(int type, ByteBuf in) {
+    if (type == OUTPUT) {
+      return new Action.Output(in.readInt(), in.readUnsignedShort());
+    } else if (type == SET_FIELD) {
+      return new Action.SetField(Oxm.read(in));
+    }
+    for (ActionType<?> each : ActionType.ALL) {
+      if (each.code() == type) {
+        return each.maker().apply(in.readInt() >>> -each.bits());
+      }
+    }
+    throw new InexpressibleException("action " + type);
+  }
+
+  private static Action read10(int type, ByteBuf in, boolean udp) {
+    if (type == OUTPUT) {
+      int port = PortNumbers10.fromWire(in.readUnsignedShort());
+      return new Action.Output(port, in.readUnsignedShort());
+    } else if (type == STRIP_VLAN) {
+      return new Action.PopVlan();
+    }
+    for (Field field : FIELDS) {
+      if (field.place10().setter() == type
+          && field.protocol() != (udp ? Protocol.TCP : Protocol.UDP)) {
+        return new Action.SetField(Match10.readValue(field, 0, in));
+      }
+    }
+    throw new InexpressibleException("action " + type);
+  }
+}

@@ -1,0 +1,262 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
+import io.vantage.model.Match;
+import io.vantage.model.Meter;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
+import io.vantage.southbound.SwitchMessage;
+import io.vantage.southbound.SwitchMessage.ClearCookies;
+import io.vantage.southbound.SwitchMessage.Command;
+import io.vantage.southbound.SwitchMessage.FlowMod;
+import io.vantage.southbound.SwitchMessage.GroupMod;
+import io.vantage.southbound.SwitchMessage.MeterMod;
+import io.vantage.southbound.SwitchMessage.PacketOut;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The messages that change a switch: the controller writes them, emulated switches read them. */
+public final class Commands {
+  private static final int ADD = 0;
+  private static final int DELETE = 3;
+  private static final int DELETE_STRICT = 4;
+  private static final int ALL_TABLES = 0xff;
+  private static final int NO_PORT = 0xffff;
+  private static final FlowRule ANY_RULE = FlowRule.on(new DatapathId(0)).priority(0).build();
+
+  private static final int DROP_BAND = 1;
+  private static final int KBPS = 1;
+  private static final int PACKETS_PER_SECOND = 2;
+  private static final int BURST = 4;
+  private static final int STATISTICS = 8;
+
+  private Commands() {}
+
+  /**
+   * Appends a message.
+   *
+   * @throws UnsupportedOperationException if this version cannot express it; says what and why, and
+   *     nothing was appended
+   */
+  public static void write(OpenFlowVersion version, SwitchMessage message, int xid, ByteBuf out) {
+    boolean old = version == OpenFlowVersion.OF_1_0;
+    int start = out.writerIndex();
+    try {
+      if (message instanceof FlowMod mod) {
+        MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
+        write(mod, old, out);
+      } else if (message instanceof PacketOut packet) {
+        MessageType.begin(version, MessageType.PACKET_OUT, xid, out);
+        write(packet, old, out);
+      } else if (message instanceof ClearCookies clear) {
+        check(!old || clear.equals(ClearCookies.ALL), "OpenFlow 1.0 has no cookie masks");
+        MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
+        write(clear, old, out);
+      } else if (message instanceof GroupMod mod) {
+        check(!old, "OpenFlow 1.0 has no groups");
+        MessageType.begin(version, MessageType.GROUP_MOD, xid, out);
+        write(mod, out);
+      } else if (message instanceof MeterMod mod) {
+        check(!old, "OpenFlow 1.0 has no meters");
+        MessageType.begin(version, MessageType.METER_MOD, xid, out);
+        write(mod, out);
+      }
+      MessageType.finish(start, out);
+    } catch (RuntimeException e) {
+      out.writerIndex(start);
+      throw e;
+    }
+  }
+
+  private static void check(boolean expressible, String otherwise) {
+    if (!expressible) {
+      throw new UnsupportedOperationException(otherwise);
+    }
+  }
+
+  /**
+   * Reads what {@link #write} has written.
+   *
+   * @throws InexpressibleException if Vantage does not send such messages
+   * @throws RuntimeException if it is malformed
+   */
+  public static SwitchMessage read(ByteBuf frame, DatapathId device) {
+    ByteBuf in = MessageType.body(frame);
+    boolean old = MessageType.isOld(frame);
+    int type = MessageType.of(frame);
+    if (type == MessageType.FLOW_MOD) {
+      return readFlowMod(in, old, device);
+    } else if (type == MessageType.PACKET_OUT) {
+      return readPacketOut(in, old);
+    } else if (type == MessageType.GROUP_MOD && !old) {
+      return readGroupMod(in, device);
+    } else if (type == MessageType.METER_MOD && !old) {
+      return readMeterMod(in, device);
+    }
+    throw new InexpressibleException("message " + type);
+  }
+
+  // ---- flow-mod (OpenFlow 1.3, section A.3.4.1; 1.0, section 5.3.3)
+
+  private static void write(FlowMod mod, boolean old, ByteBuf out) {
+    boolean add = mod.command() == FlowMod.Command.ADD;
+    if (old) {
+      check(mod.rule().table() == 0, "OpenFlow 1.0 has only table 0");
+      check(mod.rule().gotoTable().isEmpty(), "OpenFlow 1.0 has no goto_table");
+      check(mod.rule().meter().isEmpty(), "OpenFlow 1.0 has no meters");
+    }
+    int command = mod.rule().table() << 8 | (add ? ADD : DELETE_STRICT);
+    write(mod.rule(), 0, command, mod.notifyRemoval(), old, out);
+    if (add) {
+      Actions.writeInstructions(mod.rule(), old, out);
+    }
+  }
+
+  /** Writes the deletion of all rules whose cookie matches. */
+  private static void write(ClearCookies clear, boolean old, ByteBuf out) {
+    FlowRule any = ANY_RULE.withCookie(clear.cookie());
+    write(any, clear.mask(), ALL_TABLES << 8 | DELETE, false, old, out);
+  }
+
+  /**
+   * Writes all but the instructions.
+   *
+   * @param command in the low byte; above it the table, which OpenFlow 1.0 does not have
+   */
+  private static void write(
+      FlowRule rule, long mask, int command, boolean notify, boolean old, ByteBuf out) {
+    if (old) {
+      Match10.write(rule.match(), out);
+      out.writeLong(rule.cookie()).writeShort(command & 0xff);
+    } else {
+      out.writeLong(rule.cookie()).writeLong(mask).writeShort(command);
+    }
+    out.writeShort(rule.idleTimeoutSeconds()).writeShort(rule.hardTimeoutSeconds());
+    out.writeShort(rule.priority()).writeInt(PacketIn.NO_BUFFER);
+    if (old) {
+      out.writeShort(NO_PORT).writeShort(notify ? 1 : 0);
+    } else {
+      out.writeInt(PortNumbers.ANY).writeInt(PortNumbers.ANY);
+      out.writeShort(notify ? 1 : 0).writeShort(0);
+      Oxm.write(rule.match(), out);
+    }
+  }
+
+  private static SwitchMessage readFlowMod(ByteBuf in, boolean old, DatapathId device) {
+    Match match = old ? Match10.read(in) : Match.ANY;
+    long cookie = in.readLong();
+    long mask = old ? 0 : in.readLong();
+    int table = old ? 0 : in.readUnsignedByte();
+    int command = old ? in.readUnsignedShort() : in.readUnsignedByte();
+    int idleTimeout = in.readUnsignedShort();
+    int hardTimeout = in.readUnsignedShort();
+    int priority = in.readUnsignedShort();
+    in.skipBytes(old ? 6 : 12);
+    boolean notify = (in.readUnsignedShort() & 1) == 1;
+    if (!old) {
+      match = Oxm.readMatch(in.skipBytes(2));
+    }
+    if (command == DELETE && match.equals(Match.ANY)) {
+      return new ClearCookies(cookie & mask, mask);
+    } else if (command != ADD && command != DELETE_STRICT) {
+      throw new InexpressibleException("flow-mod command " + command);
+    }
+    FlowRule.Builder rule = FlowRule.on(device).table(table).priority(priority).cookie(cookie);
+    rule.match(match).idleTimeoutSeconds(idleTimeout).hardTimeoutSeconds(hardTimeout);
+    Actions.readInstructions(in, old, match, rule);
+    FlowMod.Command change = command == ADD ? FlowMod.Command.ADD : FlowMod.Command.DELETE;
+    return new FlowMod(change, rule.build(), notify);
+  }
+
+  // ---- packet-out (OpenFlow 1.3, section A.3.7; 1.0, section 5.3.6)
+
+  private static void write(PacketOut packet, boolean old, ByteBuf out) {
+    out.writeInt(packet.bufferId());
+    if (old) {
+      out.writeShort(PortNumbers10.toWire(packet.inPort()));
+    } else {
+      out.writeInt(packet.inPort());
+    }
+    int lengthAt = out.writerIndex();
+    out.writeZero(old ? 2 : 8);
+    int start = out.writerIndex();
+    Actions.write(packet.actions(), old, out);
+    out.setShort(lengthAt, out.writerIndex() - start);
+    out.writeBytes(packet.data());
+  }
+
+  private static PacketOut readPacketOut(ByteBuf in, boolean old) {
+    int buffer = in.readInt();
+    int inPort = old ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
+    int length = in.readUnsignedShort();
+    in.skipBytes(old ? 0 : 6);
+    List<Action> actions = Actions.read(in.readSlice(length), old, false);
+    return new PacketOut(buffer, inPort, actions, ByteBufUtil.getBytes(in));
+  }
+
+  // ---- group-mod (OpenFlow 1.3, section A.3.4.2)
+
+  private static void write(GroupMod mod, ByteBuf out) {
+    Group group = mod.group();
+    out.writeShort(mod.command().ordinal()).writeByte(group.type().ordinal()).writeByte(0);
+    out.writeInt(group.id());
+    if (mod.command() == Command.DELETE) {
+      return;
+    }
+    for (Group.Bucket bucket : group.buckets()) {
+      int start = out.writerIndex();
+      out.writeShort(0).writeShort(bucket.weight()).writeInt(bucket.watchPort());
+      out.writeInt(PortNumbers.ANY).writeInt(0);
+      Actions.write(bucket.actions(), false, out);
+      out.setShort(start, out.writerIndex() - start);
+    }
+  }
+
+  private static GroupMod readGroupMod(ByteBuf in, DatapathId device) {
+    Command command = Command.values()[in.readUnsignedShort()];
+    Group.Type type = Group.Type.values()[in.readUnsignedByte()];
+    int id = in.skipBytes(1).readInt();
+    List<Group.Bucket> buckets = new ArrayList<>();
+    while (in.isReadable()) {
+      ByteBuf bucket = in.readSlice(in.getUnsignedShort(in.readerIndex())).skipBytes(2);
+      int weight = bucket.readUnsignedShort();
+      int watchPort = bucket.readInt();
+      List<Action> actions = Actions.read(bucket.skipBytes(8), false, false);
+      buckets.add(new Group.Bucket(weight, watchPort, actions));
+    }
+    return new GroupMod(command, new Group(device, id, type, buckets, ""));
+  }
+
+  // ---- meter-mod (OpenFlow 1.3, section A.3.4.4)
+
+  private static void write(MeterMod mod, ByteBuf out) {
+    Meter meter = mod.meter();
+    check(
+        meter.rate() >>> 32 == 0 && meter.burst() >>> 32 == 0,
+        "OpenFlow has 32 bits for the rate and the burst of a meter");
+    int unit = meter.unit() == Meter.Unit.KBPS ? KBPS : PACKETS_PER_SECOND;
+    int flags = STATISTICS | unit | (meter.burst() == 0 ? 0 : BURST);
+    out.writeShort(mod.command().ordinal()).writeShort(flags).writeInt(meter.id());
+    if (mod.command() != Command.DELETE) {
+      out.writeShort(DROP_BAND).writeShort(16);
+      out.writeInt((int) meter.rate()).writeInt((int) meter.burst()).writeInt(0);
+    }
+  }
+
+  private static MeterMod readMeterMod(ByteBuf in, DatapathId device) {
+    Command command = Command.values()[in.readUnsignedShort()];
+    boolean kbps = (in.readUnsignedShort() & KBPS) != 0;
+    int id = in.readInt();
+    boolean band = in.isReadable();
+    long rate = band ? in.skipBytes(4).readUnsignedInt() : 0;
+    long burst = band ? in.readUnsignedInt() : 0;
+    Meter.Unit unit = kbps ? Meter.Unit.KBPS : Meter.Unit.PACKETS_PER_SECOND;
+    return new MeterMod(command, new Meter(device, id, unit, rate, burst, ""));
+  }
+}

@@ -1,0 +1,124 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.southbound.SwitchError;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads and writes OFPT_ERROR (OpenFlow 1.3, section A.4.4; 1.0, section 5.4.4), and names its type
+ * and code.
+ */
+public final class Errors {
+  /** Type of an error that no switch sent: the protocol version cannot express the message. */
+  public static final int NOT_EXPRESSIBLE = -1;
+
+  private static final int EXPERIMENTER = 0xffff;
+  private static final int QUOTED_BYTES = 64;
+
+  /** In each line: an error type, the prefix of its codes, and their names from 0 on. */
+  private static final List<String[]> NAMES_13 =
+      table(
+          """
+          HELLO_FAILED OFPHFC INCOMPATIBLE EPERM
+          BAD_REQUEST OFPBRC BAD_VERSION BAD_TYPE BAD_MULTIPART BAD_EXPERIMENTER BAD_EXP_TYPE \
+            EPERM BAD_LEN BUFFER_EMPTY BUFFER_UNKNOWN BAD_TABLE_ID IS_SLAVE BAD_PORT BAD_PACKET \
+            MULTIPART_BUFFER_OVERFLOW
+          BAD_ACTION OFPBAC BAD_TYPE BAD_LEN BAD_EXPERIMENTER BAD_EXP_TYPE BAD_OUT_PORT \
+            BAD_ARGUMENT EPERM TOO_MANY BAD_QUEUE BAD_OUT_GROUP MATCH_INCONSISTENT UNSUPPORTED_ORDER \
+            BAD_TAG BAD_SET_TYPE BAD_SET_LEN BAD_SET_ARGUMENT
+          BAD_INSTRUCTION OFPBIC UNKNOWN_INST UNSUP_INST BAD_TABLE_ID UNSUP_METADATA \
+            UNSUP_METADATA_MASK BAD_EXPERIMENTER BAD_EXP_TYPE BAD_LEN EPERM
+          BAD_MATCH OFPBMC BAD_TYPE BAD_LEN BAD_TAG BAD_DL_ADDR_MASK BAD_NW_ADDR_MASK \
+            BAD_WILDCARDS BAD_FIELD BAD_VALUE BAD_MASK BAD_PREREQ DUP_FIELD EPERM
+          FLOW_MOD_FAILED OFPFMFC UNKNOWN TABLE_FULL BAD_TABLE_ID OVERLAP EPERM BAD_TIMEOUT \
+            BAD_COMMAND BAD_FLAGS
+          GROUP_MOD_FAILED OFPGMFC GROUP_EXISTS INVALID_GROUP WEIGHT_UNSUPPORTED OUT_OF_GROUPS \
+            OUT_OF_BUCKETS CHAINING_UNSUPPORTED WATCH_UNSUPPORTED LOOP UNKNOWN_GROUP CHAINED_GROUP \
+            BAD_TYPE BAD_COMMAND BAD_BUCKET BAD_WATCH EPERM
+          PORT_MOD_FAILED OFPPMFC BAD_PORT BAD_HW_ADDR BAD_CONFIG BAD_ADVERTISE EPERM
+          TABLE_MOD_FAILED OFPTMFC BAD_TABLE BAD_CONFIG EPERM
+          QUEUE_OP_FAILED OFPQOFC BAD_PORT BAD_QUEUE EPERM
+          SWITCH_CONFIG_FAILED OFPSCFC BAD_FLAGS BAD_LEN EPERM
+          ROLE_REQUEST_FAILED OFPRRFC STALE UNSUP BAD_ROLE
+          METER_MOD_FAILED OFPMMFC UNKNOWN METER_EXISTS INVALID_METER UNKNOWN_METER BAD_COMMAND \
+            BAD_FLAGS BAD_RATE BAD_BURST BAD_BAND BAD_BAND_DETAIL OUT_OF_METERS OUT_OF_BANDS
+          TABLE_FEATURES_FAILED OFPTFFC BAD_TABLE BAD_METADATA BAD_TYPE BAD_LEN BAD_ARGUMENT EPERM
+          """);
+
+  private static final List<String[]> NAMES_10 =
+      table(
+          """
+          HELLO_FAILED OFPHFC INCOMPATIBLE EPERM
+          BAD_REQUEST OFPBRC BAD_VERSION BAD_TYPE BAD_STAT BAD_VENDOR BAD_SUBTYPE EPERM BAD_LEN \
+            BUFFER_EMPTY BUFFER_UNKNOWN
+          BAD_ACTION OFPBAC BAD_TYPE BAD_LEN BAD_VENDOR BAD_VENDOR_TYPE BAD_OUT_PORT BAD_ARGUMENT \
+            EPERM TOO_MANY BAD_QUEUE
+          FLOW_MOD_FAILED OFPFMFC ALL_TABLES_FULL OVERLAP EPERM BAD_EMERG_TIMEOUT BAD_COMMAND \
+            UNSUPPORTED
+          PORT_MOD_FAILED OFPPMFC BAD_PORT BAD_HW_ADDR
+          QUEUE_OP_FAILED OFPQOFC BAD_PORT BAD_QUEUE EPERM
+          """);
+
+  private static final Map<String, SwitchError> BY_CODE = new HashMap<>();
+
+  static {
+    for (int type = 0; type < NAMES_13.size(); type++) {
+      String[] names = NAMES_13.get(type);
+      for (int code = 0; code < names.length - 2; code++) {
+        String text = text(OpenFlowVersion.OF_1_3, type, code);
+        BY_CODE.put(names[1] + "_" + names[code + 2], new SwitchError(type, code, text));
+      }
+    }
+  }
+
+  private Errors() {}
+
+  private static List<String[]> table(String text) {
+    return text.lines().map(line -> line.split(" +")).toList();
+  }
+
+  /** Returns an error of OpenFlow 1.3 by the name of its code, {@code OFPGMFC_GROUP_EXISTS}. */
+  public static SwitchError named(String code) {
+    return Optional.ofNullable(BY_CODE.get(code)).orElseThrow();
+  }
+
+  /** Reads an OFPT_ERROR frame. */
+  public static SwitchError read(ByteBuf frame, OpenFlowVersion version) {
+    int body = frame.readerIndex() + MessageType.HEADER_BYTES;
+    int type = frame.getUnsignedShort(body);
+    int code = frame.getUnsignedShort(body + 2);
+    return new SwitchError(type, code, text(version, type, code));
+  }
+
+  /** Appends the answer to a refused message, with its beginning unless it is a hello. */
+  public static void write(SwitchError error, ByteBuf request, ByteBuf out) {
+    boolean hello = MessageType.of(request) == MessageType.HELLO;
+    int quoted = hello ? 0 : Math.min(QUOTED_BYTES, request.readableBytes());
+    out.writeByte(MessageType.version(request))
+        .writeByte(MessageType.ERROR)
+        .writeShort(12 + quoted);
+    out.writeInt(MessageType.xid(request)).writeShort(error.type()).writeShort(error.code());
+    out.writeBytes(request, request.readerIndex(), quoted);
+  }
+
+  /** Returns an error in place of the switch's refusal, for a message that could not be sent. */
+  public static SwitchError notExpressible(RuntimeException reason) {
+    return new SwitchError(NOT_EXPRESSIBLE, 0, reason.getMessage());
+  }
+
+  static String text(OpenFlowVersion version, int type, int code) {
+    List<String[]> types = version == OpenFlowVersion.OF_1_0 ? NAMES_10 : NAMES_13;
+    if (type < types.size()) {
+      String[] names = types.get(type);
+      String name = code + 2 < names.length ? names[1] + "_" + names[code + 2] : code + "";
+      return "OFPET_" + names[0] + "/" + name;
+    }
+    String unknown = type == EXPERIMENTER ? "OFPET_EXPERIMENTER" : "error type " + type;
+    return String.format(Locale.ROOT, "%s/%d", unknown, code);
+  }
+}

@@ -1,0 +1,104 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
+import io.vantage.model.Match;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PacketIn;
+import io.vantage.southbound.Cookies;
+import io.vantage.southbound.SwitchListener.FlowRemoved;
+
+/** What switches report about packets and rules: they write it, and the controller reads it. */
+public final class Events {
+  /** Offset of the data in OpenFlow 1.0, and of the match in 1.3. */
+  private static final int DATA_10 = 18;
+
+  private static final int MATCH_13 = 24;
+
+  private Events() {}
+
+  // ---- packet-in (OpenFlow 1.3, section A.4.1; 1.0, section 5.4.1)
+
+  public static void write(OpenFlowVersion version, PacketIn packet, ByteBuf out) {
+    int start = MessageType.begin(version, MessageType.PACKET_IN, 0, out);
+    out.writeInt(packet.bufferId()).writeShort(packet.data().length);
+    if (version == OpenFlowVersion.OF_1_0) {
+      out.writeShort(PortNumbers10.toWire(packet.inPort()));
+      out.writeByte(packet.reason()).writeByte(0);
+    } else {
+      out.writeByte(packet.reason()).writeByte(packet.table()).writeLong(packet.cookie());
+      Oxm.write(Match.of(Field.IN_PORT.is(packet.inPort())), out);
+      out.writeShort(0);
+    }
+    MessageType.finish(start, out.writeBytes(packet.data()));
+  }
+
+  /** Reads a packet-in; allocates nothing but the result, because there may be very many. */
+  public static PacketIn packetIn(ByteBuf frame, DatapathId device) {
+    int start = frame.readerIndex();
+    if (MessageType.isOld(frame)) {
+      int inPort = PortNumbers10.fromWire(frame.getUnsignedShort(start + 14));
+      int reason = frame.getUnsignedByte(start + 16);
+      byte[] data = data(frame, start + DATA_10);
+      return new PacketIn(device, inPort, frame.getInt(start + 8), reason, 0, -1, data);
+    }
+    int match = start + MATCH_13;
+    int length = Oxm.length(frame, match);
+    byte[] data = data(frame, match + (length + 7 & ~7) + 2);
+    return new PacketIn(
+        device,
+        Oxm.inPort(frame, match + 4, match + length),
+        frame.getInt(start + 8),
+        frame.getUnsignedByte(start + 14),
+        frame.getUnsignedByte(start + 15),
+        Cookies.owners(frame.getLong(start + 16)),
+        data);
+  }
+
+  private static byte[] data(ByteBuf frame, int from) {
+    int length = frame.writerIndex() - from;
+    if (length < 0) {
+      throw new MalformedMessageException("packet-in of " + frame.readableBytes() + " bytes");
+    }
+    byte[] data = new byte[length];
+    frame.getBytes(from, data);
+    return data;
+  }
+
+  // ---- flow-removed (OpenFlow 1.3, section A.4.2; 1.0, section 5.4.2)
+
+  /** Writes a flow-removed; durations and timeouts are 0. */
+  public static void write(OpenFlowVersion version, FlowRemoved removed, ByteBuf out) {
+    boolean old = version == OpenFlowVersion.OF_1_0;
+    FlowKey key = removed.key();
+    int start = MessageType.begin(version, MessageType.FLOW_REMOVED, 0, out);
+    if (old) {
+      Match10.write(key.match(), out);
+    }
+    out.writeLong(removed.cookie()).writeShort(key.priority());
+    out.writeByte(removed.reason().ordinal()).writeByte(key.table()).writeZero(28);
+    if (!old) {
+      Oxm.write(key.match(), out);
+    }
+    MessageType.finish(start, out);
+  }
+
+  /**
+   * @throws InexpressibleException if {@link Match} cannot express the rule's match
+   * @throws IllegalArgumentException likewise
+   */
+  public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId device) {
+    ByteBuf in = MessageType.body(frame);
+    boolean old = MessageType.isOld(frame);
+    Match match = old ? Match10.read(in) : Match.ANY;
+    long cookie = in.readLong();
+    int priority = in.readUnsignedShort();
+    FlowRemoved.Reason reason = FlowRemoved.Reason.values()[in.readUnsignedByte()];
+    int table = in.readUnsignedByte();
+    in.skipBytes(28);
+    FlowKey key = new FlowKey(device, old ? 0 : table, priority, old ? match : Oxm.readMatch(in));
+    return new FlowRemoved(key, cookie, reason);
+  }
+}

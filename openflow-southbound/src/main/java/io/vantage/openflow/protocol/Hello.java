@@ -1,0 +1,61 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.OpenFlowVersion;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Version negotiation (OpenFlow 1.3, section 6.3.1). The sender is still unknown, may speak any
+ * version, and may send anything.
+ */
+public final class Hello {
+  private static final int BITMAP = 1;
+
+  private Hello() {}
+
+  /**
+   * Returns the newest version that both sides speak: from the peer's version bitmap if it sent
+   * one, otherwise the older of our newest version and the version in its header.
+   *
+   * @return empty if there is none
+   */
+  public static Optional<OpenFlowVersion> negotiate(ByteBuf frame) {
+    int bitmap = bitmap(frame);
+    int older = Math.min(MessageType.version(frame), OpenFlowVersion.OF_1_3.wire());
+    int spoken = bitmap != 0 ? bitmap : 1 << older;
+    return Stream.of(OpenFlowVersion.OF_1_3, OpenFlowVersion.OF_1_0)
+        .filter(version -> (spoken & bit(version)) != 0)
+        .findFirst();
+  }
+
+  private static int bit(OpenFlowVersion version) {
+    return 1 << version.wire();
+  }
+
+  /** Returns the first word of the version bitmap element, or 0 if there is none. */
+  private static int bitmap(ByteBuf frame) {
+    int end = frame.writerIndex();
+    int at = frame.readerIndex() + MessageType.HEADER_BYTES;
+    while (at + 4 <= end) {
+      int type = frame.getUnsignedShort(at);
+      int length = frame.getUnsignedShort(at + 2);
+      if (length < 4) {
+        return 0; // no elements: OpenFlow 1.0 allows any content
+      }
+      if (type == BITMAP && length >= 8 && at + 8 <= end) {
+        return frame.getInt(at + 4);
+      }
+      at += (length + 7) & ~7;
+    }
+    return 0;
+  }
+
+  /** Appends OFPT_HELLO of version 1.3 with a bitmap of 1.0 and 1.3. */
+  public static void write(int xid, ByteBuf out) {
+    int start = MessageType.begin(OpenFlowVersion.OF_1_3, MessageType.HELLO, xid, out);
+    out.writeShort(BITMAP).writeShort(8);
+    out.writeInt(bit(OpenFlowVersion.OF_1_0) | bit(OpenFlowVersion.OF_1_3));
+    MessageType.finish(start, out);
+  }
+}

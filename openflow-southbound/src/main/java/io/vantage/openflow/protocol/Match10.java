@@ -1,0 +1,121 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.Field;
+import io.vantage.model.Field.Place10;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The ofp_match of OpenFlow 1.0 (section 5.2.3): 40 bytes, with one wildcard bit per field and six
+ * per address. What a place means depends on the Ethernet type and the protocol.
+ */
+final class Match10 {
+  private static final int BYTES = 40;
+
+  /** Every field wildcarded; a fully wildcarded address is written as 32, not 63. */
+  private static final int ALL = 0x3820ff;
+
+  private static final int NO_VLAN = 0xffff;
+  private static final Field[] FIELDS = Field.values();
+
+  private Match10() {}
+
+  /**
+   * @throws UnsupportedOperationException if OpenFlow 1.0 cannot match one of the fields
+   */
+  static void write(Match match, ByteBuf out) {
+    int start = out.writerIndex();
+    int wildcards = ALL;
+    out.writeZero(BYTES);
+    for (MatchField field : match.fields()) {
+      Place10 place = field.field().place10();
+      boolean address = place.bytes() == Integer.BYTES;
+      if (place.bytes() == 0
+          || !(field.isExact() || address)
+          || isOfIpv6(field.field(), match.fields())) {
+        throw new UnsupportedOperationException("OpenFlow 1.0 cannot match " + field);
+      }
+      out.writerIndex(start + place.offset());
+      writeValue(field, out);
+      int ignored = address ? Long.SIZE - Long.bitCount(field.mask()) : 0;
+      wildcards = wildcards & ~(wildcard(place) << place.wildcard()) | ignored << place.wildcard();
+    }
+    out.setInt(start, wildcards).writerIndex(start + BYTES);
+  }
+
+  /** Returns the bits of a wildcard, unshifted. */
+  private static int wildcard(Place10 place) {
+    return place.bytes() == Integer.BYTES ? 63 : 1;
+  }
+
+  /** Of IPv6, OpenFlow 1.0 can match only the Ethernet type. */
+  private static boolean isOfIpv6(Field field, List<MatchField> fields) {
+    return field.protocol().number() != 0 && fields.contains(MatchField.IPV6);
+  }
+
+  /**
+   * Writes an IPv4 address or an unmasked value.
+   *
+   * @throws UnsupportedOperationException if it has too many bits
+   */
+  static void writeValue(MatchField field, ByteBuf out) {
+    long value =
+        switch (field.field()) {
+          case IN_PORT -> PortNumbers10.toWire(field.number());
+          case VLAN_VID -> field.value() == 0 ? NO_VLAN : field.number();
+          case IP_DSCP -> field.value() << 2;
+          default -> field.value();
+        };
+    int bytes = field.field().place10().bytes();
+    if (field.isIpv6() || value >>> 8 * bytes != 0) {
+      throw new UnsupportedOperationException("OpenFlow 1.0 has no room for " + field);
+    }
+    Oxm.write(bytes, 0, value, out);
+  }
+
+  /**
+   * Reads what {@link #writeValue} has written.
+   *
+   * @param free number of low bits that are not significant
+   */
+  static MatchField readValue(Field field, int free, ByteBuf in) {
+    long value = Oxm.readLong(in, field.place10().bytes());
+    long bits =
+        switch (field) {
+          case IN_PORT -> Integer.toUnsignedLong(PortNumbers10.fromWire((int) value));
+          case VLAN_VID -> value == NO_VLAN ? 0 : 0x1000 | value;
+          case IP_DSCP -> value >>> 2;
+          default -> value;
+        };
+    return field.is(bits & (1L << field.width()) - 1, -1L << free);
+  }
+
+  /**
+   * Reads 40 bytes.
+   *
+   * @throws IllegalArgumentException if {@link Match} cannot express them
+   */
+  static Match read(ByteBuf in) {
+    ByteBuf all = in.readSlice(BYTES);
+    int wildcards = all.getInt(0);
+    List<MatchField> fields = new ArrayList<>();
+    for (Field field : FIELDS) {
+      Place10 place = field.place10();
+      int ignored = wildcards >>> place.wildcard() & wildcard(place);
+      boolean matched = ignored < (place.bytes() == Integer.BYTES ? Integer.SIZE : 1);
+      if (place.bytes() == 0 || !matched || isOfIpv6(field, fields)) {
+        continue;
+      }
+      MatchField read = readValue(field, ignored, all.readerIndex(place.offset()));
+      // Open vSwitch reports untagged packets with priority 0, although they have none.
+      boolean untagged = field == Field.VLAN_PCP && fields.contains(MatchField.UNTAGGED);
+      if (read.lacking(fields).isEmpty() && !untagged) {
+        fields.add(read);
+      }
+    }
+    return new Match(fields);
+  }
+}

@@ -1,0 +1,104 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.OpenFlowVersion;
+
+/**
+ * The type numbers of OpenFlow messages (1.3, section A.1; also used for 1.0 here), and the other
+ * fields of their header. A frame is one whole message, readable from its header on; reading leaves
+ * its indices unchanged and retains nothing of it.
+ */
+public final class MessageType {
+  public static final int HELLO = 0;
+  public static final int ERROR = 1;
+  public static final int ECHO_REQUEST = 2;
+  public static final int ECHO_REPLY = 3;
+  public static final int FEATURES_REQUEST = 5;
+  public static final int FEATURES_REPLY = 6;
+  public static final int SET_CONFIG = 9;
+  public static final int PACKET_IN = 10;
+  public static final int FLOW_REMOVED = 11;
+  public static final int PORT_STATUS = 12;
+  public static final int PACKET_OUT = 13;
+  public static final int FLOW_MOD = 14;
+
+  /** Not in OpenFlow 1.0, like roles and meters. */
+  public static final int GROUP_MOD = 15;
+
+  /** Called OFPT_STATS_REQUEST in OpenFlow 1.0. */
+  public static final int MULTIPART_REQUEST = 18;
+
+  public static final int MULTIPART_REPLY = 19;
+  public static final int BARRIER_REQUEST = 20;
+  public static final int BARRIER_REPLY = 21;
+  public static final int ROLE_REQUEST = 24;
+  public static final int ROLE_REPLY = 25;
+  public static final int METER_MOD = 29;
+
+  /** Length in bytes of the header that every message starts with. */
+  public static final int HEADER_BYTES = 8;
+
+  /** In OpenFlow 1.0, the types above {@link #GROUP_MOD} have lower numbers by this. */
+  private static final int MORE_IN_13 = 2;
+
+  private MessageType() {}
+
+  /** Returns whether a switch sends this type only as a reply or in the handshake. */
+  public static boolean isAnswer(int type) {
+    return type != ECHO_REQUEST && type != PACKET_IN && type != FLOW_REMOVED && type != PORT_STATUS;
+  }
+
+  /** Returns the version number of a frame. */
+  public static int version(ByteBuf frame) {
+    return frame.getUnsignedByte(frame.readerIndex());
+  }
+
+  /** Returns the message type of a frame, with its number in OpenFlow 1.3. */
+  public static int of(ByteBuf frame) {
+    int type = frame.getUnsignedByte(frame.readerIndex() + 1);
+    return type > GROUP_MOD && isOld(frame) ? type + MORE_IN_13 : type;
+  }
+
+  /** Returns the transaction ID of a frame. */
+  public static int xid(ByteBuf frame) {
+    return frame.getInt(frame.readerIndex() + 4);
+  }
+
+  /** Returns whether a frame is of OpenFlow 1.0. */
+  static boolean isOld(ByteBuf frame) {
+    return version(frame) == OpenFlowVersion.OF_1_0.wire();
+  }
+
+  /** Returns the body of a frame, with indices of its own. */
+  static ByteBuf body(ByteBuf frame) {
+    return frame.slice().skipBytes(HEADER_BYTES);
+  }
+
+  /** Appends a message without a body. */
+  public static void write(OpenFlowVersion version, int type, int xid, ByteBuf out) {
+    finish(begin(version, type, xid, out), out);
+  }
+
+  /** Starts a message whose length {@link #finish} fills in; returns where it starts. */
+  static int begin(OpenFlowVersion version, int type, int xid, ByteBuf out) {
+    int start = out.writerIndex();
+    boolean lower = type > GROUP_MOD && version == OpenFlowVersion.OF_1_0;
+    out.writeByte(version.wire()).writeByte(lower ? type - MORE_IN_13 : type);
+    out.writeShort(0).writeInt(xid);
+    return start;
+  }
+
+  /**
+   * Fills in the length of a complete message.
+   *
+   * @throws UnsupportedOperationException if the message is too long for the 16-bit length field
+   */
+  static void finish(int start, ByteBuf out) {
+    int length = out.writerIndex() - start;
+    if (length > 0xffff) {
+      throw new UnsupportedOperationException(
+          "a message of " + length + " bytes; OpenFlow allows 65535");
+    }
+    out.setShort(start + 2, length);
+  }
+}

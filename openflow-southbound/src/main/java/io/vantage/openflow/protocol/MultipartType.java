@@ -1,0 +1,281 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Match;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Port;
+import io.vantage.model.PortCounters;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchDescription;
+import java.util.ArrayList;
+import java.util.List;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.MultipartReplyMessage;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.MultipartReplyBody;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.multipart.reply.body.MultipartReplyDescCase;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.multipart.reply.body.MultipartReplyPortDescCase;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.multipart.reply.body.multipart.reply.desc._case.MultipartReplyDesc;
+
+/**
+ * The multipart messages, one row for each type (OpenFlow 1.3, section A.3.5; 1.0, section 5.3.5).
+ * Requests ask for everything. Of groups and meters, only the IDs are read. Durations, errors and
+ * counters that Vantage does not read are written as 0.
+ *
+ * @param number type in both versions; 1.0 lacks groups, meters and port descriptions
+ * @param all what stands for all ports, groups or meters in the request; 0 if nothing does
+ * @param <T> an item of the reply
+ */
+public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> writer) {
+  public static final MultipartType<SwitchDescription> DESCRIPTION =
+      new MultipartType<>(0, 0, MultipartType::descriptions, MultipartType::write);
+  public static final MultipartType<FlowCounters> FLOWS =
+      new MultipartType<>(1, 0, each(MultipartType::flow), MultipartType::write);
+  public static final MultipartType<PortCounters> PORT_COUNTERS =
+      new MultipartType<>(4, PortNumbers.ANY, each(MultipartType::counters), MultipartType::write);
+  public static final MultipartType<Integer> GROUPS =
+      new MultipartType<>(6, 0xfffffffc, each(MultipartType::group), MultipartType::writeGroup);
+  public static final MultipartType<Integer> METERS =
+      new MultipartType<>(9, 0xffffffff, each(MultipartType::meter), MultipartType::writeMeter);
+  public static final MultipartType<Port> PORTS =
+      new MultipartType<>(13, 0, MultipartType::ports, Setup::write);
+
+  private static final int ALL_TABLES = 0xff;
+
+  /** Length above which a part is full; its last item may exceed it. */
+  private static final int FULL_BYTES = 60_000;
+
+  /** Flag of a part that is followed by more. */
+  private static final int MORE = 1;
+
+  private static final int HEADER_BYTES = 16;
+  private static final int PORT_BYTES = 64;
+
+  /** Less than that is padding. */
+  private static final int LEAST_ITEM_BYTES = 24;
+
+  /** Reads all items of a reply. */
+  interface Reader<T> {
+    List<T> read(ByteBuf frame, DatapathId device);
+  }
+
+  /** Reads an item. */
+  private interface ItemReader<T> {
+    T read(ByteBuf in, boolean old, DatapathId device);
+  }
+
+  /** Appends an item. */
+  interface Writer<T> {
+    void write(T item, boolean old, ByteBuf out);
+  }
+
+  public void writeRequest(OpenFlowVersion version, int xid, ByteBuf out) {
+    boolean old = version == OpenFlowVersion.OF_1_0;
+    int start = begin(version, MessageType.MULTIPART_REQUEST, xid, out);
+    if (this == FLOWS && old) {
+      Match10.write(Match.ANY, out);
+      out.writeByte(ALL_TABLES).writeByte(0).writeShort(PortNumbers10.toWire(PortNumbers.ANY));
+    } else if (this == FLOWS) {
+      out.writeInt(ALL_TABLES << 24).writeInt(PortNumbers.ANY).writeInt(PortNumbers.ANY);
+      Oxm.write(Match.ANY, out.writeZero(20));
+    } else if (all != 0 && old) {
+      out.writeShort(all).writeZero(6);
+    } else if (all != 0) {
+      out.writeInt(all).writeInt(0);
+    }
+    MessageType.finish(start, out);
+  }
+
+  private int begin(OpenFlowVersion version, int type, int xid, ByteBuf out) {
+    int start = MessageType.begin(version, type, xid, out);
+    out.writeShort(number).writeZero(version == OpenFlowVersion.OF_1_0 ? 2 : 6);
+    return start;
+  }
+
+  /** Returns whether OpenFlow 1.0 has this type, too. */
+  public boolean isIn10() {
+    return number <= PORT_COUNTERS.number;
+  }
+
+  /** Returns the type number of a request or reply. */
+  public static int of(ByteBuf frame) {
+    return frame.getUnsignedShort(frame.readerIndex() + MessageType.HEADER_BYTES);
+  }
+
+  /** Returns whether more parts of a reply follow. */
+  public static boolean hasMore(ByteBuf frame) {
+    return (frame.getUnsignedShort(frame.readerIndex() + MessageType.HEADER_BYTES + 2) & MORE) != 0;
+  }
+
+  /**
+   * Reads one part of a reply. Omits rules that {@link FlowRule} cannot express (other controllers'
+   * extensions): with a condition or action missing, they would pass for other rules.
+   */
+  public List<T> read(ByteBuf frame, DatapathId device) {
+    if (of(frame) != number) {
+      throw new MalformedMessageException("multipart type " + of(frame) + ", not " + number);
+    }
+    return reader.read(frame, device);
+  }
+
+  private static <T> Reader<T> each(ItemReader<T> reader) {
+    return (frame, device) -> {
+      boolean old = MessageType.isOld(frame);
+      ByteBuf in = MessageType.body(frame).skipBytes(old ? 4 : 8);
+      List<T> items = new ArrayList<>();
+      while (in.readableBytes() >= LEAST_ITEM_BYTES) {
+        try {
+          items.add(reader.read(in, old, device));
+        } catch (InexpressibleException | IllegalArgumentException e) {
+          continue;
+        }
+      }
+      return items;
+    };
+  }
+
+  /** Returns the parts of the reply to a request, each short enough for the 16-bit length. */
+  public List<ByteBuf> reply(ByteBuf request, List<T> items, ByteBufAllocator alloc) {
+    boolean old = MessageType.isOld(request);
+    OpenFlowVersion version = old ? OpenFlowVersion.OF_1_0 : OpenFlowVersion.OF_1_3;
+    List<ByteBuf> parts = new ArrayList<>();
+    for (int i = 0; i < items.size() || parts.isEmpty(); ) {
+      ByteBuf part = alloc.buffer();
+      begin(version, MessageType.MULTIPART_REPLY, MessageType.xid(request), part);
+      while (i < items.size() && part.readableBytes() < FULL_BYTES) {
+        writer.write(items.get(i++), old, part);
+      }
+      part.setShort(MessageType.HEADER_BYTES + 2, i < items.size() ? MORE : 0);
+      MessageType.finish(0, part);
+      parts.add(part);
+    }
+    return parts;
+  }
+
+  // ---- items
+
+  private static void write(SwitchDescription text, boolean old, ByteBuf out) {
+    Setup.write(text.manufacturer(), 256, out);
+    Setup.write(text.hardware(), 256, out);
+    Setup.write(text.software(), 256, out);
+    Setup.write(text.serialNumber(), 32, out);
+    Setup.write(text.datapath(), 256, out);
+  }
+
+  private static <B extends MultipartReplyBody> B body(ByteBuf frame, Class<B> type) {
+    return type.cast(Library.read(frame, MultipartReplyMessage.class).getMultipartReplyBody());
+  }
+
+  private static List<SwitchDescription> descriptions(ByteBuf frame, DatapathId device) {
+    MultipartReplyDesc desc = body(frame, MultipartReplyDescCase.class).getMultipartReplyDesc();
+    return List.of(
+        new SwitchDescription(
+            desc.getMfrDesc(),
+            desc.getHwDesc(),
+            desc.getSwDesc(),
+            desc.getSerialNum(),
+            desc.getDpDesc()));
+  }
+
+  private static List<Port> ports(ByteBuf frame, DatapathId device) {
+    // Some switches append properties, as in later versions, which the library cannot read.
+    int ports = (frame.readableBytes() - HEADER_BYTES) / PORT_BYTES;
+    ByteBuf known = frame.slice(frame.readerIndex(), HEADER_BYTES + ports * PORT_BYTES);
+    var reply = body(known, MultipartReplyPortDescCase.class).getMultipartReplyPortDesc();
+    return Setup.ports(reply.nonnullPorts(), false, device);
+  }
+
+  private static void write(FlowCounters flow, boolean old, ByteBuf out) {
+    int start = out.writerIndex();
+    FlowRule rule = flow.rule();
+    out.writeShort(0).writeByte(rule.table()).writeByte(0);
+    if (old) {
+      Match10.write(rule.match(), out);
+    }
+    out.writeInt((int) (flow.durationMillis() / 1000));
+    out.writeInt((int) (flow.durationMillis() % 1000) * 1_000_000).writeShort(rule.priority());
+    out.writeShort(rule.idleTimeoutSeconds()).writeShort(rule.hardTimeoutSeconds());
+    out.writeZero(6).writeLong(rule.cookie()).writeLong(flow.packets()).writeLong(flow.bytes());
+    if (!old) {
+      Oxm.write(rule.match(), out);
+    }
+    Actions.writeInstructions(rule, old, out);
+    out.setShort(start, out.writerIndex() - start);
+  }
+
+  private static FlowCounters flow(ByteBuf all, boolean old, DatapathId device) {
+    int length = all.readUnsignedShort();
+    if (length < 2) {
+      throw new MalformedMessageException("flow statistics of " + length + " bytes");
+    }
+    ByteBuf in = all.readSlice(length - 2);
+    int table = in.readUnsignedByte();
+    Match match = old ? Match10.read(in.skipBytes(1)) : Match.ANY;
+    FlowRule.Builder rule = FlowRule.on(device).table(old ? 0 : table);
+    long durationMillis =
+        in.skipBytes(old ? 0 : 1).readUnsignedInt() * 1000 + in.readUnsignedInt() / 1_000_000;
+    rule.priority(in.readUnsignedShort());
+    rule.idleTimeoutSeconds(in.readUnsignedShort()).hardTimeoutSeconds(in.readUnsignedShort());
+    rule.cookie(in.skipBytes(6).readLong());
+    long packets = in.readLong();
+    long bytes = in.readLong();
+    match = old ? match : Oxm.readMatch(in);
+    Actions.readInstructions(in, old, match, rule.match(match));
+    return new FlowCounters(rule.build(), packets, bytes, durationMillis);
+  }
+
+  private static void write(PortCounters port, boolean old, ByteBuf out) {
+    if (old) {
+      out.writeShort(PortNumbers10.toWire(port.port())).writeZero(6);
+    } else {
+      out.writeInt(port.port()).writeInt(0);
+    }
+    out.writeLong(port.receivedPackets()).writeLong(port.sentPackets());
+    out.writeLong(port.receivedBytes()).writeLong(port.sentBytes());
+    out.writeLong(port.receivedDropped()).writeLong(port.sentDropped());
+    out.writeLong(port.receivedErrors()).writeLong(port.sentErrors()).writeZero(old ? 32 : 40);
+  }
+
+  private static PortCounters counters(ByteBuf in, boolean old, DatapathId device) {
+    int port = old ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
+    in.skipBytes(old ? 6 : 4);
+    PortCounters counters =
+        new PortCounters(
+            port,
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong());
+    in.skipBytes(old ? 32 : 40);
+    return counters;
+  }
+
+  /** Writes a group with one bucket, as OpenFlowJava fails without any. */
+  private static void writeGroup(int id, boolean old, ByteBuf out) {
+    out.writeShort(56).writeShort(0).writeInt(id).writeZero(48);
+  }
+
+  private static int group(ByteBuf in, boolean old, DatapathId device) {
+    int length = in.readUnsignedShort();
+    int id = in.skipBytes(2).readInt();
+    in.skipBytes(length - 8);
+    return id;
+  }
+
+  /** Writes a meter with one band. */
+  private static void writeMeter(int id, boolean old, ByteBuf out) {
+    out.writeInt(id).writeShort(56).writeZero(50);
+  }
+
+  private static int meter(ByteBuf in, boolean old, DatapathId device) {
+    int id = in.readInt();
+    in.skipBytes(in.readUnsignedShort() - 6);
+    return id;
+  }
+}

@@ -1,0 +1,143 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.vantage.model.Field;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The match of OpenFlow 1.3, a list of OXM TLVs (section A.2.3). As the section requires, bits
+ * outside a mask are zero.
+ */
+final class Oxm {
+  private static final int BASIC_CLASS = 0x8000;
+  private static final int IN_PORT = BASIC_CLASS << 16 | Integer.BYTES;
+
+  private Oxm() {}
+
+  /** Appends an ofp_match with its padding. */
+  static void write(Match match, ByteBuf out) {
+    int start = out.writerIndex();
+    out.writeInt(1 << 16);
+    List<MatchField> fields = match.fields();
+    for (int i = 0; i < fields.size(); i++) {
+      write(fields.get(i), out);
+    }
+    int length = out.writerIndex() - start;
+    out.setShort(start + 2, length);
+    out.writeZero(-length & 7);
+  }
+
+  static void write(MatchField field, ByteBuf out) {
+    boolean ipv6 = field.isIpv6();
+    int bytes = bytes(field.field(), ipv6);
+    boolean exact = field.isExact();
+    int length = exact ? bytes : 1 << 8 | 2 * bytes;
+    out.writeInt(BASIC_CLASS << 16 | field.field().oxm(ipv6) << 9 | length);
+    write(bytes, field.high(), field.value(), out);
+    if (!exact) {
+      long bits = ipv6 ? -1 : -1L >>> Long.SIZE - field.field().width();
+      write(bytes, field.highMask(), field.mask() & bits, out);
+    }
+  }
+
+  private static int bytes(Field field, boolean ipv6) {
+    return ipv6 ? 16 : (field.width() + 7) / 8;
+  }
+
+  /** Writes the last {@code bytes} bytes of a value. */
+  static void write(int bytes, long high, long low, ByteBuf out) {
+    switch (bytes) {
+      case 1 -> out.writeByte((int) low);
+      case 2 -> out.writeShort((int) low);
+      case 4 -> out.writeInt((int) low);
+      case 6 -> out.writeShort((int) (low >>> 32)).writeInt((int) low);
+      case 8 -> out.writeLong(low);
+      default -> out.writeLong(high).writeLong(low);
+    }
+  }
+
+  /**
+   * Returns the ingress port in the OXMs between two indices; skips all other fields, which may be
+   * unknown: Open vSwitch adds its registers to packet-ins.
+   *
+   * @return -1 if there is none (packets never arrive on port -1)
+   */
+  static int inPort(ByteBuf in, int from, int end) {
+    for (int at = from; at + 8 <= end; at += 4 + in.getUnsignedByte(at + 3)) {
+      if (in.getInt(at) == IN_PORT) {
+        return in.getInt(at + 4);
+      }
+    }
+    return -1;
+  }
+
+  /** Returns the length of an ofp_match without its padding to a multiple of 8. */
+  static int length(ByteBuf in, int start) {
+    int length = in.getUnsignedShort(start + 2);
+    if (length < 4) {
+      throw new MalformedMessageException("match of " + length + " bytes");
+    }
+    return length;
+  }
+
+  /**
+   * Reads an ofp_match with its padding.
+   *
+   * @throws InexpressibleException if it has a field that {@link Field} lacks: without that, it
+   *     would be another match; the reader index moves past it in any case
+   * @throws IllegalArgumentException likewise, if {@link Match} cannot express it
+   */
+  static Match readMatch(ByteBuf in) {
+    int start = in.readerIndex();
+    int length = length(in, start);
+    ByteBuf fields = in.slice(start + 4, length - 4);
+    in.skipBytes((length + 7) & ~7);
+    if (in.getUnsignedShort(start) != 1) {
+      throw new InexpressibleException("a match without OXMs");
+    }
+    List<MatchField> read = new ArrayList<>();
+    while (fields.isReadable()) {
+      read.add(read(fields));
+    }
+    return new Match(read);
+  }
+
+  /** Reads one OXM; throws exceptions as {@link #readMatch} does. */
+  static MatchField read(ByteBuf in) {
+    int oxmClass = in.readUnsignedShort();
+    int codeAndMask = in.readUnsignedByte();
+    int length = in.readUnsignedByte();
+    ByteBuf value = in.readSlice(length);
+    int code = codeAndMask >> 1;
+    if (oxmClass != BASIC_CLASS || Field.coded(code).isEmpty()) {
+      throw new InexpressibleException("field " + code + " of OXM class " + oxmClass);
+    }
+    Field field = Field.coded(code).get();
+    boolean ipv6 = code != field.oxm(false);
+    boolean masked = (codeAndMask & 1) == 1;
+    int bytes = bytes(field, ipv6);
+    if (length != (masked ? 2 : 1) * bytes) {
+      throw new MalformedMessageException("OXM field " + code + " of " + length + " bytes");
+    }
+    long high = ipv6 ? value.readLong() : 0;
+    long low = readLong(value, bytes);
+    long highMask = !ipv6 ? 0 : masked ? value.readLong() : -1;
+    long mask = masked ? readLong(value, bytes) : -1;
+    if (ipv6 && highMask == 0 && mask != 0) {
+      throw new InexpressibleException("an IPv6 mask that is no prefix");
+    }
+    return new MatchField(field, high, low, highMask, mask);
+  }
+
+  /** Reads up to eight bytes. */
+  static long readLong(ByteBuf in, int bytes) {
+    long value = 0;
+    for (int i = 0; i < Math.min(bytes, Long.BYTES); i++) {
+      value = value << 8 | in.readUnsignedByte();
+    }
+    return value;
+  }
+}

@@ -1,0 +1,166 @@
+package io.vantage.openflow.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.vantage.model.DatapathId;
+import io.vantage.model.MacAddress;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Port;
+import io.vantage.southbound.SwitchChannel.Role;
+import io.vantage.southbound.SwitchChannel.RoleReply;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.common.types.rev130731.PortFeaturesV10;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.common.types.rev130731.PortReason;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.GetFeaturesOutput;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.PortGrouping;
+import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.PortStatusMessage;
+
+/**
+ * The messages that describe a switch and its ports, and set up a connection. Switches' own are
+ * read by OpenFlowJava, which knows oddities of old ones.
+ */
+public final class Setup {
+  private static final int WHOLE_PACKET = 0xffff;
+  private static final int NAME_BYTES = 16;
+  private static final int MODIFIED = 2;
+  private static final int DOWN = 1;
+  private static final int LIVE = 4;
+
+  /** Feature of a port in OpenFlow 1.0. */
+  private static final int SPEED_10_GB = 0x40;
+
+  private Setup() {}
+
+  /**
+   * An OFPT_FEATURES_REPLY message.
+   *
+   * @param auxiliary 0 for the main connection (OpenFlow 1.3)
+   * @param ports in OpenFlow 1.0; empty in 1.3
+   */
+  public record Features(DatapathId device, int tables, int auxiliary, List<Port> ports) {}
+
+  /** An OFPT_PORT_STATUS message. */
+  public record PortStatus(boolean removed, Port port) {}
+
+  /** Loads OpenFlowJava, which takes about a second: too long for the first switch to wait. */
+  public static void load() {
+    DatapathId nobody = new DatapathId(0);
+    Port port = new Port(nobody, 1, "", new MacAddress(0), true, 0);
+    for (OpenFlowVersion version : OpenFlowVersion.values()) {
+      ByteBuf scratch = Unpooled.buffer();
+      writeChanged(version, port, scratch);
+      portStatus(scratch, nobody);
+      write(version, new Features(nobody, 1, 0, List.of()), 0, scratch.clear());
+      features(scratch);
+    }
+  }
+
+  /** Appends OFPT_SET_CONFIG: no reassembly, whole packets to the controller. */
+  public static void writeSetConfig(OpenFlowVersion version, int xid, ByteBuf out) {
+    int start = MessageType.begin(version, MessageType.SET_CONFIG, xid, out);
+    MessageType.finish(start, out.writeShort(0).writeShort(WHOLE_PACKET));
+  }
+
+  // ---- features (OpenFlow 1.3, section A.3.1; 1.0, section 5.3.1)
+
+  public static void write(OpenFlowVersion version, Features features, int xid, ByteBuf out) {
+    int start = MessageType.begin(version, MessageType.FEATURES_REPLY, xid, out);
+    out.writeLong(features.device().value()).writeInt(0).writeByte(features.tables());
+    out.writeByte(features.auxiliary()).writeZero(10);
+    features.ports().forEach(port -> write(port, true, out));
+    MessageType.finish(start, out);
+  }
+
+  public static Features features(ByteBuf frame) {
+    GetFeaturesOutput reply = Library.read(frame, GetFeaturesOutput.class);
+    DatapathId device = new DatapathId(reply.getDatapathId().longValue());
+    int auxiliary = reply.getAuxiliaryId() == null ? 0 : reply.getAuxiliaryId().intValue();
+    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isOld(frame), device);
+    return new Features(device, reply.getTables().intValue(), auxiliary, ports);
+  }
+
+  // ---- roles (OpenFlow 1.3, section A.3.9)
+
+  /**
+   * @param type OFPT_ROLE_REQUEST or OFPT_ROLE_REPLY
+   */
+  public static void write(int type, RoleReply role, int xid, ByteBuf out) {
+    int start = MessageType.begin(OpenFlowVersion.OF_1_3, type, xid, out);
+    out.writeInt(role.role().ordinal()).writeInt(0).writeLong(role.generation());
+    MessageType.finish(start, out);
+  }
+
+  public static RoleReply role(ByteBuf frame) {
+    ByteBuf in = MessageType.body(frame);
+    Role role = Role.values()[in.readInt()];
+    return new RoleReply(role, in.skipBytes(4).readLong());
+  }
+
+  // ---- ports (OpenFlow 1.3, section A.2.1; 1.0, section 5.2.1)
+
+  /** Writes that a port has changed. */
+  public static void writeChanged(OpenFlowVersion version, Port port, ByteBuf out) {
+    int start = MessageType.begin(version, MessageType.PORT_STATUS, 0, out);
+    write(port, version == OpenFlowVersion.OF_1_0, out.writeByte(MODIFIED).writeZero(7));
+    MessageType.finish(start, out);
+  }
+
+  public static PortStatus portStatus(ByteBuf frame, DatapathId device) {
+    PortStatusMessage message = Library.read(frame, PortStatusMessage.class);
+    boolean removed = message.getReason() == PortReason.OFPPRDELETE;
+    return new PortStatus(removed, port(message, MessageType.isOld(frame), device));
+  }
+
+  /** Appends an ofp_port, or an ofp_phy_port of OpenFlow 1.0. */
+  static void write(Port port, boolean old, ByteBuf out) {
+    if (old) {
+      out.writeShort(PortNumbers10.toWire(port.number())).writeBytes(port.mac().toBytes());
+    } else {
+      out.writeInt(port.number()).writeInt(0).writeBytes(port.mac().toBytes()).writeShort(0);
+    }
+    write(port.name(), NAME_BYTES, out);
+    out.writeInt(0).writeInt(port.up() ? old ? 0 : LIVE : DOWN);
+    out.writeInt(SPEED_10_GB).writeZero(12);
+    if (!old) {
+      out.writeInt((int) port.speedKbps()).writeInt((int) port.speedKbps());
+    }
+  }
+
+  static List<Port> ports(List<? extends PortGrouping> all, boolean old, DatapathId device) {
+    return all.stream().map(port -> port(port, old, device)).toList();
+  }
+
+  private static Port port(PortGrouping port, boolean old, DatapathId device) {
+    int number = port.getPortNo().intValue();
+    boolean down =
+        old
+            ? port.getConfigV10().getPortDown() || port.getStateV10().getLinkDown()
+            : port.getConfig().getPortDown() || port.getState().getLinkDown();
+    return new Port(
+        device,
+        old ? PortNumbers10.fromWire(number) : number,
+        port.getName() == null ? "" : port.getName(),
+        MacAddress.parse(port.getHwAddr().getValue()),
+        !down,
+        old ? speedKbps(port.getCurrentFeaturesV10()) : port.getCurrSpeed().longValue());
+  }
+
+  private static long speedKbps(PortFeaturesV10 features) {
+    if (features.get_10gbFd()) {
+      return 10_000_000;
+    } else if (features.get_1gbFd() || features.get_1gbHd()) {
+      return 1_000_000;
+    } else if (features.get_100mbFd() || features.get_100mbHd()) {
+      return 100_000;
+    }
+    return features.get_10mbFd() || features.get_10mbHd() ? 10_000 : 0;
+  }
+
+  /** Appends text to a field of fixed length, truncated if need be, with zeros at the end. */
+  static void write(String text, int length, ByteBuf out) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    int used = Math.min(bytes.length, length - 1);
+    out.writeBytes(bytes, 0, used).writeZero(length - used);
+  }
+}

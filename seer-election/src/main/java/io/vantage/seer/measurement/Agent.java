@@ -1,0 +1,196 @@
+package io.vantage.seer.measurement;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Leadership;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.seer.placement.Load;
+import io.vantage.seer.placement.Observation;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Measures this replica and sends the measurements to all replicas (block MC of the paper), whose
+ * answers tell the round-trip times over the channel that Raft uses. Runs on its own thread; memory
+ * and message size are bounded, whatever the load.
+ */
+public final class Agent {
+  /** Subject of telemetry messages, which receivers answer at once. */
+  public static final String SUBJECT = "seer/telemetry";
+
+  /** Interval of telemetry while there are no requests: there is little to gain. */
+  private static final Duration IDLE = Duration.ofMillis(500);
+
+  /** The same on a replica whose requests need its whole CPU. */
+  private static final Duration STARVED = Duration.ofMillis(300);
+
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  /** Limit on telemetry messages in flight to a replica; further ones are skipped. */
+  private static final int MOST_UNDER_WAY = 20;
+
+  private final Cluster cluster;
+  private final RequestCounters traffic;
+  private final Load.Probe load;
+
+  private final BooleanSupplier off;
+  private final RecordCodec codec;
+  private final Measurements measurements;
+  private final ScheduledExecutorService thread;
+
+  /** Samples since the last tick; handling each on arrival would wake the thread every time. */
+  private final Queue<Runnable> samples = new ConcurrentLinkedQueue<>();
+
+  private final Map<ReplicaId, Peer> peers = new HashMap<>();
+  private Optional<Leadership> elector = Optional.empty();
+  private long sentNanos = System.nanoTime() - IDLE.toNanos();
+
+  private static final class Peer {
+    /** Send times of the unanswered telemetry messages, oldest first. */
+    private final Deque<Long> unanswered = new ArrayDeque<>();
+
+    private int underWay;
+  }
+
+  /**
+   * @param off whether SEER is switched off
+   * @param codec knows {@link Telemetry}
+   */
+  public Agent(
+      Cluster cluster,
+      RequestCounters traffic,
+      Load.Probe load,
+      BooleanSupplier off,
+      RecordCodec codec) {
+    this.cluster = cluster;
+    this.traffic = traffic;
+    this.load = load;
+
+    this.off = off;
+    this.codec = codec;
+    this.measurements =
+        new Measurements(
+            traffic, id -> cluster.partition(id).leadership().isLedBy(cluster.local()));
+    this.thread = Async.thread("seer-agent-" + cluster.local());
+    cluster.members().forEach(member -> peers.put(member.id(), new Peer()));
+    peers.remove(cluster.local());
+  }
+
+  /**
+   * Starts to measure.
+   *
+   * @param guard keeps the failure of a task from ending the timer
+   */
+  public void start(Duration period, UnaryOperator<Runnable> guard) {
+    thread.scheduleWithFixedDelay( // after a pause of the process, missed ticks are over
+        guard.apply(() -> tick(period)),
+        period.toMillis(),
+        period.toMillis(),
+        TimeUnit.MILLISECONDS);
+  }
+
+  /** Records the round-trip time of an echo to a switch. Thread-safe. */
+  public void switchRtt(DatapathId device, Duration rtt) {
+    double now = System.nanoTime() / 1e6;
+    samples.add(() -> measurements.switchRtt(device, now, rtt.toNanos() / 1e6));
+  }
+
+  /** Forgets a switch that has disconnected. Thread-safe. */
+  public void switchGone(DatapathId device) {
+    samples.add(() -> measurements.forget(device));
+  }
+
+  private void tick(Duration period) {
+    for (Runnable sample = samples.poll(); sample != null; sample = samples.poll()) {
+      sample.run();
+    }
+    long now = System.nanoTime();
+    if (off.getAsBoolean() || !cluster.isUpToDate()) {
+      traffic.takeReports();
+      elector = Optional.empty();
+      return;
+    }
+    Duration pause =
+        traffic.isQuiet() ? IDLE : measurements.load().isStarved() ? STARVED : Duration.ZERO;
+    long ticks = Math.max(1, pause.dividedBy(period)); // longer pauses would count as silence
+    if (now - sentNanos < (ticks - 0.5) * period.toNanos()) {
+      return;
+    }
+    sentNanos = now;
+    measurements.load(now / 1e6, load.sample());
+    noteWaiting(now);
+    noteElector();
+    byte[] telemetry = codec.encode(measurements.take(now / 1e6));
+    cluster.messaging().request(cluster.local(), SUBJECT, telemetry, DEADLINE);
+    peers.forEach(
+        (id, peer) -> {
+          if (peer.underWay < MOST_UNDER_WAY) {
+            send(id, peer, telemetry);
+          }
+        });
+  }
+
+  /** Records how long the oldest unanswered message to each replica has been waiting. */
+  private void noteWaiting(long nowNanos) {
+    peers.forEach(
+        (id, peer) -> {
+          if (!peer.unanswered.isEmpty()) {
+            // A dead replica counts as this far away; a larger value would be dropped as an error.
+            double waited =
+                Math.min(Observation.LONGEST_MILLIS, (nowNanos - peer.unanswered.getFirst()) / 1e6);
+            measurements.replicaWaiting(id, nowNanos / 1e6, waited);
+          }
+        });
+  }
+
+  private void send(ReplicaId id, Peer peer, byte[] telemetry) {
+    long at = System.nanoTime();
+    if (peer.unanswered.size() < MOST_UNDER_WAY) {
+      peer.unanswered.addLast(at);
+    }
+    peer.underWay++;
+    cluster
+        .messaging()
+        .request(id, SUBJECT, telemetry, DEADLINE)
+        .whenComplete(
+            (answer, failure) -> {
+              long end = System.nanoTime();
+              samples.add(() -> ended(id, peer, at, end, failure == null));
+            });
+  }
+
+  /** A failed request stays unanswered, so that an unreachable replica counts as a distant one. */
+  private void ended(ReplicaId id, Peer peer, long at, long end, boolean answered) {
+    peer.underWay--;
+    if (answered) {
+      peer.unanswered.removeIf(sent -> sent - at <= 0);
+      measurements.replicaRtt(id, end / 1e6, (end - at) / 1e6);
+    }
+  }
+
+  /** Tells a new elector, who knows no switches, of all of them. */
+  private void noteElector() {
+    Optional<Leadership> now = Optional.of(cluster.partition(PartitionId.SYSTEM).leadership());
+    if (!now.equals(elector)) {
+      elector = now;
+      measurements.switches.repeat();
+    }
+  }
+
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,71 @@
+package io.vantage.seer.measurement;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Accepts a step at the first sample if most paths of this replica show the same one: the replica's
+ * own connection to the network has changed. A stall of this machine also delays the answers on all
+ * paths, but they then arrive together, so that the samples themselves are similar rather than
+ * their deviations.
+ */
+final class CommonStep {
+  /** Samples at most this far apart may show the same step. */
+  private static final double TOGETHER_MILLIS = 300;
+
+  private static final double ALIKE_MILLIS = 1;
+  private static final double ALIKE_SHARE = 0.1;
+
+  /** Factor by which the spread of the samples must exceed that of their deviations. */
+  private static final double DISTINCT = 3;
+
+  private CommonStep() {}
+
+  /**
+   * Applies a common step, if there is one, to the paths that show it and to those not sampled
+   * since.
+   */
+  static void apply(Collection<PathRtt> paths, double nowMillis) {
+    int most = Math.max(2, (paths.size() + 1) / 2);
+    if (paths.size() < most) {
+      return;
+    }
+    List<PathRtt> deviating = new ArrayList<>();
+    double sum = 0;
+    for (PathRtt path : paths) {
+      if (path.shift() != 0 && path.sampledAt() >= nowMillis - TOGETHER_MILLIS) {
+        deviating.add(path);
+        sum += path.shift();
+      }
+    }
+    double mean = sum / deviating.size();
+    double limit = Math.max(ALIKE_MILLIS, ALIKE_SHARE * Math.abs(mean));
+    deviating.removeIf(path -> Math.abs(path.shift() - mean) > limit);
+    if (deviating.size() >= most
+        && (mean < 0 || areDistinct(deviating))
+        && !isDenied(paths, deviating)) {
+      double first = deviating.stream().mapToDouble(PathRtt::sampledAt).min().orElseThrow();
+      deviating.forEach(PathRtt::step);
+      paths.stream().filter(path -> path.sampledAt() < first).forEach(path -> path.presume(mean));
+    }
+  }
+
+  /** Returns whether a path has shown no step although its probe left as late as the others'. */
+  private static boolean isDenied(Collection<PathRtt> paths, List<PathRtt> deviating) {
+    double first =
+        deviating.stream().mapToDouble(CommonStep::probedAt).min().orElse(Double.POSITIVE_INFINITY);
+    return paths.stream().anyMatch(path -> path.shift() == 0 && probedAt(path) >= first - 1);
+  }
+
+  private static double probedAt(PathRtt path) {
+    return path.sampledAt() - path.newestSample();
+  }
+
+  private static boolean areDistinct(List<PathRtt> paths) {
+    double[] shifts = paths.stream().mapToDouble(PathRtt::shift).sorted().toArray();
+    double[] samples = paths.stream().mapToDouble(PathRtt::newestSample).sorted().toArray();
+    int last = shifts.length - 1;
+    return samples[last] - samples[0] > DISTINCT * (shifts[last] - shifts[0]);
+  }
+}

@@ -1,0 +1,166 @@
+package io.vantage.seer.measurement;
+
+import com.google.common.primitives.Doubles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The control group (version 1 or 2) of this process. Every call reads the files again, since
+ * limits change and a process may be moved to another group. The limits of all groups up to the
+ * root apply. Inside a container, where the upper part of the group's path is not visible, the root
+ * is that of the container. Numbers that cannot be read, such as {@code max}, are NaN.
+ */
+record ControlGroup(Path proc, Path groups) {
+  /** Version 1 expresses "no limit" as a value near 2^63. */
+  private static final double NO_LIMIT = 1e18;
+
+  private static final Pattern SEPARATOR = Pattern.compile("[:\\s]+");
+
+  /**
+   * A CPU limit of the process's own group or of a group above it.
+   *
+   * @param group the group that has the limit
+   * @param cores number of cores that the group may use at a time
+   * @param accounting directory that holds the CPU time used
+   */
+  record Budget(Path group, double cores, Path accounting) {
+    /** Returns the total CPU time used by the group and the groups below it. */
+    double usedNanos() {
+      return ControlGroup.usedNanos(accounting);
+    }
+  }
+
+  /** Returns the CPU limits from the process's own group upwards; empty if there are none. */
+  List<Budget> budgets() {
+    Path mount = mount("cpu");
+    Path accounting = mount("cpuacct");
+    List<Path> levels = levels("cpu");
+    List<Budget> found = new ArrayList<>();
+    for (Path level : levels) {
+      double cores = cores(level);
+      if (cores > 0) {
+        Path own = accounting.resolve(mount.relativize(level));
+        Path lowest = accounting.resolve(mount.relativize(levels.get(0)));
+        found.add(new Budget(level, cores, Double.isNaN(usedNanos(own)) ? lowest : own));
+      }
+    }
+    return found;
+  }
+
+  private boolean isSecondVersion() {
+    return Files.exists(groups.resolve("cgroup.controllers"));
+  }
+
+  private Path mount(String controller) {
+    return isSecondVersion() ? groups : groups.resolve(controller);
+  }
+
+  /**
+   * Returns the process's group in the hierarchy of a controller and the groups above it, as far as
+   * they are visible below the mount point.
+   */
+  private List<Path> levels(String controller) {
+    Path mount = mount(controller);
+    String controllers = isSecondVersion() ? "" : controller;
+    String path =
+        lines(proc.resolve("self/cgroup")).stream()
+            .map(line -> line.split(":", 3))
+            .filter(parts -> parts.length == 3)
+            .filter(parts -> List.of(parts[1].split(",")).contains(controllers))
+            .map(parts -> parts[2])
+            .findFirst()
+            .orElse("");
+    Path below = Path.of("/").relativize(Path.of("/" + path).normalize());
+    while (below.getNameCount() > 1 && !Files.isDirectory(mount.resolve(below))) {
+      below = below.subpath(1, below.getNameCount());
+    }
+    List<Path> found = new ArrayList<>();
+    for (Path at = mount.resolve(below); at.startsWith(mount); at = at.getParent()) {
+      if (Files.isDirectory(at)) {
+        found.add(at);
+      }
+    }
+    return found;
+  }
+
+  /** Returns the number of cores that a group may use; NaN or negative if unlimited. */
+  private static double cores(Path group) {
+    String[] both = text(group.resolve("cpu.max")).split(" ");
+    return both.length == 2
+        ? number(both[0]) / number(both[1])
+        : value(group, "cpu.cfs_quota_us") / value(group, "cpu.cfs_period_us");
+  }
+
+  private static double usedNanos(Path group) {
+    double nanos = value(group, "cpuacct.usage");
+    return Double.isNaN(nanos)
+        ? 1_000 * number(table(group.resolve("cpu.stat")).getOrDefault("usage_usec", ""))
+        : nanos;
+  }
+
+  /** Returns the share of the memory limit in use, without the page cache; NaN if unlimited. */
+  double memoryShare() {
+    return levels("memory").stream()
+        .mapToDouble(ControlGroup::memoryShareOf)
+        .filter(share -> share >= 0)
+        .max()
+        .orElse(Double.NaN);
+  }
+
+  private static double memoryShareOf(Path group) {
+    double limit = value(group, "memory.max", "memory.limit_in_bytes");
+    if (!(limit > 0 && limit < NO_LIMIT)) {
+      return Double.NaN;
+    }
+    // Expensive, as the kernel first sums up what each core has counted.
+    Map<String, String> parts = table(group.resolve("memory.stat"));
+    String cache =
+        parts.getOrDefault("total_inactive_file", parts.getOrDefault("inactive_file", "0"));
+    double used = value(group, "memory.current", "memory.usage_in_bytes") - number(cache);
+    return Math.max(0, used) / limit;
+  }
+
+  /** Returns the number in the first of some files that has one. */
+  private static double value(Path group, String... files) {
+    return Stream.of(files)
+        .mapToDouble(file -> number(text(group.resolve(file))))
+        .filter(value -> !Double.isNaN(value))
+        .findFirst()
+        .orElse(Double.NaN);
+  }
+
+  static double number(String text) {
+    Double number = Doubles.tryParse(text);
+    return number == null ? Double.NaN : number;
+  }
+
+  /** Returns the text of a file; none if it cannot be read. */
+  private static String text(Path file) {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  static List<String> lines(Path file) {
+    return text(file).lines().toList();
+  }
+
+  /** Returns the second word of each line, by the first one without its colon. */
+  static Map<String, String> table(Path file) {
+    Map<String, String> table = new HashMap<>();
+    for (String line : lines(file)) {
+      String[] words = SEPARATOR.split(line);
+      table.put(words[0], words.length > 1 ? words[1] : "");
+    }
+    return table;
+  }
+}

@@ -1,0 +1,157 @@
+package io.vantage.seer.measurement;
+
+import io.vantage.seer.placement.Load;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Reads the load from Linux. The CPU load is the larger of two shares: how much is used of the
+ * control-group limit (its own group's or one shared through a parent group), and how much of the
+ * CPU time available to the replica is not idle on the cores that it may run on. On other systems,
+ * and where a file cannot be read, falls back to what the JVM reports. Not thread-safe.
+ */
+public final class MachineLoad implements Load.Probe {
+  /** Limits, cores and memory change rarely and take a dozen files to read; CPU usage takes two. */
+  private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Path proc;
+  private final ControlGroup group;
+  private final LongSupplier processNanos;
+  private final LongSupplier nanoTime;
+  private BitSet cores = new BitSet();
+  private List<ControlGroup.Budget> budgets = List.of();
+  private double memory;
+  private long surveyNanos;
+  private long lastNanos;
+  private long lastProcessNanos;
+  private Map<Path, Double> lastUsedNanos = Map.of();
+  private long lastBusy;
+  private long lastTotal;
+  private double cpu;
+  private double ownCpu;
+
+  public MachineLoad() {
+    this(Path.of("/proc"), Path.of("/sys/fs/cgroup"), processTime(), System::nanoTime);
+  }
+
+  MachineLoad(Path proc, Path groups, LongSupplier processNanos, LongSupplier nanoTime) {
+    this.proc = proc;
+    this.group = new ControlGroup(proc, groups);
+    this.processNanos = processNanos;
+    this.nanoTime = nanoTime;
+    sample();
+  }
+
+  private static LongSupplier processTime() {
+    return ManagementFactory.getOperatingSystemMXBean()
+            instanceof com.sun.management.OperatingSystemMXBean system
+        ? system::getProcessCpuTime
+        : () -> 0;
+  }
+
+  @Override
+  public Load sample() {
+    long now = nanoTime.getAsLong();
+    long process = processNanos.getAsLong();
+    if (cores.isEmpty() || now - surveyNanos >= SURVEY_NANOS) {
+      cores = cores();
+      budgets = group.budgets();
+      memory = memory();
+      surveyNanos = now;
+    }
+    Map<Path, Double> usedNanos =
+        budgets.stream()
+            .collect(Collectors.toMap(ControlGroup.Budget::group, ControlGroup.Budget::usedNanos));
+    double may =
+        budgets.stream()
+            .mapToDouble(ControlGroup.Budget::cores)
+            .min()
+            .orElse((double) cores.cardinality());
+    double idle = cores.cardinality() * (1 - busyShare());
+    double elapsed = now - lastNanos;
+    if (elapsed > 0) {
+      double own = (process - lastProcessNanos) / may;
+      double used = Math.max(own, usedOfLimits(usedNanos));
+      // Cores kept busy by others do no harm while the CPU time available to the replica is idle.
+      cpu = Math.min(1, Math.max(used / elapsed, 1 - idle / may));
+      ownCpu = Math.min(cpu, own / elapsed);
+    }
+    lastNanos = now;
+    lastProcessNanos = process;
+    lastUsedNanos = usedNanos;
+    return new Load(cpu, ownCpu, memory);
+  }
+
+  /**
+   * Returns for how many nanoseconds since the last call the tightest limit was fully used; a group
+   * that the process has joined since then counts as 0.
+   */
+  private double usedOfLimits(Map<Path, Double> usedNanos) {
+    double most = 0;
+    for (ControlGroup.Budget budget : budgets) {
+      double before = lastUsedNanos.getOrDefault(budget.group(), Double.NaN);
+      double used = (usedNanos.get(budget.group()) - before) / budget.cores();
+      most = used > most ? used : most; // false if either is unknown
+    }
+    return most;
+  }
+
+  /** Returns the busy share of this process's cores since the last call; 0 if unknown. */
+  private double busyShare() {
+    long busy = 0;
+    long total = 0;
+    for (String line : ControlGroup.lines(proc.resolve("stat"))) {
+      // The first line, "cpu  ", is the total of all cores.
+      if (!line.startsWith("cpu") || line.charAt(3) == ' ') {
+        continue;
+      }
+      String[] words = line.split(" +");
+      if (cores.get(Integer.parseInt(words[0].substring(3)))) {
+        // user nice system idle iowait irq softirq steal; guest time is part of user time.
+        for (int i = 1; i < Math.min(9, words.length); i++) {
+          long ticks = Long.parseLong(words[i]);
+          total += ticks;
+          busy += i == 4 || i == 5 ? 0 : ticks;
+        }
+      }
+    }
+    double share = total > lastTotal ? (double) (busy - lastBusy) / (total - lastTotal) : 0;
+    lastBusy = busy;
+    lastTotal = total;
+    return Math.max(0, share);
+  }
+
+  /** Returns the cores that this process may run on. */
+  private BitSet cores() {
+    BitSet allowed = new BitSet();
+    String ranges =
+        ControlGroup.table(proc.resolve("self/status"))
+            .getOrDefault(
+                "Cpus_allowed_list", "0-" + (Runtime.getRuntime().availableProcessors() - 1));
+    for (String range : ranges.split(",")) {
+      String[] ends = range.split("-");
+      allowed.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);
+    }
+    return allowed;
+  }
+
+  private double memory() {
+    double ofGroup = group.memoryShare();
+    if (!Double.isNaN(ofGroup)) {
+      return Math.min(1, ofGroup);
+    }
+    Map<String, String> kibibytes = ControlGroup.table(proc.resolve("meminfo"));
+    double all = ControlGroup.number(kibibytes.getOrDefault("MemTotal", ""));
+    if (all > 0) {
+      return 1 - ControlGroup.number(kibibytes.getOrDefault("MemAvailable", "0")) / all;
+    }
+    Runtime jvm = Runtime.getRuntime();
+    return (double) (jvm.totalMemory() - jvm.freeMemory()) / jvm.maxMemory();
+  }
+}

@@ -1,0 +1,124 @@
+package io.vantage.seer.measurement;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.seer.placement.Load;
+import io.vantage.seer.placement.Observation;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Turns the single values that a replica measures into its {@link Telemetry}. Memory is bounded by
+ * the number of paths, partitions and switches.
+ *
+ * <p>Times are in milliseconds on any monotonic clock of this replica. Not thread-safe.
+ */
+final class Measurements {
+  /** The load is the mean over this time. The latest sample counts however old it is. */
+  private static final double LOAD_MILLIS = 1_000;
+
+  private static final int MOST_LOADS = 256;
+  private static final int MOST_REPORTS = 128;
+
+  private final Map<ReplicaId, PathRtt> replicaRtts = new HashMap<>();
+  private final Map<DatapathId, PathRtt> switchRtts = new HashMap<>();
+  private final Deque<LoadSample> loads = new ArrayDeque<>();
+  private final RequestCounters requests;
+  private final Predicate<PartitionId> led;
+  final SwitchReportSelector switches = new SwitchReportSelector();
+
+  private record LoadSample(double atMillis, Load load) {}
+
+  /**
+   * @param requests counts them while they pass
+   * @param led the partitions that this replica leads; commits of others do not count
+   */
+  Measurements(RequestCounters requests, Predicate<PartitionId> led) {
+    this.requests = requests;
+    this.led = led;
+  }
+
+  /**
+   * Records the round-trip time of a ping to a replica. Pings should be sent about every 100 ms.
+   */
+  void replicaRtt(ReplicaId peer, double nowMillis, double rttMillis) {
+    PathRtt path = rtt(replicaRtts, peer, nowMillis);
+    path.sample(nowMillis, rttMillis);
+    if (path.shift() != 0) {
+      CommonStep.apply(replicaRtts.values(), nowMillis);
+    }
+  }
+
+  /**
+   * Records how long the oldest ping to a replica has been unanswered, so that an increase shows
+   * before the answer arrives. The answer itself goes to {@link #replicaRtt}.
+   */
+  void replicaWaiting(ReplicaId peer, double nowMillis, double waitingMillis) {
+    rtt(replicaRtts, peer, nowMillis).waiting(nowMillis, waitingMillis);
+  }
+
+  /** Records the round-trip time of an echo request to a switch. */
+  void switchRtt(DatapathId device, double nowMillis, double rttMillis) {
+    rtt(switchRtts, device, nowMillis).sample(nowMillis, rttMillis);
+  }
+
+  /** Forgets a switch that has disconnected. */
+  void forget(DatapathId device) {
+    switchRtts.remove(device);
+    requests.packetIns.forget(device);
+  }
+
+  /** Records a sample of the load of this replica. */
+  void load(double nowMillis, Load load) {
+    loads.addLast(new LoadSample(nowMillis, load));
+    while (loads.size() > MOST_LOADS || nowMillis - loads.getFirst().atMillis >= LOAD_MILLIS) {
+      loads.removeFirst();
+    }
+  }
+
+  /** Returns the mean load; 0 if there are no samples. */
+  Load load() {
+    return new Load(mean(Load::cpu), mean(Load::ownCpu), mean(Load::memory));
+  }
+
+  private double mean(ToDoubleFunction<Load> share) {
+    return loads.stream().map(LoadSample::load).mapToDouble(share).average().orElse(0);
+  }
+
+  /**
+   * Returns the next message. Rates cover the time between calls: call it regularly, about every
+   * 100 ms. The first call only starts the clock for them.
+   */
+  Telemetry take(double nowMillis) {
+    Load load = load();
+    Map<DatapathId, Double> distances = values(switchRtts, nowMillis, load.isStarved());
+    return new Telemetry(
+        load,
+        values(replicaRtts, nowMillis, load.isStarved()),
+        requests.commands.perSecond(nowMillis),
+        requests.commits.perSecond(nowMillis, led),
+        switches.of(distances, requests.packetIns.perSecond(nowMillis)),
+        requests.takeReports().stream()
+            .limit(MOST_REPORTS)
+            .map(report -> report.converted(nowMillis))
+            .toList());
+  }
+
+  private <K> PathRtt rtt(Map<K, PathRtt> paths, K key, double nowMillis) {
+    return paths.computeIfAbsent(key, id -> new PathRtt(nowMillis));
+  }
+
+  private static <K> Map<K, Double> values(
+      Map<K, PathRtt> paths, double nowMillis, boolean starved) {
+    paths.values().removeIf(path -> path.isForgotten(nowMillis));
+    Map<K, Double> values = new HashMap<>();
+    paths.forEach((key, path) -> path.value(starved).ifPresent(value -> values.put(key, value)));
+    values.values().removeIf(millis -> millis > Observation.LONGEST_MILLIS);
+    return values;
+  }
+}

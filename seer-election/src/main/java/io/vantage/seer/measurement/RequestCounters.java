@@ -1,0 +1,175 @@
+package io.vantage.seer.measurement;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Leadership;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.StateMachine;
+import io.vantage.model.DatapathId;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Receipt;
+import io.vantage.seer.placement.CommitReport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Counts requests as they pass and times some of them. Thread-safe. Costs a packet-in one counter,
+ * and a commit two readings of the clock while the period's credit lasts.
+ */
+public final class RequestCounters {
+  /** Number of commits timed per partition and period; any others are not timed. */
+  private static final int CREDIT = 8;
+
+  /** Commands that entered the cluster at this replica from outside. */
+  final Rates<PartitionId> commands = new Rates<>();
+
+  /** Commits of all partitions, whether or not this replica leads them. */
+  final Rates<PartitionId> commits = new Rates<>();
+
+  /** Packet-ins from the switches whose master is this replica. */
+  final Rates<DatapathId> packetIns = new Rates<>();
+
+  private final Map<PartitionId, AtomicInteger> credits = new ConcurrentHashMap<>();
+  private final BlockingQueue<CommitReport> reports = new LinkedBlockingQueue<>();
+
+  /** Returns the counter of packet-ins from switches whose master is this replica. */
+  public Consumer<DatapathId> packetInCounter() {
+    return packetIns::count;
+  }
+
+  /** Wraps a state machine to count its commits. */
+  public StateMachine counted(PartitionId partition, StateMachine machine) {
+    return new Counted(machine, () -> commits.count(partition));
+  }
+
+  /** Wraps the network for commands from outside, which are counted and timed. */
+  public Network fromOutside(Network network, Cluster cluster) {
+    return new Timed(this, network, cluster, true);
+  }
+
+  /** Wraps the network for this replica's own components, such as apps; commands are only timed. */
+  public Network fromInside(Network network, Cluster cluster) {
+    return new Timed(this, network, cluster, false);
+  }
+
+  /** Returns whether there was no request since the rates were last read. */
+  boolean isQuiet() {
+    return commands.isQuiet() && commits.isQuiet() && packetIns.isQuiet();
+  }
+
+  /** Returns the reports of the commits timed since the last call and starts a new period. */
+  List<CommitReport> takeReports() {
+    List<CommitReport> taken = new ArrayList<>();
+    reports.drainTo(taken);
+    credits.values().forEach(credit -> credit.set(CREDIT));
+    return taken;
+  }
+
+  private boolean spendCredit(PartitionId partition) {
+    AtomicInteger credit = credits.get(partition);
+    if (credit == null) {
+      credit = credits.computeIfAbsent(partition, id -> new AtomicInteger(CREDIT));
+    }
+    return credit.get() > 0 && credit.decrementAndGet() >= 0;
+  }
+
+  private void report(Leadership leadership, long start, long end) {
+    reports.add(
+        new CommitReport(
+            leadership.partition(),
+            leadership.leader().orElseThrow(),
+            end / 1e6,
+            (end - start) / 1e6));
+  }
+
+  private record Timed(RequestCounters counters, Network network, Cluster cluster, boolean outside)
+      implements Network {
+    @Override
+    public NetworkView view() {
+      return network.view();
+    }
+
+    @Override
+    public CompletableFuture<Void> await(Receipt receipt, Duration deadline) {
+      return network.await(receipt, deadline);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> submit(NetworkCommand command) {
+      Optional<PartitionId> partition = partitionOf(command);
+      if (partition.isEmpty()) {
+        return network.submit(command);
+      }
+      if (outside) {
+        counters.commands.count(partition.get());
+      }
+      return counters.spendCredit(partition.get())
+          ? timed(partition.get(), command)
+          : network.submit(command);
+    }
+
+    private Optional<PartitionId> partitionOf(NetworkCommand command) {
+      if (command instanceof NetworkCommand.ForDevice forDevice) {
+        return network.view().partitionOf(forDevice.device());
+      }
+      return command instanceof NetworkCommand.ForPartition forPartition
+          ? Optional.of(forPartition.partition())
+          : Optional.empty();
+    }
+
+    /** Submits a command; the future completes after the report has been added. */
+    private CompletableFuture<Receipt> timed(PartitionId partition, NetworkCommand command) {
+      Leadership before = cluster.partition(partition).leadership();
+      long start = System.nanoTime();
+      CompletableFuture<Receipt> answer = new CompletableFuture<>();
+      network
+          .submit(command)
+          .whenComplete(
+              (receipt, error) -> {
+                if (error != null) {
+                  answer.completeExceptionally(error);
+                  return;
+                }
+                long end = System.nanoTime();
+                Leadership after = cluster.partition(partition).leadership();
+                // A delay that spans a change of leader says nothing about either leader.
+                if (after.term() == before.term() && receipt.partition().equals(partition)) {
+                  after.leader().ifPresent(leader -> counters.report(after, start, end));
+                }
+                answer.complete(receipt);
+              });
+      return answer;
+    }
+  }
+
+  private record Counted(StateMachine machine, Runnable counter) implements StateMachine {
+    @Override
+    public byte[] apply(long index, long term, long timeMillis, byte[] update) {
+      counter.run();
+      return machine.apply(index, term, timeMillis, update);
+    }
+
+    @Override
+    public void snapshot(OutputStream out) throws IOException {
+      machine.snapshot(out);
+    }
+
+    @Override
+    public void restore(long index, InputStream in) throws IOException {
+      machine.restore(index, in);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package io.vantage.seer.measurement;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.seer.placement.CommitReport;
+import io.vantage.seer.placement.Load;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The message that a replica sends to all others every period: its load, paths and rates, and a
+ * sample of the commit delays that it measured. Contains ages instead of times, because clocks
+ * differ. Any message may be lost.
+ *
+ * @param switches readings that have changed, as many as fit, and some of the others in turn
+ */
+public record Telemetry(
+    Load load,
+    Map<ReplicaId, Double> replicaRtts,
+    Map<PartitionId, Double> commandRates,
+    Map<PartitionId, Double> commitRates,
+    List<SwitchReading> switches,
+    List<CommitReport> reports) {
+  /**
+   * The measurements of a connected switch.
+   *
+   * @param rttMillis NaN if not measured yet
+   * @param packetInsPerSecond 0 unless the sender is its master
+   */
+  public record SwitchReading(DatapathId device, double rttMillis, double packetInsPerSecond) {}
+}

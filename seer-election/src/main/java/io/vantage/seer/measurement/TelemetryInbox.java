@@ -1,0 +1,104 @@
+package io.vantage.seer.measurement;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.seer.measurement.Telemetry.SwitchReading;
+import io.vantage.seer.placement.CommitReport;
+import io.vantage.seer.placement.Observation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The telemetry that has arrived from all replicas. Keeps messages until somebody reads them, and
+ * assembles the observations of a replica from them, since each covers only some switches. Ignores
+ * replicas and partitions that the cluster does not have. Any thread may add; one thread reads.
+ */
+public final class TelemetryInbox {
+  /**
+   * A switch that a replica has not reported for this long is no longer connected to it: even an
+   * idle replica reports every switch within 5 s.
+   */
+  private static final double KEPT_MILLIS = 7_000;
+
+  /** Unread messages per replica: ten seconds of them, at the usual rate. */
+  private static final int MOST = 100;
+
+  private final Set<ReplicaId> members;
+  private final Set<PartitionId> partitions;
+  private final Map<ReplicaId, Map<DatapathId, Posted>> switches = new HashMap<>();
+  private final ListMultimap<ReplicaId, TelemetryMessage> bySender = LinkedListMultimap.create();
+  private long lost;
+
+  public TelemetryInbox(Set<ReplicaId> members, Set<PartitionId> partitions) {
+    this.members = members;
+    this.partitions = partitions;
+  }
+
+  private record Posted(SwitchReading reading, double atMillis) {}
+
+  /**
+   * A telemetry message.
+   *
+   * @param atMillis arrival time
+   */
+  public record TelemetryMessage(ReplicaId from, byte[] telemetry, double atMillis) {}
+
+  /**
+   * @param all whether earlier messages of the same replica are still needed
+   */
+  public synchronized void add(TelemetryMessage message, boolean all) {
+    List<TelemetryMessage> kept = bySender.get(message.from);
+    kept.add(message);
+    while (kept.size() > (all ? MOST : 1)) {
+      kept.remove(0);
+      lost += all ? 1 : 0;
+    }
+  }
+
+  /** Removes and returns all messages, oldest first. */
+  public synchronized List<TelemetryMessage> take() {
+    List<TelemetryMessage> all = List.copyOf(bySender.values());
+    bySender.clear();
+    return all;
+  }
+
+  /** Returns the number of messages dropped because they arrived too fast. */
+  public synchronized long lost() {
+    return lost;
+  }
+
+  /** Reads a telemetry message and returns the complete observation of its sender. */
+  public Observation arrived(ReplicaId from, Telemetry telemetry, double nowMillis) {
+    Map<DatapathId, Posted> known = switches.computeIfAbsent(from, id -> new HashMap<>());
+    for (SwitchReading reading : telemetry.switches()) {
+      known.put(reading.device(), new Posted(reading, nowMillis));
+    }
+    known.values().removeIf(posted -> nowMillis - posted.atMillis > KEPT_MILLIS);
+    return new Observation(
+        from,
+        nowMillis,
+        telemetry.load(),
+        Maps.filterKeys(telemetry.replicaRtts(), members::contains),
+        Maps.transformValues(known, posted -> posted.reading.rttMillis()),
+        Maps.filterKeys(telemetry.commandRates(), partitions::contains),
+        Maps.filterKeys(telemetry.commitRates(), partitions::contains),
+        Maps.filterValues(
+            Maps.transformValues(known, posted -> posted.reading.packetInsPerSecond()),
+            rate -> rate != 0));
+  }
+
+  /** Returns the commit delays in a telemetry message. */
+  public List<CommitReport> reports(Telemetry telemetry, double nowMillis) {
+    return telemetry.reports().stream()
+        .filter(report -> members.contains(report.leader()))
+        .filter(report -> partitions.contains(report.partition()))
+        .map(report -> report.converted(nowMillis))
+        .toList();
+  }
+}

@@ -1,0 +1,103 @@
+package io.vantage.seer.measurement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.model.DatapathId;
+import io.vantage.network.LocalView;
+import io.vantage.seer.placement.Load;
+import io.vantage.simulator.junit.InVirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@InVirtualTime
+class AgentTest {
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Telemetry.class);
+
+  private static final int SWITCHES = 40;
+
+  private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
+  private final SingleReplicaCluster cluster =
+      new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
+  private final RequestCounters traffic = new RequestCounters();
+  private final List<Telemetry> told = new CopyOnWriteArrayList<>();
+  private double cpu = 0.1;
+  private final Agent agent =
+      new Agent(cluster, traffic, () -> new Load(cpu, 0.1, 0.1), () -> false, CODEC);
+
+  @BeforeEach
+  void listen() {
+    cluster
+        .messaging()
+        .handle(
+            Agent.SUBJECT,
+            (from, telemetry) -> {
+              told.add(CODEC.decode(telemetry, Telemetry.class));
+              return CompletableFuture.completedFuture(new byte[0]);
+            });
+  }
+
+  @AfterEach
+  void stop() {
+    agent.close();
+    cluster.close();
+  }
+
+  /** The others would take it for a candidate, though its apps do nothing yet. */
+  @Test
+  void shouldBeSilentUntilTheReplicaIsUpToDate() throws InterruptedException {
+    cluster.comeBack(false);
+    agent.start(Duration.ofMillis(100), task -> task);
+    Thread.sleep(2_000);
+    assertThat(told).isEmpty();
+
+    cluster.comeBack(true);
+    Thread.sleep(2_000);
+    assertThat(told).isNotEmpty();
+  }
+
+  @Test
+  void shouldReportLessOftenWhileStarved() throws InterruptedException {
+    agent.start(Duration.ofMillis(100), task -> task);
+    serve(3_000);
+    assertThat(told).hasSizeGreaterThan(25);
+
+    cpu = 1;
+    serve(2_000);
+    told.clear();
+    serve(3_000);
+    assertThat(told).hasSizeBetween(7, 10);
+  }
+
+  @Test
+  void shouldTellANewElectorOfAllSwitches() throws InterruptedException {
+    for (int id = 1; id <= SWITCHES; id++) {
+      agent.switchRtt(new DatapathId(id), Duration.ofMillis(5));
+    }
+    agent.start(Duration.ofMillis(100), task -> task);
+    Thread.sleep(5_000);
+    assertThat(told.get(told.size() - 1).switches()).hasSizeLessThan(SWITCHES);
+
+    told.clear();
+    cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
+    Thread.sleep(1_000);
+
+    assertThat(told.get(0).switches()).hasSize(SWITCHES);
+  }
+
+  private void serve(int millis) throws InterruptedException {
+    for (int at = 0; at < millis; at += 50) {
+      traffic.packetInCounter().accept(new DatapathId(1));
+      Thread.sleep(50);
+    }
+  }
+}

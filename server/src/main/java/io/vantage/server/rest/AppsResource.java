@@ -1,0 +1,174 @@
+package io.vantage.server.rest;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.javalin.http.Context;
+import io.vantage.model.ConnectPoint;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Receipt;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.AppOnReplica;
+import io.vantage.server.apps.BadAppException;
+import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Sent;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The apps of the cluster and their status on each replica. */
+@Description("Apps and their status on each replica.")
+record AppsResource(AppControl apps, NetworkView view) {
+  private static final Duration STATUS_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration COMMIT_DEADLINE = Duration.ofSeconds(60);
+  private static final String LATE = "not done by the deadline; the change may still happen";
+  private static final String JAR_TYPE = "application/java-archive";
+  private static final String ONE = "apps/{app}";
+  private static final String APP = "Name of an app.";
+
+  AppsResource(ApiContext backend) {
+    this(backend.apps(), backend.view());
+  }
+
+  private enum Wanted {
+    RUNNING,
+    STOPPED
+  }
+
+  @Description("The requested state of an app.")
+  @Sent(examples = "{\"state\": \"running\"}")
+  private record AppStateSent(@Description("The requested state.") Wanted state) {}
+
+  @Description("The installed app and the position of the commit.")
+  private record InstalledAnswer(
+      @JsonUnwrapped Json.ReceiptAnswer commit,
+      @Description("Name of the app.") String name,
+      @Description("Version from the jar's manifest.") String version,
+      @Description("SHA-256 of the jar.") String sha256) {}
+
+  @Description("An app.")
+  private record AppAnswer(
+      @Description("Name of the app.") String name,
+      @Description("The requested state.") Wanted wanted,
+      @Description("Number of the latest request to start or stop it.") long attempt,
+      @Description("Requested version; empty for a built-in app.") String version,
+      @Description("SHA-256 of the requested jar; empty for a built-in app.") String sha256,
+      @Description("Whether the app is built in.") boolean broughtAlong,
+      @Description(
+              "Place among the apps that run on this replica: 1 gets a packet first, the next one"
+                  + " only if that does not handle it.")
+          OptionalInt order,
+      @Description("Status by replica name.") Map<String, AppOnReplica> replicas) {}
+
+  @Route("GET apps")
+  @Description("Lists the apps and their status on each replica")
+  Collection<AppAnswer> listApps() {
+    Map<String, AppControl.AppsOnReplica> status =
+        ApiContext.await(apps.status(), STATUS_DEADLINE, "the other replicas do not answer");
+    List<String> inOrder = List.copyOf(apps.statistics().keySet());
+    return Maps.transformEntries(
+            apps.list(),
+            (name, app) -> {
+              int place = inOrder.indexOf(name) + 1;
+              return new AppAnswer(
+                  name,
+                  app.run() ? Wanted.RUNNING : Wanted.STOPPED,
+                  app.attempt(),
+                  app.version(),
+                  app.sha256(),
+                  app.isBuiltIn(),
+                  place == 0 ? OptionalInt.empty() : OptionalInt.of(place),
+                  Maps.transformValues(status, replica -> replica.of(name)));
+            })
+        .values();
+  }
+
+  @Route(
+      value = "POST apps",
+      notes =
+          "Takes the app's jar, at most 16 MiB. Responds once a majority of the replicas has it.",
+      accepts = JAR_TYPE)
+  @Description("Installs an app, or replaces the one with the same name")
+  InstalledAnswer installApp(Context context) {
+    byte[] jar = new Api.Request(context).body(JAR_TYPE, AppControl.MAX_JAR_BYTES);
+    try {
+      AppControl.Installed done = ApiContext.await(apps.install(jar), COMMIT_DEADLINE, LATE);
+      return new InstalledAnswer(
+          Json.ReceiptAnswer.of(done.receipt()), done.name(), done.version(), done.sha256());
+    } catch (BadAppException e) {
+      throw Problem.badRequest("body", String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Route("GET " + ONE)
+  @Description("Returns an app and its status on each replica")
+  AppAnswer getApp(@Description(APP) String app) {
+    return Problem.find("no app", app, listApps(), AppAnswer::name);
+  }
+
+  @Route(
+      value = "DELETE " + ONE,
+      notes = "Also deletes its settings, its state, and its flow rules, groups and meters.")
+  @Description("Removes an installed app")
+  Receipt removeApp(@Description(APP) String app) {
+    if (find(app).isBuiltIn()) {
+      throw Problem.conflict("app " + app + " is built in and cannot be removed, only stopped");
+    }
+    return ApiContext.await(apps.remove(app), COMMIT_DEADLINE, LATE);
+  }
+
+  private DesiredApp find(String app) {
+    return Problem.find("no app", app, apps.list().entrySet(), Map.Entry::getKey).getValue();
+  }
+
+  @Route("PUT " + ONE + "/state")
+  @Description("Starts or stops an app")
+  Receipt setStateOfApp(@Description(APP) String app, AppStateSent body) {
+    find(app);
+    return ApiContext.await(
+        apps.setRunning(app, body.state == Wanted.RUNNING), COMMIT_DEADLINE, LATE);
+  }
+
+  @Route("GET " + ONE + "/settings")
+  @Description("Returns the settings of an app")
+  JsonNode getSettingsOfApp(@Description(APP) String app) {
+    find(app);
+    return apps.settings(app)
+        .orElseThrow(
+            () ->
+                Problem.notFound(
+                    "app " + app + " is not running on this replica or has no settings"));
+  }
+
+  @Route(value = "PUT " + ONE + "/settings", notes = "Omitted settings get their defaults.")
+  @Description("Replaces the settings of an app")
+  Json.CheckedReceiptAnswer putSettingsOfApp(@Description(APP) String app, ObjectNode body) {
+    return change(app, () -> apps.configure(app, body.toString()));
+  }
+
+  @Route(value = "POST " + ONE + "/settings", notes = "Omitted settings stay as they are.")
+  @Description("Changes some settings of an app")
+  Json.CheckedReceiptAnswer changeSettingsOfApp(@Description(APP) String app, ObjectNode body) {
+    return change(app, () -> apps.adjust(app, body));
+  }
+
+  private Json.CheckedReceiptAnswer change(
+      String app, Supplier<CompletableFuture<Receipt>> change) {
+    getSettingsOfApp(app); // fails unless the app runs here and has settings
+    try {
+      Receipt commit = ApiContext.await(change.get(), COMMIT_DEADLINE, LATE);
+      Set<ConnectPoint> ports = apps.portsInSettings(app);
+      return Json.CheckedReceiptAnswer.of(commit, new MissingTargets(view).warningsOfPorts(ports));
+    } catch (IllegalArgumentException e) {
+      throw Problem.badRequest("body", String.valueOf(e.getMessage()));
+    }
+  }
+}

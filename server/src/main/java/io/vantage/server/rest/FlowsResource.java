@@ -1,0 +1,361 @@
+package io.vantage.server.rest;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.google.common.collect.Lists;
+import io.vantage.cluster.PartitionId;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.model.InvalidFieldException;
+import io.vantage.model.Match;
+import io.vantage.network.NetworkCommands;
+import io.vantage.network.Receipt;
+import io.vantage.server.openapi.Bounds;
+import io.vantage.server.openapi.Default;
+import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.OneOrMany;
+import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Sent;
+import io.vantage.server.text.MatchText;
+import io.vantage.southbound.Cookies;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+@Description("Flow rules and their state on the switches.")
+record FlowsResource(ApiContext backend) {
+  private static final Duration CONFIRMATION = Duration.ofSeconds(10);
+  private static final long MAX_RULES = 10_000;
+
+  @Description("A flow rule and its state on the switch.")
+  record FlowAnswer(
+      @JsonUnwrapped FlowSent rule,
+      @JsonUnwrapped Json.ProgressAnswer progress,
+      @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
+      @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes) {
+    static final Comparator<FlowAnswer> ORDER =
+        Comparator.comparing((FlowAnswer flow) -> flow.rule.device.orElseThrow())
+            .thenComparing(flow -> flow.rule.table)
+            .thenComparing(flow -> -flow.rule.priority);
+
+    static FlowAnswer of(FlowEntry entry, String reason, Optional<FlowCounters> onSwitch) {
+      FlowSent rule = FlowSent.of(entry.rule(), Cookies.replicated(entry.rule().cookie()));
+      Json.ProgressAnswer progress =
+          new Json.ProgressAnswer(entry.state(), reason, entry.revision());
+      Optional<Long> packets = onSwitch.map(FlowCounters::packets);
+      return new FlowAnswer(rule, progress, packets, onSwitch.map(FlowCounters::bytes));
+    }
+
+    /** Returns a rule that is on a switch although it is not in the replicated state. */
+    static FlowAnswer ofOthers(FlowCounters found) {
+      FlowSent rule = FlowSent.of(found.rule(), found.rule().cookie());
+      Json.ProgressAnswer progress = new Json.ProgressAnswer(FlowState.ADDED, "", 0);
+      return new FlowAnswer(
+          rule, progress, Optional.of(found.packets()), Optional.of(found.bytes()));
+    }
+  }
+
+  /** An object about a switch, which the path may name instead. */
+  private interface OfSwitch {
+    Optional<DatapathId> device();
+  }
+
+  @Description("A flow rule to install. Replaces the rule with the same table, priority and match.")
+  @Sent(
+      answer = FlowAnswer.class,
+      examples = {
+        """
+        {"table": 0, "priority": 200,
+         "match": {"in_port": 1, "eth_type": "0x0800", "ip_dst": "10.0.0.0/24"},
+         "actions": ["set_field:eth_dst=00:00:00:00:00:02", "output:2"],
+         "cookie": "0x1f", "idleTimeoutSeconds": 10, "owner": "me"}
+        """,
+        "{\"device\": \"1\", \"match\": \"in_port=1\", \"actions\": \"output:2\"}"
+      })
+  record FlowSent(
+      @Description(DEVICE) Optional<DatapathId> device,
+      @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
+      @Description("Priority; the matching rule with the highest one wins.")
+          @Bounds(max = 0xffff)
+          @Default("100")
+          int priority,
+      @Default("{}") Match match,
+      @Description("Actions in order; none drops the packet.") List<Action> actions,
+      @Description("Next table for the packet; must be a later one.") @Bounds(min = 1, max = 254)
+          Optional<Integer> gotoTable,
+      @Description("Meter that packets pass first.") @Bounds(min = 1, max = Integer.MAX_VALUE)
+          Optional<Integer> meter,
+      @Description(
+              "48-bit value of your choice, for example 0x1f; on the switch, 0x5641 precedes it.")
+          @Default("0")
+          Json.Cookie cookie,
+      @Description("Time without a packet after which the switch removes the rule; 0 for never.")
+          @Bounds(max = 0xffff)
+          @Default("0")
+          int idleTimeoutSeconds,
+      @Description("Time after which the switch removes the rule; 0 for never.")
+          @Bounds(max = 0xffff)
+          @Default("0")
+          int hardTimeoutSeconds,
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner)
+      implements OfSwitch {
+    FlowSent {
+      if (gotoTable.isPresent() && gotoTable.get() <= table) {
+        throw new InvalidFieldException("gotoTable", "must be greater than table " + table);
+      }
+    }
+
+    static FlowSent of(FlowRule rule, long cookie) {
+      return new FlowSent(
+          Optional.of(rule.device()),
+          rule.table(),
+          rule.priority(),
+          rule.match(),
+          rule.actions(),
+          rule.gotoTable().stream().boxed().findFirst(),
+          rule.meter().stream().boxed().findFirst(),
+          new Json.Cookie(cookie),
+          rule.idleTimeoutSeconds(),
+          rule.hardTimeoutSeconds(),
+          rule.owner());
+    }
+
+    FlowRule on(DatapathId id) {
+      FlowRule.Builder rule = FlowRule.on(id).table(table).priority(priority).match(match);
+      gotoTable.ifPresent(rule::gotoTable);
+      meter.ifPresent(rule::meter);
+      rule.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
+      return rule.actions(actions).cookie(cookie.value()).owner(owner).build();
+    }
+  }
+
+  @Description("Identifies a flow rule on its switch.")
+  @Sent(examples = "{\"table\": 0, \"priority\": 200, \"match\": {\"in_port\": 1}}")
+  private record FlowKeySent(
+      @Description(DEVICE) Optional<DatapathId> device,
+      @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
+      @Description("Priority of the rule.") @Bounds(max = 0xffff) int priority,
+      @Default("{}") Match match)
+      implements OfSwitch {
+    FlowKey on(DatapathId id) {
+      return new FlowKey(id, table, priority, match);
+    }
+  }
+
+  @Description("Result of a change to flow rules.")
+  private record RulesAnswer(
+      @JsonUnwrapped Optional<Json.ReceiptAnswer> commit,
+      @Description("Number of changed rules.") int rules,
+      @Description("The last commit in each partition, unless the path names a switch.")
+          Optional<Collection<Receipt>> commits,
+      @Description("ADDED if the request waited for it.") Optional<Wait> state,
+      @Description(Json.WARNINGS) List<String> warnings) {}
+
+  /** States that a request can wait for. */
+  enum Wait {
+    ADDED
+  }
+
+  private static final String DEVICE = "Switch of the rule. May be omitted if the path names it.";
+
+  @Route(
+      value = {"GET flows", "GET devices/{device}/flows"},
+      notes = "Sorted by switch, table and priority, highest priority first.")
+  @Description("Lists the flow rules of all switches or one")
+  List<FlowAnswer> listFlows(
+      Optional<DatapathId> device,
+      Json.Filter filter,
+      @Description("Only rules of this table.") @Bounds(max = 254) Optional<Integer> table,
+      @Description(
+              "Also lists rules that are only on the switches: those of other controllers, and"
+                  + " short-lived ones of apps.")
+          @Default("false")
+          boolean all) {
+    List<DatapathId> devices = backend.devices(device);
+    BiPredicate<FlowState, FlowRule> wanted =
+        (state, rule) ->
+            filter.takes(state, rule.owner()) && (table.isEmpty() || table.get() == rule.table());
+    MissingTargets missing = new MissingTargets(backend.view());
+    List<FlowEntry> entries =
+        devices.stream()
+            .flatMap(each -> backend.view().flows(each).stream())
+            .filter(entry -> wanted.test(entry.state(), entry.rule()))
+            .toList();
+    Set<DatapathId> shown =
+        all
+            ? Set.copyOf(devices)
+            : entries.stream().map(entry -> entry.rule().device()).collect(toSet());
+    RulesOnSwitches found = new RulesOnSwitches(backend, shown);
+    List<FlowAnswer> kept =
+        Lists.transform(
+            entries,
+            entry -> FlowAnswer.of(entry, missing.reason(entry), found.of(entry.rule().key())));
+    if (!all) {
+      return kept;
+    }
+    Stream<FlowAnswer> others =
+        devices.stream()
+            .flatMap(found::on)
+            .filter(flow -> backend.view().flow(flow.rule().key()).isEmpty())
+            .filter(flow -> wanted.test(FlowState.ADDED, flow.rule()))
+            .map(FlowAnswer::ofOthers);
+    return Stream.concat(kept.stream(), others).sorted(FlowAnswer.ORDER).toList();
+  }
+
+  @Route(
+      value = {"POST flows", "POST devices/{device}/flows"},
+      notes =
+          "The rules of a switch are added at once if they fit into 48 kB, longer lists part by"
+              + " part. After an error, send all of them again.")
+  @Description("Adds flow rules to one or more switches")
+  RulesAnswer addFlows(
+      Optional<DatapathId> device,
+      @Description("Wait until the switches have confirmed every rule.") Optional<Wait> wait,
+      @Description("How long to wait, in milliseconds; by default 10 s.")
+          @Bounds(min = 1, max = 120_000)
+          Optional<Integer> timeoutMs,
+      @Description("Rules.") @Bounds(min = 1, max = MAX_RULES) OneOrMany<FlowSent> body) {
+    if (wait.isEmpty() && timeoutMs.isPresent()) {
+      throw Problem.badRequest("timeoutMs", "is allowed only with wait=ADDED");
+    }
+    List<FlowRule> rules = resolve(device, body.all(), FlowSent::on);
+    List<Receipt> commits = backend.commitAll(NetworkCommands.addFlows(rules));
+    if (wait.isPresent()) {
+      Duration limit = timeoutMs.map(Duration::ofMillis).orElse(CONFIRMATION);
+      List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
+      new FlowConfirmation(backend.view(), keys).await(backend.network(), commits, limit);
+    }
+    List<String> warnings = backend.warnings(commits, missing -> missing.warnings(rules));
+    return answer(device, rules.size(), commits, wait, warnings);
+  }
+
+  /**
+   * Returns what a request sends, each with its switch: the one in the path, or else the one that
+   * it names.
+   */
+  private <S extends OfSwitch, T> List<T> resolve(
+      Optional<DatapathId> ofPath, List<S> sent, BiFunction<S, DatapathId, T> maker) {
+    List<T> all = new ArrayList<>();
+    List<FieldError> errors = new ArrayList<>();
+    for (S each : sent) {
+      DatapathId device = ofPath.or(each::device).orElse(new DatapathId(0));
+      String name = sent.size() == 1 ? "device" : "[%d].device".formatted(all.size());
+      if (ofPath.isEmpty() && each.device().isEmpty()) {
+        errors.add(new FieldError(name, "is missing: " + DEVICE));
+      } else if (!each.device().orElse(device).equals(device)) {
+        errors.add(new FieldError(name, "must be " + device + ", as in the path"));
+      } else if (!backend.view().topology().devices().containsKey(device)) {
+        errors.add(new FieldError(name, "no switch " + device));
+      }
+      all.add(maker.apply(each, device));
+    }
+    Problem.check(errors);
+    return all;
+  }
+
+  /** Answers with the last commit in each partition; for one switch, which may move, the last. */
+  private static RulesAnswer answer(
+      Optional<DatapathId> device,
+      int rules,
+      List<Receipt> commits,
+      Optional<Wait> state,
+      List<String> warnings) {
+    if (device.isPresent()) {
+      Receipt last = commits.get(commits.size() - 1);
+      return new RulesAnswer(
+          Optional.of(Json.ReceiptAnswer.of(last)), rules, Optional.empty(), state, warnings);
+    }
+    Map<PartitionId, Receipt> newest = new TreeMap<>();
+    commits.forEach(
+        each -> newest.merge(each.partition(), each, (a, b) -> a.index() > b.index() ? a : b));
+    return new RulesAnswer(Optional.empty(), rules, Optional.of(newest.values()), state, warnings);
+  }
+
+  @Route(
+      value = "DELETE flows",
+      notes =
+          "Deletes the rules in the body, which must all exist, or all rules of an owner that"
+              + " this replica knows.")
+  @Description("Deletes flow rules from one or more switches")
+  RulesAnswer removeFlows(
+      @Description("Owner of the rules.") @Bounds(min = 1, max = Json.MAX_OWNER)
+          Optional<String> owner,
+      @Description("Rules.") @Bounds(min = 1, max = MAX_RULES)
+          Optional<OneOrMany<FlowKeySent>> body) {
+    if (owner.isPresent() == body.isPresent()) {
+      throw owner.isPresent()
+          ? Problem.badRequest("owner", "already selects the rules; send no body")
+          : Problem.badRequest("body", "is missing; send the rules, or name their owner");
+    }
+    List<FlowKey> keys =
+        body.map(sent -> resolve(Optional.empty(), sent.all(), FlowKeySent::on))
+            .orElseGet(() -> keysOf(owner.get()));
+    return remove(Optional.empty(), keys);
+  }
+
+  private List<FlowKey> keysOf(String owner) {
+    return backend.devices(Optional.empty()).stream()
+        .flatMap(device -> backend.view().flows(device).stream())
+        .filter(entry -> entry.rule().owner().equals(owner))
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+        .map(entry -> entry.rule().key())
+        .toList();
+  }
+
+  @Route(
+      value = "DELETE devices/{device}/flows",
+      notes = "Deletes the rules in the body or the one in the query; they must all exist.")
+  @Description("Deletes flow rules from a switch")
+  RulesAnswer removeFlowsOfDevice(
+      DatapathId device,
+      @Description("Table of the rule.") @Bounds(max = 254) Optional<Integer> table,
+      @Description("Priority of the rule.") @Bounds(max = 0xffff) Optional<Integer> priority,
+      @Description("Match of the rule, for example in_port=1; by default a match for all packets.")
+          Optional<Match> match,
+      @Description("Rules.") @Bounds(min = 1, max = MAX_RULES)
+          Optional<OneOrMany<FlowKeySent>> body) {
+    if (priority.isPresent() && body.isPresent()) {
+      throw Problem.badRequest("priority", "identifies the rule already; send no body");
+    } else if (priority.isPresent()) {
+      FlowKey key = new FlowKey(device, table.orElse(0), priority.get(), match.orElse(Match.ANY));
+      return remove(Optional.of(device), List.of(key));
+    } else if (table.isPresent() || match.isPresent() || body.isEmpty()) {
+      throw Problem.badRequest("priority", "is missing; it identifies the rule");
+    }
+    return remove(
+        Optional.of(device), resolve(Optional.of(device), body.get().all(), FlowKeySent::on));
+  }
+
+  private RulesAnswer remove(Optional<DatapathId> device, List<FlowKey> keys) {
+    keys.stream()
+        .filter(key -> backend.view().flow(key).isEmpty())
+        .map(FlowKey::device)
+        .distinct()
+        .forEach(backend::catchUp);
+    for (FlowKey key : keys) {
+      if (backend.view().flow(key).isEmpty()) {
+        throw Problem.notFound(
+            "switch %s has no rule with table %d, priority %d and match '%s'"
+                .formatted(key.device(), key.table(), key.priority(), MatchText.text(key.match())));
+      }
+    }
+    List<Receipt> commits = backend.commitAll(NetworkCommands.removeFlows(keys));
+    return answer(device, keys.size(), commits, Optional.empty(), List.of());
+  }
+}

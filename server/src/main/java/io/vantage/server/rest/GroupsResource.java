@@ -1,0 +1,133 @@
+package io.vantage.server.rest;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Group;
+import io.vantage.model.GroupEntry;
+import io.vantage.model.PortNumbers;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.Receipt;
+import io.vantage.server.openapi.Bounds;
+import io.vantage.server.openapi.Default;
+import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Header;
+import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Sent;
+import io.vantage.server.openapi.Tagged;
+import java.util.List;
+import java.util.Optional;
+
+@Description("Groups of switches.")
+record GroupsResource(ApiContext backend) {
+  private static final String ONE = "devices/{device}/groups/{group}";
+  private static final long MAX_ID = 0xffff_ff00L;
+
+  @Description("A group and its state on the switch.")
+  record GroupAnswer(
+      DatapathId device,
+      @Description("Group ID.") long id,
+      @JsonUnwrapped GroupSent group,
+      @JsonUnwrapped Json.ProgressAnswer progress) {
+    static GroupAnswer of(GroupEntry entry) {
+      Group group = entry.group();
+      List<BucketSent> buckets = group.buckets().stream().map(BucketSent::of).toList();
+      return new GroupAnswer(
+          group.device(),
+          Integer.toUnsignedLong(group.id()),
+          new GroupSent(group.type(), buckets, group.owner()),
+          Json.ProgressAnswer.of(entry));
+    }
+  }
+
+  @Description("A group to install on the switch.")
+  @Sent(
+      answer = GroupAnswer.class,
+      examples =
+          """
+          {"type": "select", "buckets": [{"weight": 1, "actions": ["output:1"]},
+                                         {"weight": 1, "actions": ["output:2"]}]}
+          """)
+  record GroupSent(
+      @Description("Group type, which determines the buckets that packets go to.") Group.Type type,
+      @Description("The buckets.") @Bounds(max = 256) @Default("[]") List<BucketSent> buckets,
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {
+    Group on(DatapathId device, int id) {
+      List<Group.Bucket> all = buckets.stream().map(bucket -> bucket.in(type)).toList();
+      return new Group(device, id, type, all, owner);
+    }
+  }
+
+  @Description("A bucket: a set of actions.")
+  record BucketSent(
+      @Description("Relative share of packets in a group of type select, where it defaults to 1.")
+          @Bounds(max = 0xffff)
+          Optional<Integer> weight,
+      @Description(
+              "Port whose state determines whether the bucket is live in a group of type"
+                  + " fast-failover.")
+          Optional<Json.PortNumber> watchPort,
+      @Description("Actions in order; none drops the packet.") List<Action> actions) {
+    static BucketSent of(Group.Bucket bucket) {
+      Optional<Integer> watched =
+          Optional.of(bucket.watchPort()).filter(port -> port != PortNumbers.ANY);
+      return new BucketSent(
+          Optional.of(bucket.weight()), watched.map(Json.PortNumber::new), bucket.actions());
+    }
+
+    Group.Bucket in(Group.Type type) {
+      return new Group.Bucket(
+          weight.orElse(type == Group.Type.SELECT ? 1 : 0),
+          watchPort.map(Json.PortNumber::number).orElse(PortNumbers.ANY),
+          actions);
+    }
+  }
+
+  @Route({"GET groups", "GET devices/{device}/groups"})
+  @Description("Lists the groups of all switches or one")
+  List<GroupEntry> listGroups(Optional<DatapathId> device, Json.Filter filter) {
+    return backend.devices(device).stream()
+        .flatMap(each -> backend.view().groups(each).stream())
+        .filter(entry -> filter.takes(entry.state(), entry.group().owner()))
+        .toList();
+  }
+
+  @Route("GET " + ONE)
+  @Description("Returns a group")
+  Tagged<GroupEntry> getGroup(
+      DatapathId device, @Description("Group ID.") @Bounds(max = MAX_ID) int group) {
+    GroupEntry entry =
+        Problem.find(
+            "switch " + device + " has no group",
+            Integer.toUnsignedString(group),
+            backend.view().groups(device),
+            each -> Integer.toUnsignedString(each.group().id()));
+    return new Tagged<>(ETag.of(entry.revision()).text(), entry);
+  }
+
+  @Route("PUT " + ONE)
+  @Description("Adds or replaces a group")
+  Json.CheckedReceiptAnswer putGroup(
+      DatapathId device,
+      @Description("Group ID.") @Bounds(max = MAX_ID) int group,
+      @Header("If-Match") Optional<ETag> version,
+      GroupSent body) {
+    Group wanted = body.on(device, group);
+    Receipt commit = backend.commit(version, new NetworkCommand.PutGroup(wanted));
+    return Json.CheckedReceiptAnswer.of(
+        commit, backend.warnings(List.of(commit), missing -> missing.warnings(wanted)));
+  }
+
+  @Route("DELETE " + ONE)
+  @Description("Deletes a group")
+  Receipt removeGroup(
+      DatapathId device,
+      @Description("Group ID.") @Bounds(max = MAX_ID) int group,
+      @Header("If-Match") Optional<ETag> version) {
+    if (backend.view().groups(device).stream().noneMatch(each -> each.group().id() == group)) {
+      backend.catchUp(device);
+    }
+    getGroup(device, group);
+    return backend.commit(version, new NetworkCommand.RemoveGroup(device, group));
+  }
+}

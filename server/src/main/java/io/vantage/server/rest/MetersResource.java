@@ -1,0 +1,102 @@
+package io.vantage.server.rest;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Meter;
+import io.vantage.model.MeterEntry;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.Receipt;
+import io.vantage.server.openapi.Bounds;
+import io.vantage.server.openapi.Default;
+import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Header;
+import io.vantage.server.openapi.Route;
+import io.vantage.server.openapi.Sent;
+import io.vantage.server.openapi.Tagged;
+import java.util.List;
+import java.util.Optional;
+
+@Description("Meters of switches.")
+record MetersResource(ApiContext backend) {
+  private static final String ONE = "devices/{device}/meters/{meter}";
+  private static final long MAX_RATE = 0xffff_ffffL;
+
+  @Description("A meter and its state on the switch.")
+  record MeterAnswer(
+      DatapathId device,
+      @Description("Meter ID.") int id,
+      @JsonUnwrapped MeterSent definition,
+      @JsonUnwrapped Json.ProgressAnswer progress) {
+    static MeterAnswer of(MeterEntry entry) {
+      Meter meter = entry.meter();
+      return new MeterAnswer(
+          meter.device(),
+          meter.id(),
+          new MeterSent(meter.unit(), meter.rate(), meter.burst(), meter.owner()),
+          Json.ProgressAnswer.of(entry));
+    }
+  }
+
+  @Description("A meter to install on the switch.")
+  @Sent(
+      answer = MeterAnswer.class,
+      examples = "{\"unit\": \"kbps\", \"rate\": 1000, \"burst\": 100}")
+  record MeterSent(
+      @Description("Unit of the rate.") Meter.Unit unit,
+      @Description("Rate limit in the unit; packets above it are dropped.")
+          @Bounds(min = 1, max = MAX_RATE)
+          long rate,
+      @Description("Burst size in kilobits or packets; 0 for none.")
+          @Bounds(max = MAX_RATE)
+          @Default("0")
+          long burst,
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {}
+
+  @Route({"GET meters", "GET devices/{device}/meters"})
+  @Description("Lists the meters of all switches or one")
+  List<MeterEntry> listMeters(Optional<DatapathId> device, Json.Filter filter) {
+    return backend.devices(device).stream()
+        .flatMap(each -> backend.view().meters(each).stream())
+        .filter(entry -> filter.takes(entry.state(), entry.meter().owner()))
+        .toList();
+  }
+
+  @Route("GET " + ONE)
+  @Description("Returns a meter")
+  Tagged<MeterEntry> getMeter(
+      DatapathId device,
+      @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter) {
+    MeterEntry entry =
+        Problem.find(
+            "switch " + device + " has no meter",
+            Integer.toString(meter),
+            backend.view().meters(device),
+            each -> Integer.toString(each.meter().id()));
+    return new Tagged<>(ETag.of(entry.revision()).text(), entry);
+  }
+
+  @Route("PUT " + ONE)
+  @Description("Adds or replaces a meter")
+  Json.CheckedReceiptAnswer putMeter(
+      DatapathId device,
+      @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter,
+      @Header("If-Match") Optional<ETag> version,
+      MeterSent body) {
+    Meter wanted = new Meter(device, meter, body.unit, body.rate, body.burst, body.owner);
+    Receipt commit = backend.commit(version, new NetworkCommand.PutMeter(wanted));
+    return Json.CheckedReceiptAnswer.of(commit, List.of());
+  }
+
+  @Route("DELETE " + ONE)
+  @Description("Deletes a meter")
+  Receipt removeMeter(
+      DatapathId device,
+      @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter,
+      @Header("If-Match") Optional<ETag> version) {
+    if (backend.view().meters(device).stream().noneMatch(each -> each.meter().id() == meter)) {
+      backend.catchUp(device);
+    }
+    getMeter(device, meter);
+    return backend.commit(version, new NetworkCommand.RemoveMeter(device, meter));
+  }
+}
