@@ -40,7 +40,6 @@ class IdleTest {
             new Statistics(),
             new Traffic(),
             new Forwarding())) {
-      fabric.confirm();
       fabric.refuse(2, true);
       List<FakeHost> hosts = fabric.ring(3);
       fabric.configure(acl, new Acl.Settings(List.of("deny dst=10.0.0.9"), "all"));

@@ -1,5 +1,7 @@
 package io.vantage.model;
 
+import java.util.Set;
+
 /**
  * A switch as the cluster knows it.
  *
@@ -12,6 +14,8 @@ public record Device(
     SwitchDescription description,
     int tables,
     boolean connected) {
+  private static final Set<String> RESUBMITTING = Set.of("Open vSwitch", "Emulated switch");
+
   public Device withConnected(boolean now) {
     return new Device(id, version, description, tables, now);
   }
@@ -22,6 +26,16 @@ public record Device(
    */
   public boolean hasStages() {
     return version == OpenFlowVersion.OF_1_3 && tables >= Stage.values().length;
+  }
+
+  /**
+   * Returns whether groups and packet-outs can set the metadata of a frame and send it to the first
+   * table again. OpenFlow does not require that; Open vSwitch and the emulated switch can.
+   */
+  public boolean canResubmit() {
+    return hasStages()
+        && tables > Stage.values().length
+        && RESUBMITTING.contains(description.hardware());
   }
 
   /** Returns the table for the rules of a stage. */

@@ -1,11 +1,37 @@
 package io.vantage.model;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** A group (OpenFlow 1.3, section 5.6). Not supported by OpenFlow 1.0. */
 public record Group(DatapathId device, int id, Type type, List<Bucket> buckets, String owner) {
   public Group {
     buckets = List.copyOf(buckets);
+  }
+
+  /**
+   * Returns the buckets that a frame takes: one for its connection, the first live one, or all.
+   *
+   * @param connection a hash of the frame's addresses and ports
+   */
+  public List<Bucket> bucketsFor(int connection, IntPredicate isLive) {
+    return switch (type) {
+      case ALL, INDIRECT -> buckets;
+      case SELECT -> byWeight(connection);
+      case FAST_FAILOVER ->
+          buckets.stream().filter(each -> isLive.test(each.watchPort)).limit(1).toList();
+    };
+  }
+
+  private List<Bucket> byWeight(int hash) {
+    int point = Math.floorMod(hash, Math.max(1, buckets.stream().mapToInt(Bucket::weight).sum()));
+    for (Bucket bucket : buckets) {
+      point -= bucket.weight;
+      if (point < 0) {
+        return List.of(bucket);
+      }
+    }
+    return List.of();
   }
 
   /** How the switch selects buckets, in the order of their numbers in OpenFlow. */

@@ -38,6 +38,19 @@ public record Match(List<MatchField> fields) {
     return new Match(List.of(fields));
   }
 
+  /** Returns this match with further conditions, on fields that it does not have yet. */
+  public Match and(MatchField... more) {
+    List<MatchField> all = new ArrayList<>(fields);
+    all.addAll(List.of(more));
+    return new Match(all);
+  }
+
+  /** Returns whether a packet can meet both matches. */
+  public boolean overlaps(Match other) {
+    return fields.stream()
+        .allMatch(mine -> other.get(mine.field()).map(mine::overlaps).orElse(true));
+  }
+
   /** Returns the condition on a field, if there is one. */
   public Optional<MatchField> get(Field field) {
     return fields.stream().filter(each -> each.field() == field).findFirst();

@@ -85,6 +85,12 @@ public record MatchField(Field field, long high, long value, long highMask, long
     return mask == -1 && (highMask == 0 || highMask == -1);
   }
 
+  /** Returns whether a value can meet this condition and another one on the same field. */
+  boolean overlaps(MatchField other) {
+    return ((value ^ other.value) & mask & other.mask) == 0
+        && ((high ^ other.high) & highMask & other.highMask) == 0;
+  }
+
   /** Returns whether no bit matters; a {@link Match} omits such a field. */
   boolean matchesAnything() {
     return highMask == 0 && mask == beyond(field);

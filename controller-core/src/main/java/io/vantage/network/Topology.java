@@ -67,6 +67,11 @@ public record Topology(
     return ((HostTable) hosts).byAddress.get().get(address);
   }
 
+  /** Returns the hosts that have this MAC address, in any VLAN. */
+  public List<Host> hostsWith(MacAddress mac) {
+    return ((HostTable) hosts).byMac.get().get(mac);
+  }
+
   /** Returns the hosts that are known at this port. */
   public List<Host> hostsAt(ConnectPoint port) {
     return ((HostTable) hosts).byPlace.get().get(port);
@@ -105,6 +110,8 @@ public record Topology(
     private final ImmutableList<Host> sorted;
     private final Supplier<ListMultimap<InetAddress, Host>> byAddress =
         Suppliers.memoize(this::indexAddresses);
+    private final Supplier<ListMultimap<MacAddress, Host>> byMac =
+        Suppliers.memoize(() -> Multimaps.index(this, Host::mac));
     private final Supplier<ListMultimap<ConnectPoint, Host>> byPlace =
         Suppliers.memoize(() -> Multimaps.index(this, Host::location));
 

@@ -1,5 +1,7 @@
 package io.vantage.northbound;
 
+import java.util.Optional;
+
 /**
  * A network application. An instance runs on every replica; packets go to the one on the replica
  * that leads the switch they came from.
@@ -25,6 +27,14 @@ public interface App {
    */
   default boolean takesAllPackets() {
     return false;
+  }
+
+  /**
+   * Returns the defaults that {@link #start} gives to {@link AppContext#configure}, if any. With
+   * them, the settings of a built-in app can be shown and checked while it is stopped.
+   */
+  default Optional<Record> defaultSettings() {
+    return Optional.empty();
   }
 
   /** Registers handlers; called once, before the first packet. */

@@ -26,10 +26,20 @@ public interface PacketInterceptor {
   /**
    * Called before a frame is sent out of ports of a switch.
    *
-   * @param actions what an app wants to do with the frame, mostly outputs
+   * @param actions what an app wants to do with the frame: mostly outputs, or their {@link
+   *     io.vantage.network.Egress} groups
    * @return the actions to apply instead; an empty list drops the frame
    */
   default List<Action> leaving(DatapathId device, byte[] frame, List<Action> actions) {
     return actions;
+  }
+
+  /**
+   * Called for a frame that is sent out of ports of a switch.
+   *
+   * @return actions that send copies and leave the frame as it was; no interceptor changes them
+   */
+  default List<Action> copies(DatapathId device, byte[] frame) {
+    return List.of();
   }
 }

@@ -31,11 +31,6 @@ final class AppSettings<C extends Record> implements NetworkListener {
     this.current = defaults;
   }
 
-  /** Reads settings without applying them; see {@link AppSettingsReader#read}. */
-  C read(String text) {
-    return app.dispatcher.settings.read(text, defaults);
-  }
-
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
     boolean ours =
@@ -61,7 +56,8 @@ final class AppSettings<C extends Record> implements NetworkListener {
     readable = false;
     try {
       Map<String, String> stored = app.dispatcher.view.configuration();
-      current = read(stored.getOrDefault(Apps.settingsKey(app.name), "{}"));
+      String text = stored.getOrDefault(Apps.settingsKey(app.name), "{}");
+      current = app.dispatcher.settings.read(text, defaults);
       readable = true;
     } finally {
       onChange.accept(current);

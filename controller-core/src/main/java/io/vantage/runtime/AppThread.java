@@ -60,7 +60,7 @@ final class AppThread {
 
   private final Semaphore tasks = new Semaphore(MAX_TASKS);
   private volatile long busySinceNanos = IDLE;
-  private volatile long threadId = -1;
+  private volatile long threadId;
 
   /** A packet that waits for the app since this time on the thread's clock. */
   record Waiting(PacketIn packet, SwitchHandle from, long sinceNanos) {}
@@ -87,7 +87,7 @@ final class AppThread {
 
   /** Returns the bytes that the thread has allocated since its start; 0 if unknown. */
   long allocatedBytes() {
-    return threadId >= 0
+    return threadId > 0
             && ManagementFactory.getThreadMXBean()
                 instanceof com.sun.management.ThreadMXBean threads
             && threads.isThreadAllocatedMemorySupported()

@@ -166,20 +166,6 @@ public final class Apps implements AutoCloseable {
     return runtime(name).flatMap(app -> app.context.settings).map(found -> found.defaults);
   }
 
-  /**
-   * Reads settings for a running app, without applying them.
-   *
-   * @throws IllegalArgumentException naming the key and the rule, or if the app has no settings
-   */
-  public Record readSettings(String name, String text) {
-    return runtime(name)
-        .orElseThrow(() -> new IllegalArgumentException("app " + name + " does not run here"))
-        .context
-        .settings
-        .orElseThrow(() -> new IllegalArgumentException("app " + name + " has no settings"))
-        .read(text);
-  }
-
   private Optional<AppRuntime> runtime(String name) {
     return running.stream().filter(app -> app.name.equals(name)).findFirst();
   }

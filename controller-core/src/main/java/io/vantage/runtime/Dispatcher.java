@@ -6,7 +6,9 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.network.Egress;
 import io.vantage.network.Network;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.PacketInterceptor;
@@ -89,12 +91,20 @@ public final class Dispatcher implements AutoCloseable {
         LOG.error("{}", e.getMessage(), e);
       }
     }
+    view.subscribe((partition, index, event) -> followEgress(event));
     router.start();
     probes.start();
     every(RETRY_MILLIS, "place packets that wait", router::retry);
     every(RETRY_MILLIS, "watch the memory", this::watchMemory);
     every(LET_GO_MILLIS, "let go of packets", apps::letGo);
     every(WATCH_MILLIS, "look after hosts", watch::tick);
+  }
+
+  private void followEgress(NetworkEvent event) {
+    if (event instanceof NetworkEvent.PartitionRestored) {
+      router.switches.values().forEach(SwitchHandle::egressChanged);
+    }
+    Egress.changedBy(event).map(router.switches::get).ifPresent(SwitchHandle::egressChanged);
   }
 
   private void every(long millis, String what, Runnable code) {
@@ -136,6 +146,7 @@ public final class Dispatcher implements AutoCloseable {
     if (before != null) {
       before.retire();
     }
+    now.egressChanged();
     router.retry();
   }
 

@@ -3,6 +3,7 @@ package io.vantage.runtime;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
@@ -11,10 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** The interceptors that apps have registered, in that order. Thread-safe. */
 final class PacketInterceptors {
+  private static final Action RESUBMIT = new Action.Output(PortNumbers.TABLE);
+
   private final List<PacketInterceptor> all = new CopyOnWriteArrayList<>();
   private final WarningLimiter failures =
       new WarningLimiter(
@@ -43,13 +47,20 @@ final class PacketInterceptors {
   /** Returns the actions to apply; empty if an interceptor failed, so that nothing may pass. */
   Optional<List<Action>> leaving(DatapathId device, byte[] frame, List<Action> actions) {
     List<Action> allowed = actions;
-    for (PacketInterceptor interceptor : all) {
-      try {
+    try {
+      for (PacketInterceptor interceptor : all) {
         allowed = interceptor.leaving(device, frame, allowed);
-      } catch (RuntimeException e) {
-        failures.warn("an interceptor failed on a frame that was to leave", e);
-        return Optional.empty();
       }
+      for (PacketInterceptor interceptor : all) {
+        List<Action> copies = interceptor.copies(device, frame);
+        // A frame that is sent to the tables is copied there.
+        if (!copies.isEmpty() && !allowed.isEmpty() && !allowed.contains(RESUBMIT)) {
+          allowed = Stream.concat(copies.stream(), allowed.stream()).toList();
+        }
+      }
+    } catch (RuntimeException e) {
+      failures.warn("an interceptor failed on a frame that was to leave", e);
+      return Optional.empty();
     }
     return Optional.of(allowed);
   }

@@ -11,6 +11,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.network.Egress;
 import io.vantage.northbound.Switch;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -43,8 +44,8 @@ final class SwitchHandle implements Switch {
 
   private static final int CONFIRMED_TOGETHER = 50;
 
-  /** In one message; each takes 16 bytes or more. */
-  private static final int MOST_ACTIONS = 2_000;
+  /** In one message. Open vSwitch drops a frame after 4,096 tables, and an egress takes up to 4. */
+  private static final int MOST_ACTIONS = 500;
 
   final SwitchChannel channel;
   final PortLists ports;
@@ -54,6 +55,8 @@ final class SwitchHandle implements Switch {
   private final AtomicReference<Long> retiredAt = new AtomicReference<>();
   private final AtomicInteger unconfirmed = new AtomicInteger();
   private final AtomicBoolean clearing = new AtomicBoolean();
+  private final AtomicBoolean egressChanged = new AtomicBoolean();
+  private volatile Egress egress = Egress.NONE;
 
   SwitchHandle(Dispatcher dispatcher, SwitchChannel channel, Leadership confirmed) {
     this.dispatcher = dispatcher;
@@ -74,6 +77,28 @@ final class SwitchHandle implements Switch {
    */
   boolean acts() {
     return retiredAt.get() == null && log.leadsIn(term);
+  }
+
+  /** Takes note that the egress of the switch may have changed; thread-safe. */
+  void egressChanged() {
+    if (!egressChanged.getAndSet(true)) {
+      onEventLoop(this::egress);
+    }
+  }
+
+  /** Ephemeral rules cannot be rewritten for another egress, so they go. */
+  private Egress egress() {
+    if (egressChanged.get()) {
+      synchronized (egressChanged) {
+        Egress before = egress;
+        egressChanged.set(false);
+        egress = Egress.of(dispatcher.view, id());
+        if (!egress.equals(before)) {
+          removeEphemeral(0, 0);
+        }
+      }
+    }
+    return egress;
   }
 
   /** Ends this handle permanently. */
@@ -111,7 +136,8 @@ final class SwitchHandle implements Switch {
   }
 
   private boolean packetOut(int buffer, int inPort, byte[] frame, List<Action> actions) {
-    Optional<List<Action>> checked = dispatcher.interceptors.leaving(id(), frame, actions);
+    Optional<List<Action>> checked =
+        dispatcher.interceptors.leaving(id(), frame, egress().apply(actions));
     List<Action> allowed = checked.orElse(List.of());
     if (!acts()) {
       return false;
@@ -132,7 +158,9 @@ final class SwitchHandle implements Switch {
     for (List<Action> part : Lists.partition(actions, MOST_ACTIONS)) {
       List<Action> all = ImmutableList.<Action>builder().addAll(changes).addAll(part).build();
       sent &= channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, all, frame));
-      part.stream().filter(action -> !(action instanceof Action.Output)).forEach(changes::add);
+      part.stream()
+          .filter(action -> !(action instanceof Action.Output || action instanceof Action.ToGroup))
+          .forEach(changes::add);
     }
     return sent;
   }
@@ -147,7 +175,7 @@ final class SwitchHandle implements Switch {
     if (!acts() || unconfirmed.get() >= MOST_UNCONFIRMED) {
       return false;
     }
-    FlowMod add = new FlowMod(FlowMod.Command.ADD, Cookies.ephemeral(rule), false);
+    FlowMod add = new FlowMod(FlowMod.Command.ADD, Cookies.ephemeral(egress().apply(rule)), false);
     if (unconfirmed.incrementAndGet() % CONFIRMED_TOGETHER > 0) {
       return channel.send(add);
     }

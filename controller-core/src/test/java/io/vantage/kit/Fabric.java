@@ -14,6 +14,7 @@ import io.vantage.model.PortCounters;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
+import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.TestNetwork;
@@ -101,10 +102,13 @@ public final class Fabric implements AutoCloseable {
         .view()
         .subscribe(
             (partition, index, event) -> {
+              Egress.changedBy(event).ifPresent(id -> execute(() -> programming.followEgress(id)));
               if (event instanceof NetworkEvent.FlowChanged flow) {
                 execute(() -> programming.follow(flow));
               } else if (event instanceof NetworkEvent.GroupChanged group) {
                 execute(() -> programming.follow(group));
+              } else if (event instanceof NetworkEvent.MeterChanged meter) {
+                execute(() -> programming.follow(meter));
               }
             });
     dispatcher.start(List.of(apps));
@@ -122,9 +126,11 @@ public final class Fabric implements AutoCloseable {
     dispatcher.apps().stop(app.name());
   }
 
-  /** Has switches confirm, from here on, the rules and groups that they are given. */
-  public void confirm() {
-    programming.confirm();
+  /**
+   * Has switches confirm the rules, groups and meters that they get, as they do at first, or not.
+   */
+  public void confirm(boolean answering) {
+    programming.confirm(answering);
   }
 
   /** Has a switch refuse rules, or take them again. */
@@ -157,7 +163,7 @@ public final class Fabric implements AutoCloseable {
     switches.put(id, device);
     network.apply(
         new NetworkCommand.AssignSwitch(id, PartitionId.data(1 + (int) (number % PARTITIONS))),
-        new NetworkCommand.ConnectDevice(device.description(), device.ports()));
+        new NetworkCommand.ConnectDevice(device.description(), device.initialPorts()));
     master(number);
   }
 

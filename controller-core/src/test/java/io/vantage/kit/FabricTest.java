@@ -133,8 +133,7 @@ class FabricTest {
       delimiter = '|',
       value = {
         "normal | the test kit has no port 'normal'",
-        "local  | the test kit has no port 'local'",
-        "table  | only a packet-out may send to 'table'"
+        "local  | the test kit has no port 'local'"
       })
   void shouldEndATestThatNeedsWhatItCannotDo(String port, String reason) {
     fabric.addSwitch(1, 2);
@@ -148,7 +147,6 @@ class FabricTest {
   @Test
   void shouldReportRulesThatASwitchCannotHave() {
     fabric.addSwitch(1, 2, OpenFlowVersion.OF_1_0);
-    fabric.confirm();
 
     install(new Action.ToGroup(5));
 

@@ -7,13 +7,17 @@ import io.vantage.model.Device;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
+import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.Pipeline;
 import io.vantage.network.TestNetwork;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -37,7 +41,7 @@ import java.util.stream.IntStream;
  * though they are not among its rules. It counts bytes at its ports. Meters and queues do not
  * limit.
  */
-final class FakeSwitch implements SwitchChannel {
+final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   /** Of a packet that no rule sent. */
   static final long NO_COOKIE = -1;
 
@@ -70,7 +74,7 @@ final class FakeSwitch implements SwitchChannel {
   }
 
   /** As they are at first, all up. */
-  List<Port> ports() {
+  List<Port> initialPorts() {
     return portNumbers().mapToObj(port -> TestNetwork.port(id, port, true)).toList();
   }
 
@@ -134,45 +138,65 @@ final class FakeSwitch implements SwitchChannel {
   /** A frame came in by a port. */
   void receive(int port, byte[] frame) {
     count(port, frame.length, 0);
-    new PipelineRun(this, port, frame).throughTables();
+    new Pipeline(this, port, frame).run();
   }
 
-  /** The rule of a table that a packet meets, which counts it. */
-  Optional<FlowRule> meet(int number, PacketFields packet) {
-    return table.meet(number, packet);
+  /** Counts the packet at the rule that it meets. */
+  @Override
+  public Optional<FlowRule> lookup(int number, PacketFields packet) {
+    return table.meet(number, packet).or(() -> Optional.of(baseRule(number, packet)));
   }
 
-  int lastTable() {
-    return description().table(Stage.FORWARDING);
+  /**
+   * Passes a frame on, after the segments without a priority tag, and at last to the controller.
+   */
+  private FlowRule baseRule(int number, PacketFields packet) {
+    FlowRule.Builder rule = FlowRule.on(id).table(number).priority(0);
+    int last = description().table(Stage.FORWARDING);
+    if (number >= last) {
+      return number == last ? rule.output(PortNumbers.CONTROLLER).build() : rule.build();
+    }
+    if (number == Stage.SEGMENTS.ordinal() && packet.meets(MatchField.PRIORITY_TAGGED)) {
+      rule.actions(new Action.PopVlan());
+    }
+    return rule.gotoTable(number + 1).build();
   }
 
-  Group group(int number) {
-    return Optional.ofNullable(groups.get(number))
-        .orElseThrow(() -> new AssertionError("switch " + id + " has no group " + number));
+  /** One bucket for each connection, the first that is live in a fast-failover group, or all. */
+  @Override
+  public List<Group.Bucket> buckets(int number, byte[] frame) {
+    Group group =
+        Optional.ofNullable(groups.get(number))
+            .orElseThrow(() -> new AssertionError("switch " + id + " has no group " + number));
+    return group.bucketsFor(
+        EthernetFrame.parse(frame).orElseThrow().payload().hashCode(),
+        port -> fabric.isLive(new ConnectPoint(id, port)));
   }
 
-  boolean isLive(int port) {
-    return fabric.isLive(new ConnectPoint(id, port));
+  @Override
+  public Collection<Integer> ports() {
+    return portNumbers().boxed().toList();
   }
 
-  void emit(int port, byte[] frame) {
+  @Override
+  public void transmit(int port, byte[] frame) {
+    if (!PortNumbers.isOrdinary(port)) {
+      throw new AssertionError("the test kit has no port '" + PortNumbers.text(port) + "'");
+    }
     count(port, 0, frame.length);
     fabric.emit(id, port, frame);
   }
 
-  /** OpenFlow 1.0 tells neither the table nor the cookie. */
-  void toController(int inPort, int reason, int number, long cookie, byte[] frame) {
-    boolean old = version == OpenFlowVersion.OF_1_0;
+  /** OpenFlow 1.0 tells no cookie. */
+  @Override
+  public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
+    long cookie =
+        rule.filter(any -> version != OpenFlowVersion.OF_1_0)
+            .map(met -> Cookies.owners(met.cookie()))
+            .orElse(NO_COOKIE);
+    int number = rule.map(FlowRule::table).orElse(0);
     fabric.packetIn(
-        this,
-        new PacketIn(
-            id,
-            inPort,
-            PacketIn.NO_BUFFER,
-            reason,
-            old ? 0 : number,
-            old ? NO_COOKIE : Cookies.owners(cookie),
-            frame));
+        this, new PacketIn(id, inPort, PacketIn.NO_BUFFER, reason, number, cookie, frame));
   }
 
   @Override
@@ -180,7 +204,7 @@ final class FakeSwitch implements SwitchChannel {
     fabric.execute(
         () -> {
           if (message instanceof PacketOut out) {
-            new PipelineRun(this, out.inPort(), out.data()).apply(out.actions());
+            new Pipeline(this, out.inPort(), out.data()).apply(out.actions());
           } else if (message instanceof FlowMod mod) {
             program(mod.rule(), mod.command() == FlowMod.Command.ADD);
           } else if (message instanceof ClearCookies clear) {

@@ -111,7 +111,7 @@ final class FlowTable {
     Optional<Entry> met =
         entries.values().stream()
             .filter(entry -> entry.rule.table() == number)
-            .filter(entry -> Matching.meets(packet, entry.rule.match()))
+            .filter(entry -> packet.meets(entry.rule.match()))
             .max(Comparator.comparingInt(entry -> entry.rule.priority()));
     met.ifPresent(
         entry -> {

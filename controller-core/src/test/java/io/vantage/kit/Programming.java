@@ -6,13 +6,18 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
+import io.vantage.model.MeterEntry;
+import io.vantage.network.Egress;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
 import io.vantage.network.NetworkCommand.ReportGroups;
+import io.vantage.network.NetworkCommand.ReportMeters;
 import io.vantage.network.NetworkEvent;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -25,16 +30,17 @@ final class Programming {
   private final Network network;
   private final Function<DatapathId, FakeSwitch> switches;
   private final Set<DatapathId> refusing = new HashSet<>();
-  private boolean confirming;
+  private final Map<DatapathId, Egress> egresses = new HashMap<>();
+  private boolean confirming = true;
 
   Programming(Network network, Function<DatapathId, FakeSwitch> switches) {
     this.network = network;
     this.switches = switches;
   }
 
-  /** Switches answer from here on. */
-  void confirm() {
-    confirming = true;
+  /** Switches answer from here on, or do not. */
+  void confirm(boolean answering) {
+    confirming = answering;
   }
 
   /** A switch refuses rules, or takes them again. */
@@ -43,6 +49,36 @@ final class Programming {
       refusing.add(device);
     } else {
       refusing.remove(device);
+    }
+  }
+
+  /** Rewrites rules and groups for another egress. */
+  void followEgress(DatapathId id) {
+    Egress before = egress(id);
+    Egress now = Egress.of(network.view(), id);
+    egresses.put(id, now);
+    FakeSwitch device = switches.apply(id);
+    for (FlowEntry entry : network.view().flows(id)) {
+      FlowRule rule = now.apply(entry.rule());
+      if (entry.state() != FlowState.PENDING_REMOVE && !rule.equals(before.apply(entry.rule()))) {
+        device.program(rule, true);
+      }
+    }
+    for (GroupEntry entry : network.view().groups(id)) {
+      device.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE);
+    }
+  }
+
+  private Egress egress(DatapathId id) {
+    return egresses.getOrDefault(id, Egress.NONE);
+  }
+
+  void follow(NetworkEvent.MeterChanged changed) {
+    MeterEntry entry = changed.entry();
+    if (confirming && changed.change() == NetworkEvent.Change.PUT) {
+      report(entry.meter().id(), entry.revision(), entry.state(), Optional.empty())
+          .ifPresent(
+              each -> network.submit(new ReportMeters(entry.meter().device(), List.of(each))));
     }
   }
 
@@ -55,7 +91,7 @@ final class Programming {
     boolean put = flow.change() == NetworkEvent.Change.PUT;
     if (!put || entry.state() != FlowState.ADDED) {
       boolean wanted = put && entry.state() == FlowState.PENDING_ADD && refusal.isEmpty();
-      device.program(rule, wanted);
+      device.program(egress(rule.device()).apply(rule), wanted);
     }
     if (confirming && put) {
       report(rule.key(), entry.revision(), entry.state(), refusal)
@@ -81,7 +117,7 @@ final class Programming {
     Group group = entry.group();
     boolean wanted =
         changed.change() == NetworkEvent.Change.PUT && entry.state() != FlowState.PENDING_REMOVE;
-    switches.apply(group.device()).program(group, wanted);
+    switches.apply(group.device()).program(egress(group.device()).apply(group), wanted);
     if (confirming && changed.change() == NetworkEvent.Change.PUT) {
       report(group.id(), entry.revision(), entry.state(), Optional.empty())
           .ifPresent(each -> network.submit(new ReportGroups(group.device(), List.of(each))));

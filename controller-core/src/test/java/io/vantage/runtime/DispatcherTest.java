@@ -206,10 +206,10 @@ class DispatcherTest {
   }
 
   @Test
-  void shouldSplitAMessageThatNamesMoreThanAFewThousandPorts() {
+  void shouldSplitAMessageThatNamesMoreThanAFewHundredPorts() {
     dispatcher.mastered(channel.channel(), network.leadership(device));
     List<Action> actions = new ArrayList<>();
-    IntStream.rangeClosed(1, 3_000).forEach(port -> actions.add(new Action.Output(port)));
+    IntStream.rangeClosed(1, 800).forEach(port -> actions.add(new Action.Output(port)));
     actions.add(new Action.PopVlan());
     actions.add(new Action.Output(5_000));
 
@@ -221,7 +221,7 @@ class DispatcherTest {
             .filter(PacketOut.class::isInstance)
             .map(PacketOut.class::cast)
             .toList();
-    assertThat(sent).extracting(each -> each.actions().size()).containsExactly(2_000, 1_002);
+    assertThat(sent).extracting(each -> each.actions().size()).containsExactly(500, 302);
     assertThat(sent.stream().flatMap(each -> each.actions().stream()))
         .containsExactlyElementsOf(actions);
   }

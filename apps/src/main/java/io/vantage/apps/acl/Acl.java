@@ -3,35 +3,39 @@ package io.vantage.apps.acl;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.fragments.FragmentRules;
 import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.Findings;
+import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.model.Device;
-import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
-import java.util.ArrayList;
-import java.util.HashSet;
+import io.vantage.northbound.CheckedSettings;
+import io.vantage.northbound.CheckedSettings.Finding;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Drops IP traffic on the switches according to an ordered list of rules. The first matching rule
  * decides; traffic that matches none passes, and so does everything that is not IP, such as ARP.
  * Denied packets reach no controller: the first stage of the switch drops them.
  *
- * <p>A switch with a single table cannot continue after an allow. There, only the denials before
- * the first allow are in force; the switch rejects that allow, which shows as failed.
+ * <p>A switch with a single table cannot continue after an allow. There, allowed packets that a
+ * later denial would drop go through the controller.
  */
 @AutoService(App.class)
 public final class Acl implements App {
-  /** Priority of the first rule: above manually added rules, below those that catch probes. */
-  static final int FIRST_PRIORITY = 30_000;
-
+  private static final String NAME = "acl";
   private static final int MAX_RULES = 1000;
   private static final String EDGE = "edge";
   private static final String ALL = "all";
@@ -42,21 +46,46 @@ public final class Acl implements App {
    * @param rules in order, such as {@code deny src=10.0.0.1 dst=10.0.1.0/24 proto=tcp dport=80}
    * @param switches {@code edge} for switches with ports to hosts, or {@code all}
    */
-  public record Settings(List<String> rules, String switches) {
+  public record Settings(List<String> rules, String switches) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of(), EDGE);
 
     public Settings {
-      PolicyLine.each("rules", rules, MAX_RULES, AccessRule::parse);
+      var unused = parse(rules);
       checkArgument(
           EDGE.equals(switches) || ALL.equals(switches),
           "switches: must be edge or all, not %s",
           switches);
       rules = List.copyOf(rules);
     }
+
+    private static List<AccessRule> parse(List<String> rules) {
+      return PolicyLine.each("rules", rules, MAX_RULES, AccessRule::parse);
+    }
+
+    @Override
+    public List<Finding> check(NetworkView network) {
+      if (rules.isEmpty()) {
+        return List.of();
+      }
+      Findings findings = new Findings(network, "rules");
+      findings.eachLine(
+          rules,
+          AccessRule::parse,
+          rule -> findings.checkHosts(rule.traffic, "the line covers only that address"));
+      if (parse(rules).stream().dropWhile(rule -> !rule.allow).anyMatch(rule -> !rule.allow)) {
+        findings.checkSwitches(
+            device -> !device.hasStages(),
+            "allowed packets that a later deny matches go through the controller, which is slow");
+      }
+      findings.checkSwitches(
+          device -> device.version() == OpenFlowVersion.OF_1_0,
+          "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
+      return findings.andRefusalsOf(NAME);
+    }
   }
 
-  /** Allows or denies the traffic of some matches. */
-  private record AccessRule(boolean allow, List<Match> matches) {
+  /** Allows or denies some traffic. */
+  private record AccessRule(boolean allow, TrafficSelector traffic, long cookie) {
     /**
      * Parses {@code allow} or {@code deny} and a traffic selector, in any order.
      *
@@ -65,52 +94,93 @@ public final class Acl implements App {
     static AccessRule parse(String text) {
       PolicyLine line = PolicyLine.parse(text, TrafficSelector.KEYS);
       String word = String.join(" ", line.words());
+      List<String> words = List.of("allow", "deny");
       checkArgument(
-          word.equals("allow") || word.equals("deny"), "must say allow or deny, not '%s'", word);
-      return new AccessRule(word.equals("allow"), TrafficSelector.of(line).matches());
+          words.contains(word),
+          "must say allow or deny, not '%s'%s",
+          word,
+          PolicyLine.hint(word, words));
+      TrafficSelector traffic = TrafficSelector.of(line);
+      return new AccessRule(
+          word.equals("allow"), traffic, RuleList.cookie(word + traffic.identity()));
+    }
+
+    /** OpenFlow 1.0 cannot look into IPv6 packets, so it errs on the side of dropping them. */
+    List<Match> matches(Device device, NamedHosts hosts) {
+      List<Match> matches = traffic.matches(hosts, allow);
+      if (device.version() != OpenFlowVersion.OF_1_0) {
+        return matches;
+      }
+      return matches.stream()
+          .filter(match -> !allow || visible(match).equals(match))
+          .map(AccessRule::visible)
+          .distinct()
+          .toList();
+    }
+
+    private static Match visible(Match match) {
+      return match.fields().contains(MatchField.IPV6)
+          ? new Match(
+              match.fields().stream()
+                  .filter(each -> each.field().protocol().number() == 0)
+                  .toList())
+          : match;
     }
   }
 
   @Override
   public String name() {
-    return "acl";
+    return NAME;
+  }
+
+  @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(Settings.DEFAULT);
   }
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, name());
+    RuleReconciler reconciler = new RuleReconciler(context, NAME);
+    NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
         settings -> {
-          var rules = PolicyLine.each("rules", settings.rules, MAX_RULES, AccessRule::parse);
+          List<AccessRule> rules = Settings.parse(settings.rules);
+          hosts.follow(rules.stream().map(AccessRule::traffic));
           boolean everywhere = settings.switches.equals(ALL);
           // Also where ports are down: rules must be there before the first packet of a host.
           reconciler.want(
               (device, topology) ->
                   everywhere || RuleReconciler.isAtEdge(context, device, topology, port -> true)
-                      ? DesiredRules.of(flows(device, rules))
+                      ? DesiredRules.of(list(device, rules, hosts).rules(context.network()))
                       : DesiredRules.NOTHING);
         });
   }
 
-  private List<FlowRule> flows(Device device, List<AccessRule> rules) {
-    List<FlowRule> flows = new ArrayList<>();
-    FragmentRules fragments = new FragmentRules(device, name());
-    Set<Match> closed = new HashSet<>();
-    int priority = FIRST_PRIORITY;
-    for (AccessRule rule : rules) {
-      for (Match match : rule.matches()) {
-        FlowRule.Builder builder = DesiredRules.rule(device, Stage.ACCESS, priority, match, name());
-        FlowRule flow =
-            (rule.allow() ? builder.gotoTable(device.tableAfter(Stage.ACCESS)) : builder).build();
-        flows.add(flow);
-        fragments.closing(flow).filter(each -> closed.add(each.match())).ifPresent(flows::add);
+  private static RuleList list(Device device, List<AccessRule> rules, NamedHosts hosts) {
+    RuleList list = new RuleList(device, Stage.ACCESS, NAME);
+    List<List<Match>> matches = rules.stream().map(rule -> rule.matches(device, hosts)).toList();
+    for (int at = 0; at < rules.size(); at++) {
+      AccessRule rule = rules.get(at);
+      if (!rule.allow) {
+        list.add(rule.cookie, matches.get(at), drop -> {});
+      } else if (device.hasStages()) {
+        list.add(
+            rule.cookie, matches.get(at), pass -> pass.gotoTable(device.tableAfter(Stage.ACCESS)));
+      } else {
+        List<Match> denied =
+            IntStream.range(at, rules.size())
+                .filter(later -> !rules.get(later).allow)
+                .boxed()
+                .flatMap(later -> matches.get(later).stream())
+                .toList();
+        List<Match> exceptions =
+            matches.get(at).stream()
+                .filter(match -> denied.stream().anyMatch(match::overlaps))
+                .toList();
+        list.add(rule.cookie, exceptions, pass -> pass.output(PortNumbers.CONTROLLER));
       }
-      if (rule.allow() && !device.hasStages()) {
-        return flows;
-      }
-      priority--;
     }
-    return flows;
+    return list;
   }
 }

@@ -3,11 +3,12 @@ package io.vantage.apps.balancer;
 import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleReconciler;
+import io.vantage.apps.policy.SecondPass;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
@@ -21,12 +22,15 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
+import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -44,12 +48,17 @@ import java.util.function.Function;
  * and sends them on their way; from the next switch on, they are forwarded like any others. The
  * host's switch restores the virtual address in the answers.
  *
- * <p>A switch with a single table rejects the rules, which show as failed.
+ * <p>Where the switch can, rewritten packets take a {@link SecondPass} through its tables instead.
  */
 @AutoService(App.class)
 public final class Balancer implements App {
   /** MAC address of all virtual addresses, given to hosts that ask for one. */
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:42");
+
+  private static final String NAME = "balancer";
+
+  /** How long a change of the settings waits for new hosts to answer their first check. */
+  private static final Duration FIRST_CHECK = Duration.ofSeconds(1);
 
   private static final int PRIORITY = 100;
   private static final int MAX_SERVICES = 100;
@@ -61,6 +70,7 @@ public final class Balancer implements App {
   private volatile Checks checks;
   private volatile Neighbours neighbours;
   private volatile long nextCheckNanos;
+  private volatile long changedNanos;
 
   /**
    * The settings.
@@ -70,7 +80,8 @@ public final class Balancer implements App {
    * @param misses number of consecutive unanswered checks after which a host gets no more
    *     connections
    */
-  public record Settings(List<String> services, int checkMillis, int misses) {
+  public record Settings(List<String> services, int checkMillis, int misses)
+      implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of(), 1000, 3);
 
     public Settings {
@@ -79,11 +90,28 @@ public final class Balancer implements App {
       PolicyLine.requireWithin("misses", misses, 1, 100);
       services = List.copyOf(services);
     }
+
+    @Override
+    public List<Finding> check(NetworkView network) {
+      if (services.isEmpty()) {
+        return List.of();
+      }
+      Findings findings = new Findings(network, "services");
+      findings.eachLine(services, Service::parse, service -> service.check(findings));
+      findings.checkSwitches(
+          device -> !device.hasStages(), "hosts there can neither use services nor provide them");
+      return findings.andRefusalsOf(NAME);
+    }
   }
 
   @Override
   public String name() {
-    return "balancer";
+    return NAME;
+  }
+
+  @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(Settings.DEFAULT);
   }
 
   @Override
@@ -99,7 +127,18 @@ public final class Balancer implements App {
           settings = changed;
           nextCheckNanos = given.nanoTime();
           services = PolicyLine.each("services", changed.services, MAX_SERVICES, Service::parse);
+          changedNanos = given.nanoTime();
           reconciler.want(this::desired);
+          given.schedule(FIRST_CHECK, reconciler::request);
+          if (given
+              .leadsCluster()) { // a host that has a virtual address becomes known, and causes a
+            // warning
+            services.forEach(
+                each ->
+                    given.broadcast(
+                        Frames.whoHas(MacAddress.BROADCAST, each.address(), 0),
+                        ConnectPoint.NOWHERE));
+          }
         });
     serving.onChange((server, state) -> reconciler.request());
     given.onPacketIn(this::handle);
@@ -121,25 +160,32 @@ public final class Balancer implements App {
   }
 
   private DesiredRules desired(Device device, Topology topology) {
-    if (!device.connected()) {
-      // No path from a disconnected switch is known, but its present rules may still work.
+    if (!device.hasStages()) {
+      return DesiredRules.NOTHING;
+    }
+    // No path from a disconnected switch is known, but its present rules may still work.
+    if (!device.connected() || awaitsFirstCheck()) {
       return DesiredRules.present(context.network(), device.id(), name());
     }
     boolean edge = RuleReconciler.isAtEdge(context, device, topology, Port::up);
     List<FlowRule> rules = new ArrayList<>();
     List<Group> groups = new ArrayList<>();
+    if (edge && device.canResubmit() && !services.isEmpty()) {
+      rules.addAll(SecondPass.rules(device, NAME));
+    }
     for (Service service : services) {
       Map<Backend, Group.Bucket> ways = new HashMap<>();
       for (Backend backend : service.backends()) {
         Optional<Host> host =
             backend
                 .host(topology)
-                .filter(found -> Neighbours.isReachable(found, topology, context.paths()));
+                .filter(found -> Neighbours.isReachable(found, topology, context.paths()))
+                .filter(found -> topology.table(found.location().device(), Stage.SERVICES) > 0);
         if (host.filter(near -> near.location().device().equals(device.id())).isPresent()) {
           rules.add(answers(service, backend, device));
         }
         host.filter(known -> checks.serves(service, backend))
-            .flatMap(known -> way(device.id(), backend, known))
+            .flatMap(known -> way(device, backend, known))
             .ifPresent(bucket -> ways.put(backend, bucket));
       }
       if (edge) {
@@ -154,21 +200,30 @@ public final class Balancer implements App {
     return new DesiredRules(rules, List.of(), groups);
   }
 
+  /** A service whose hosts are all new would drop what both the old and the new settings serve. */
+  private boolean awaitsFirstCheck() {
+    return context.nanoTime() - changedNanos < FIRST_CHECK.toNanos()
+        && services.stream()
+            .anyMatch(
+                service ->
+                    service.backends().stream().noneMatch(each -> checks.serves(service, each)));
+  }
+
   /** Returns a bucket that sends packets from a switch towards a backend, with its address. */
-  private Optional<Group.Bucket> way(DatapathId from, Backend backend, Host host) {
+  private Optional<Group.Bucket> way(Device from, Backend backend, Host host) {
     return context
         .paths()
-        .toHost(new ConnectPoint(from, 0), host.location())
+        .toHost(new ConnectPoint(from.id(), 0), host.location())
         .map(path -> path.links().isEmpty() ? path.to() : path.links().get(0).from())
         .map(
-            out ->
-                new Group.Bucket(
-                    1,
-                    PortNumbers.ANY,
-                    List.of(
-                        new Action.SetField(Field.ETH_DST.is(host.mac())),
-                        new Action.SetField(Field.IP_DST.is(IpPrefix.of(backend.address()))),
-                        new Action.Output(out.port()))));
+            out -> {
+              List<Action> actions = new ArrayList<>();
+              actions.add(new Action.SetField(Field.ETH_DST.is(host.mac())));
+              actions.add(new Action.SetField(Field.IP_DST.is(IpPrefix.of(backend.address()))));
+              actions.addAll(
+                  from.canResubmit() ? SecondPass.BEGIN : List.of(new Action.Output(out.port())));
+              return new Group.Bucket(1, PortNumbers.ANY, actions);
+            });
   }
 
   private FlowRule requests(Service service, Device device) {

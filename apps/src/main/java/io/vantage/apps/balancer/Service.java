@@ -2,11 +2,16 @@ package io.vantage.apps.balancer;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.apps.policy.Endpoint;
+import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
+import io.vantage.network.Topology;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,6 +31,9 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   /** Group ids of services start here; those of intents are above. */
   private static final int GROUPS = 0x4000_0000;
 
+  /** First byte of the addresses that no single host can have, from here on. */
+  private static final int FIRST_MULTICAST = 224;
+
   Service {
     backends = List.copyOf(backends);
   }
@@ -38,9 +46,14 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   static Service parse(String text) {
     PolicyLine line = PolicyLine.parse(text, Set.of("dst", "proto", "dport", "to")).noWords();
     TrafficSelector traffic = TrafficSelector.of(line);
-    if (traffic.dst().filter(dst -> dst.isV4() && dst.isHost()).isEmpty()) {
+    if (traffic.dst().prefix().filter(dst -> dst.isV4() && dst.isHost()).isEmpty()) {
       throw new IllegalArgumentException("dst must be an IPv4 address");
     }
+    checkArgument(
+        !traffic.protocol().equals(Optional.of(MatchField.ICMPV6)),
+        "proto=icmpv6 is for IPv6 only");
+    int first = traffic.dst().prefix().orElseThrow().address().getAddress()[0] & 0xff;
+    checkArgument(first > 0 && first < FIRST_MULTICAST, "dst must be a unicast address");
     if (traffic.dstPort().equals(Optional.of(Checks.PORT))) {
       throw new IllegalArgumentException("dport must not be " + Checks.PORT + ": checks use it");
     }
@@ -99,7 +112,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   }
 
   InetAddress address() {
-    return traffic.dst().orElseThrow().address();
+    return traffic.dst().prefix().orElseThrow().address();
   }
 
   /**
@@ -115,23 +128,55 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
    * list changes.
    */
   int group() {
-    return GROUPS | (name.hashCode() & (GROUPS - 1));
+    return GROUPS | ((int) RuleList.cookie(name) & (GROUPS - 1));
   }
 
   /** Returns the match for packets from clients. */
   Match requests() {
-    return traffic.matches(MatchField.UNTAGGED).get(0);
+    return traffic.match(
+        true, List.of(MatchField.UNTAGGED, Field.IP_DST.is(IpPrefix.of(address()))));
   }
 
   /** Returns the match for packets from a backend. */
   Match answers(Backend backend) {
+    MatchField from = Field.IP_SRC.is(IpPrefix.of(backend.address()));
     return new TrafficSelector(
-            Optional.of(IpPrefix.of(backend.address())),
-            Optional.empty(),
+            Endpoint.ANY,
+            Endpoint.ANY,
+            false,
             traffic.protocol(),
             traffic.dstPort(),
             Optional.empty())
-        .matches(MatchField.UNTAGGED)
-        .get(0);
+        .match(true, List.of(MatchField.UNTAGGED, from));
+  }
+
+  /** Checks the service against the network. */
+  void check(Findings findings) {
+    Topology topology = findings.topology();
+    topology.hostsWith(address()).stream()
+        .filter(host -> host.vlan() == 0 && topology.isUp(host.location()))
+        .findFirst()
+        .ifPresent(
+            host ->
+                findings.refuse(
+                    "host "
+                        + host.mac()
+                        + " at "
+                        + host.location()
+                        + " has this address, and the service cuts it off"));
+    if (topology.connected().stream()
+        .flatMap(device -> findings.network().groups(device).stream())
+        .anyMatch(entry -> entry.group().id() == group() && entry.group().buckets().isEmpty())) {
+      findings.warn("no backend answers its checks");
+    }
+    for (Backend backend : backends) {
+      if (backend.host(topology).isEmpty()) {
+        String why =
+            topology.hostsWith(backend.address()).isEmpty()
+                ? " has not been found yet"
+                : " is in a segment or VLAN";
+        findings.warn(backend.address().getHostAddress() + why + ", so it gets no connections");
+      }
+    }
   }
 }

@@ -120,6 +120,11 @@ public final class DhcpServer implements App {
   }
 
   @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(DhcpSettings.DEFAULT);
+  }
+
+  @Override
   public void start(AppContext given) {
     context = given;
     leases = new Leases(given.map("leases", Lease::text, Lease::parse), given.clock());

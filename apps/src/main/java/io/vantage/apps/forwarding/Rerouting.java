@@ -217,7 +217,22 @@ public final class Rerouting {
       return rule.table() == topology.table(rule.device(), Stage.FORWARDING)
           && topology.isUp(out)
           && !rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(out.port())))
-          && leadsOn(pair, out);
+          && leadsOn(pair, out)
+          && !isLeftBehind(rule, pair);
+    }
+
+    /** If the sender came back, the rule would hide that from the controller. */
+    private boolean isLeftBehind(FlowRule rule, Pair pair) {
+      return rule.match()
+          .get(Field.IN_PORT)
+          .map(in -> new ConnectPoint(rule.device(), in.number()))
+          .filter(paths::isEdge)
+          .flatMap(
+              in ->
+                  topology
+                      .host(pair.src(), pair.vlan())
+                      .filter(sender -> !sender.location().equals(in)))
+          .isPresent();
     }
 
     /** While the location of the destination is unknown, any link may lead there. */

@@ -1,5 +1,6 @@
 package io.vantage.apps.fragments;
 
+import io.vantage.apps.policy.Label;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;

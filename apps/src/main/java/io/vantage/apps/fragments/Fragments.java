@@ -2,11 +2,15 @@ package io.vantage.apps.fragments;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.FragmentRules;
+import io.vantage.apps.policy.Label;
+import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.model.Action;
 import io.vantage.model.FlowRule;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.Stage;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -17,7 +21,8 @@ import java.util.List;
 /**
  * Makes every rule that matches on ports apply to IP fragments, whoever owns it. Only fragments
  * that such a rule may concern go to the controller. It knows the ports from the first fragment,
- * and returns them to the first table of the switch with a {@link Label}.
+ * and returns them to the first table of the switch with a {@link Label}. Policies add the rules
+ * for this themselves, so that both change together.
  */
 @AutoService(App.class)
 public final class Fragments implements App {
@@ -35,9 +40,10 @@ public final class Fragments implements App {
             (device, topology) -> {
               List<FlowRule> others =
                   DesiredRules.rulesOn(context.network(), device.id())
-                      .filter(rule -> !rule.owner().equals(NAME))
+                      .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
                       .toList();
-              return DesiredRules.of(new FragmentRules(device, NAME).beside(others));
+              return DesiredRules.of(
+                  new FragmentRules(device, Stage.FORWARDING, NAME).beside(others));
             });
     Datagrams datagrams = new Datagrams(context::nanoTime);
     context.guard((packet, from) -> relay(packet, from, datagrams));
@@ -47,6 +53,7 @@ public final class Fragments implements App {
     return event instanceof NetworkEvent.DeviceChanged
         || event instanceof NetworkEvent.PartitionRestored
         || (event instanceof NetworkEvent.FlowChanged changed
+            && !RuleList.isOfLine(changed.entry().rule())
             && FragmentRules.missesFragments(changed.entry().rule().match()));
   }
 

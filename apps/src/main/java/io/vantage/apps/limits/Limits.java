@@ -4,43 +4,50 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.Findings;
+import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
-import io.vantage.model.IpPrefix;
 import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.Port;
 import io.vantage.model.Stage;
-import io.vantage.network.Topology;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
-import io.vantage.path.Paths;
-import java.util.ArrayList;
+import io.vantage.northbound.CheckedSettings;
+import io.vantage.northbound.CheckedSettings.Finding;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.PrimitiveIterator;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Limits the rate of IP traffic, with one meter per limit. The meter of a host is on the switch to
  * which the host is attached, and counts what it sends and receives together. The meter for other
  * traffic is on every switch with ports to hosts, each of which enforces the limit by itself. The
- * first limit in the list that matches a packet applies.
- *
- * <p>A switch with a single table rejects the rules, which show as failed.
+ * first limit in the list that matches a packet applies. A limit keeps its meter as long as it says
+ * the same, wherever it stands in the list. Another rate takes another meter, so that it changes in
+ * step with the other lines.
  */
 @AutoService(App.class)
 public final class Limits implements App {
-  /** Meters from this id on belong to this app. */
+  /** This app takes free meter IDs from here on. */
   static final int FIRST_METER = 60_001;
 
-  /**
-   * Not used by other policies: on a switch with a single table, rules with equal keys would
-   * conflict.
-   */
-  static final int FIRST_PRIORITY = 20_000;
-
+  private static final String NAME = "limits";
   private static final int MAX_LIMITS = 500;
   private static final int MAX_KBPS = 100_000_000;
 
@@ -49,105 +56,141 @@ public final class Limits implements App {
    *
    * @param limits in order, such as {@code host=10.0.0.1 kbps=1000} or {@code proto=udp kbps=500}
    */
-  public record Settings(List<String> limits) {
+  public record Settings(List<String> limits) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of());
 
     public Settings {
-      PolicyLine.each("limits", limits, MAX_LIMITS, Limit::parse);
+      var unused = parse(limits);
       limits = List.copyOf(limits);
+    }
+
+    private static List<Limit> parse(List<String> limits) {
+      return PolicyLine.each("limits", limits, MAX_LIMITS, Limit::parse);
+    }
+
+    @Override
+    public List<Finding> check(NetworkView network) {
+      if (limits.isEmpty()) {
+        return List.of();
+      }
+      Findings findings = new Findings(network, "limits");
+      Set<Long> seen = new HashSet<>();
+      findings.eachLine(
+          limits,
+          Limit::parse,
+          limit -> {
+            findings.checkHosts(
+                limit.traffic,
+                limit.traffic.host().isPresent()
+                    ? "it has no limit"
+                    : "only that address is limited");
+            if (!seen.add(limit.cookie)) {
+              findings.warn("an earlier line selects the same traffic, so this one has no effect");
+            }
+          });
+      findings.checkSwitches(device -> !device.hasStages(), "nothing is limited there");
+      return findings.andRefusalsOf(NAME);
     }
   }
 
   /**
    * A rate limit.
    *
-   * @param host address of the host that it is for; empty if it is for selected traffic
    * @param burstKbits how much may pass at once; 0 lets the switch decide
    */
-  private record Limit(Optional<IpPrefix> host, List<Match> matches, int kbps, int burstKbits) {
+  private record Limit(TrafficSelector traffic, int kbps, int burstKbits, long cookie) {
     /**
      * Parses a line such as {@code host=10.0.0.1 kbps=1000} or {@code dst=10.0.1.0/24 kbps=500}.
      *
      * @throws IllegalArgumentException naming the invalid part
      */
     static Limit parse(String text) {
-      PolicyLine line =
-          PolicyLine.parse(text, TrafficSelector.keysAnd("host", "kbps", "burst")).noWords();
+      PolicyLine line = PolicyLine.parse(text, TrafficSelector.keysAnd("kbps", "burst")).noWords();
       int kbps = line.number("kbps", 1, MAX_KBPS).orElseThrow(PolicyLine.missing("kbps"));
       int burst = line.number("burst", 1, MAX_KBPS).orElse(0);
-      Optional<IpPrefix> host = line.value("host").map(Limit::address);
       checkArgument(
-          host.isPresent() != TrafficSelector.isIn(line),
-          "must have either host or at least one of %s",
+          TrafficSelector.isIn(line),
+          "must have at least one of %s",
           String.join(", ", TrafficSelector.KEYS));
-      List<Match> matches =
-          host.map(Limits::ofHost).orElseGet(() -> TrafficSelector.of(line).matches());
-      return new Limit(host, matches, kbps, burst);
+      TrafficSelector traffic = TrafficSelector.of(line);
+      return new Limit(traffic, kbps, burst, RuleList.cookie(traffic.identity()));
     }
 
-    private static IpPrefix address(String value) {
-      IpPrefix address = IpPrefix.parse(value);
-      checkArgument(address.isHost(), "host must be an address, not the prefix %s", value);
-      return address;
+    Meter meter(Device device, int id) {
+      return new Meter(device.id(), id, Meter.Unit.KBPS, kbps, burstKbits, NAME);
     }
-  }
-
-  static List<Match> ofHost(IpPrefix host) {
-    List<Match> matches = new ArrayList<>();
-    matches.addAll(TrafficSelector.between(Optional.of(host), Optional.empty()).matches());
-    matches.addAll(TrafficSelector.between(Optional.empty(), Optional.of(host)).matches());
-    return matches;
   }
 
   @Override
   public String name() {
-    return "limits";
+    return NAME;
+  }
+
+  @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(Settings.DEFAULT);
   }
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, name());
+    RuleReconciler reconciler = new RuleReconciler(context, NAME);
+    NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
         settings -> {
-          var limits = PolicyLine.each("limits", settings.limits, MAX_LIMITS, Limit::parse);
-          reconciler.want((device, topology) -> desired(context, device, topology, limits));
+          List<Limit> limits = Settings.parse(settings.limits);
+          hosts.follow(limits.stream().map(Limit::traffic));
+          reconciler.want(
+              (device, topology) -> {
+                boolean edge = RuleReconciler.isAtEdge(context, device, topology, Port::up);
+                Predicate<Limit> applies =
+                    limit ->
+                        limit
+                            .traffic
+                            .host()
+                            .map(host -> hosts.switchesOf(host).contains(device.id()))
+                            .orElse(edge);
+                return desired(
+                    context.network(), device, limits.stream().filter(applies).toList(), hosts);
+              });
         });
   }
 
-  private DesiredRules desired(
-      AppContext context, Device device, Topology topology, List<Limit> all) {
-    boolean edge = RuleReconciler.isAtEdge(context, device, topology, Port::up);
-    List<FlowRule> rules = new ArrayList<>();
-    List<Meter> meters = new ArrayList<>();
-    for (int i = 0; i < all.size(); i++) {
-      Limit limit = all.get(i);
-      boolean applies =
-          limit
-              .host()
-              .map(host -> isAttached(host, device, topology, context.paths()))
-              .orElse(edge);
-      if (applies) {
-        int meter = FIRST_METER + i;
-        meters.add(
-            new Meter(
-                device.id(), meter, Meter.Unit.KBPS, limit.kbps(), limit.burstKbits(), name()));
-        for (Match match : limit.matches()) {
-          rules.add(
-              DesiredRules.rule(device, Stage.LIMITS, FIRST_PRIORITY - i, match, name())
-                  .meter(meter)
-                  .gotoTable(device.tableAfter(Stage.LIMITS))
-                  .build());
-        }
+  private static DesiredRules desired(
+      NetworkView view, Device device, List<Limit> limits, NamedHosts hosts) {
+    if (limits.isEmpty() || !device.hasStages()) {
+      return DesiredRules.NOTHING;
+    }
+    DesiredRules before = DesiredRules.present(view, device.id(), NAME);
+    Map<Long, Set<Integer>> used = new HashMap<>();
+    for (FlowRule rule : before.rules()) {
+      rule.meter()
+          .ifPresent(id -> used.computeIfAbsent(rule.cookie(), any -> new TreeSet<>()).add(id));
+    }
+    Set<Meter> present = new HashSet<>(before.meters());
+    Set<Integer> taken =
+        view.meters(device.id()).stream()
+            .map(entry -> entry.meter().id())
+            .collect(Collectors.toSet());
+    PrimitiveIterator.OfInt free =
+        IntStream.iterate(FIRST_METER, id -> id + 1).filter(id -> !taken.contains(id)).iterator();
+    RuleList list = new RuleList(device, Stage.LIMITS, NAME);
+    Map<Long, Meter> meters = new LinkedHashMap<>();
+    for (Limit limit : limits) {
+      List<Match> matches = limit.traffic.matches(hosts, false);
+      if (!matches.isEmpty() && !meters.containsKey(limit.cookie)) {
+        int id =
+            used.getOrDefault(limit.cookie, Set.of()).stream()
+                .filter(known -> present.contains(limit.meter(device, known)))
+                .findFirst()
+                .orElseGet(free::nextInt);
+        meters.put(limit.cookie, limit.meter(device, id));
+        list.add(
+            limit.cookie,
+            matches,
+            rule -> rule.meter(id).gotoTable(device.tableAfter(Stage.LIMITS)));
       }
     }
-    return new DesiredRules(rules, meters, List.of());
-  }
-
-  /** A host behind an unmanaged switch may be attached to several. */
-  private static boolean isAttached(IpPrefix host, Device to, Topology topology, Paths paths) {
-    return topology.hostsWith(host.address()).stream()
-        .flatMap(known -> paths.medium(known.location()).stream())
-        .anyMatch(place -> place.device().equals(to.id()));
+    return new DesiredRules(list.rules(view), List.copyOf(meters.values()), List.of());
   }
 }

@@ -56,6 +56,17 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
             .toList());
   }
 
+  /**
+   * Returns an app's rules, meters and groups on a switch with their states, whatever these are.
+   */
+  static Stream<DesiredEntry> entries(NetworkView view, DatapathId device, String owner) {
+    return Stream.<Stream<? extends DesiredEntry>>of(
+            view.flows(device).stream().filter(entry -> entry.rule().owner().equals(owner)),
+            view.meters(device).stream().filter(entry -> entry.meter().owner().equals(owner)),
+            view.groups(device).stream().filter(entry -> entry.group().owner().equals(owner)))
+        .flatMap(Function.identity());
+  }
+
   /** Returns the rules that anybody has requested on a switch, without those that are to go. */
   public static Stream<FlowRule> rulesOn(NetworkView view, DatapathId device) {
     return requested(view.flows(device), FlowEntry::rule);

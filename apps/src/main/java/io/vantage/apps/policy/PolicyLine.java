@@ -2,7 +2,9 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.model.Nearest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +36,11 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
       String key = equals < 0 ? "" : part.substring(0, equals);
       if (equals < 0) {
         words.add(part);
+      } else if (key.isEmpty()) {
+        throw new IllegalArgumentException("write KEY=VALUE without spaces around the =");
       } else if (!keys.contains(key)) {
         throw new IllegalArgumentException(
-            "unknown key '" + key + "'; keys are " + String.join(", ", new TreeSet<>(keys)));
+            "unknown key '" + key + "'" + Nearest.hint(key, new TreeSet<>(keys)));
       } else if (values.put(key, part.substring(equals + 1)) != null) {
         throw new IllegalArgumentException(key + " is given twice");
       }
@@ -129,6 +133,11 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
   public static void requireWithin(String setting, int value, int min, int max) {
     checkArgument(
         value >= min && value <= max, "%s must be from %s to %s, got %s", setting, min, max, value);
+  }
+
+  /** Returns the end of an error message that suggests a similar word; empty if there is none. */
+  public static String hint(String word, Collection<String> known) {
+    return Nearest.to(word, known).map(near -> "; did you mean " + near + "?").orElse("");
   }
 
   /** What to throw where a key must not be missing. */

@@ -2,7 +2,9 @@ package io.vantage.apps.policy;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
 import io.vantage.model.Device;
+import io.vantage.model.FlowState;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.NetworkEvent;
@@ -11,8 +13,7 @@ import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -22,24 +23,38 @@ import java.util.function.Predicate;
  * know the latest settings. Shortly after each change of settings, switches, ports, links or hosts,
  * it checks whether the desired rules have changed. Periodically it also checks whether they are
  * present, which retries anything that failed. They are desired state, so they outlive the replica
- * that requested them. Runs on the app's thread.
+ * that requested them.
+ *
+ * <p>A switch gets one change at a time: the next waits until it has confirmed the last one, since
+ * the order that makes {@link Changes} safe holds only within one. Runs on the app's thread.
  */
 public final class RuleReconciler {
   private static final Duration SOON = Duration.ofMillis(100);
   private static final Duration OFTEN = Duration.ofSeconds(1);
   private static final Duration NOW_AND_THEN = Duration.ofSeconds(5);
 
+  /** How long this replica may take to show a committed change. */
+  private static final Duration VISIBLE = Duration.ofSeconds(2);
+
+  /** How long a switch may take to confirm a change. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
   private final AppContext context;
   private final String owner;
   private final Wakeup soon;
-  private final Set<DatapathId> underWay = ConcurrentHashMap.newKeySet();
-  private final Map<DatapathId, DesiredRules> asked = new HashMap<>();
-  private volatile BiFunction<Device, Topology, DesiredRules> desiredRules;
+  private final Map<DatapathId, DesiredRules> confirmed = new HashMap<>();
+  private final Map<DatapathId, Request> underWay = new HashMap<>();
+  private volatile Goal goal;
+  private volatile boolean waiting;
   private boolean led;
+
+  private record Goal(BiFunction<Device, Topology, DesiredRules> rules, Runnable reached) {}
+
+  private record Request(DesiredRules rules, CompletableFuture<?> commit, long sinceNanos) {}
 
   /** Begins to keep the rules of an app that depend on its settings and the topology. */
   public RuleReconciler(AppContext context, String owner) {
-    this(context, owner, Wakeup::isOfTopology);
+    this(context, owner, event -> Wakeup.isOfTopology(event) || SecondPass.isOf(event));
   }
 
   /**
@@ -52,11 +67,22 @@ public final class RuleReconciler {
     this.context = context;
     this.owner = owner;
     this.soon = new Wakeup(context, SOON, () -> look(false));
-    this.desiredRules =
-        (device, topology) -> DesiredRules.present(context.network(), device.id(), owner);
-    soon.follow(concerns);
+    this.goal = new Goal(this::present, () -> {});
+    soon.follow(event -> concerns.test(event) || (waiting && isOurs(event)));
     context.every(NOW_AND_THEN, () -> look(true));
     context.every(OFTEN, this::followLeader);
+  }
+
+  private boolean isOurs(NetworkEvent event) {
+    return (event instanceof NetworkEvent.FlowChanged flow
+            && flow.entry().rule().owner().equals(owner))
+        || event instanceof NetworkEvent.GroupChanged
+        || event instanceof NetworkEvent.MeterChanged;
+  }
+
+  /** Returns what the app has requested on a switch so far. */
+  public DesiredRules present(Device device, Topology topology) {
+    return DesiredRules.present(context.network(), device.id(), owner);
   }
 
   /**
@@ -65,15 +91,31 @@ public final class RuleReconciler {
    * @param rules returns what is wanted on a switch; called on the app's thread
    */
   public void want(BiFunction<Device, Topology, DesiredRules> rules) {
-    desiredRules = rules;
+    goal = new Goal(rules, () -> {});
     request();
+  }
+
+  /**
+   * Does the same for one step of a longer change, which begins at once.
+   *
+   * @param reached called on the app's thread whenever all connected switches are found to have
+   *     confirmed these rules, or have had 30 s for that
+   */
+  public void want(BiFunction<Device, Topology, DesiredRules> rules, Runnable reached) {
+    goal = new Goal(rules, reached);
+    look(false);
   }
 
   /** Checks as soon as this replica leads: its predecessor may have missed the latest changes. */
   private void followLeader() {
     boolean leads = context.leadsCluster();
-    if (leads && !led) {
-      look(true);
+    if (leads && (!led || waiting)) {
+      look(false);
+    }
+    if (!leads) {
+      confirmed.clear();
+      underWay.clear();
+      waiting = false;
     }
     led = leads;
   }
@@ -92,33 +134,60 @@ public final class RuleReconciler {
   }
 
   private void keep(boolean thorough) {
+    Goal now = goal;
     Topology topology = context.network().topology();
-    asked.keySet().retainAll(topology.devices().keySet());
+    confirmed.keySet().retainAll(topology.devices().keySet());
+    underWay.keySet().retainAll(topology.devices().keySet());
+    waiting = true; // first, so that no confirmation is missed
+    boolean reached = true;
     for (Device device : topology.devices().values()) {
-      DesiredRules desired = desiredRules.apply(device, topology);
-      if (thorough || !desired.equals(asked.get(device.id()))) {
-        keep(device.id(), desired);
-      }
+      reached &= keep(device, topology, now, thorough) || !device.connected();
+    }
+    waiting = !underWay.isEmpty();
+    if (reached) {
+      now.reached.run();
     }
   }
 
-  private void keep(DatapathId device, DesiredRules desired) {
-    if (underWay.contains(device)) {
-      return;
+  /** Returns whether the switch has what is wanted. */
+  private boolean keep(Device device, Topology topology, Goal now, boolean thorough) {
+    DatapathId id = device.id();
+    if (!confirmed.containsKey(id) && isBusy(device, topology)) {
+      return false;
     }
-    DesiredRules present = DesiredRules.present(context.network(), device, owner);
-    Changes changes = Changes.between(present, desired);
-    asked.put(device, desired);
-    if (!changes.isEmpty()) {
-      underWay.add(device);
-      changes
-          .make(context)
-          .whenComplete(
-              (done, error) -> {
-                underWay.remove(device);
-                request(); // Changes wanted in the meantime had to wait.
-              });
+    underWay.remove(id);
+    DesiredRules desired = now.rules.apply(device, topology);
+    if (thorough || !desired.equals(confirmed.get(id))) {
+      Changes changes = Changes.between(present(device, topology), desired);
+      if (!changes.isEmpty()) {
+        confirmed.remove(id);
+        CompletableFuture<Void> commit = changes.make(context);
+        underWay.put(id, new Request(desired, commit, context.nanoTime()));
+        var unused = commit.whenComplete((done, error) -> request());
+        return false;
+      }
+      confirmed.put(id, desired);
     }
+    return true;
+  }
+
+  /** Returns whether the last change, perhaps that of another replica, is still on its way. */
+  private boolean isBusy(Device device, Topology topology) {
+    DesiredRules present = present(device, topology);
+    Request last =
+        underWay.computeIfAbsent(
+            device.id(),
+            id ->
+                new Request(present, CompletableFuture.completedFuture(true), context.nanoTime()));
+    long age = context.nanoTime() - last.sinceNanos;
+    boolean isHidden = age < VISIBLE.toNanos() && !Changes.between(present, last.rules).isEmpty();
+    boolean isPending =
+        age < PATIENCE.toNanos()
+            && DesiredRules.entries(context.network(), device.id(), owner)
+                .map(DesiredEntry::state)
+                .anyMatch(
+                    state -> state == FlowState.PENDING_ADD || state == FlowState.PENDING_REMOVE);
+    return !last.commit.isDone() || isHidden || isPending;
   }
 
   /**

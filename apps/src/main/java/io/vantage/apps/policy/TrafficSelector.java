@@ -8,33 +8,49 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * IP traffic selected by addresses, protocol and ports; empty fields match anything. A selector
- * without an address covers IPv4 and IPv6, as far as the protocol allows.
+ * IP traffic selected by its ends, protocol and ports; empty fields match anything. It covers IPv4
+ * and IPv6, as far as prefixes and the protocol allow.
  *
+ * @param bothWays whether source and destination may be swapped; the ports are not
  * @param protocol condition on the IP protocol
  */
 public record TrafficSelector(
-    Optional<IpPrefix> src,
-    Optional<IpPrefix> dst,
+    Endpoint src,
+    Endpoint dst,
+    boolean bothWays,
     Optional<MatchField> protocol,
     Optional<Integer> srcPort,
     Optional<Integer> dstPort) {
+
   /** Keys of a {@link PolicyLine} that select traffic, in the order of the alphabet. */
   public static final Set<String> KEYS = keysAnd();
 
   private static final Optional<MatchField> TCP = Optional.of(MatchField.TCP);
+  private static final Map<String, MatchField> PROTOCOLS =
+      Map.of(
+          "icmp",
+          MatchField.ICMP,
+          "tcp",
+          MatchField.TCP,
+          "udp",
+          MatchField.UDP,
+          "icmpv6",
+          MatchField.ICMPV6);
 
   public TrafficSelector {
-    if (src.isPresent() && dst.isPresent() && src.get().isV4() != dst.get().isV4()) {
-      throw new IllegalArgumentException("src and dst must both be IPv4 or both IPv6");
-    }
+    checkArgument(
+        Stream.of(true, false).anyMatch(v4 -> src.admits(v4) && dst.admits(v4)),
+        "src and dst must both be IPv4 or both IPv6");
     boolean ports = srcPort.isPresent() || dstPort.isPresent();
     if (ports && !protocol.equals(TCP) && !protocol.equals(Optional.of(MatchField.UDP))) {
       throw new IllegalArgumentException("sport and dport need proto=tcp or proto=udp");
@@ -46,14 +62,10 @@ public record TrafficSelector(
 
   /** Returns the keys that select traffic, and others. */
   public static SortedSet<String> keysAnd(String... others) {
-    SortedSet<String> keys = new TreeSet<>(List.of("src", "dst", "proto", "sport", "dport"));
+    SortedSet<String> keys =
+        new TreeSet<>(List.of("host", "ip", "src", "dst", "proto", "sport", "dport"));
     keys.addAll(List.of(others));
     return Collections.unmodifiableSortedSet(keys);
-  }
-
-  /** Selects all traffic between some addresses. */
-  public static TrafficSelector between(Optional<IpPrefix> src, Optional<IpPrefix> dst) {
-    return new TrafficSelector(src, dst, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Returns whether a line selects traffic. */
@@ -67,53 +79,83 @@ public record TrafficSelector(
    * @throws IllegalArgumentException naming the key and the rule that it breaks
    */
   public static TrafficSelector of(PolicyLine line) {
+    Optional<Endpoint> host = line.value("host", Endpoint::parse);
+    checkArgument(
+        host.map(Endpoint::isHost).orElse(true),
+        "host must be the IP or MAC address of a host; for a prefix, write ip=");
+    Optional<Endpoint> ip = line.value("ip", text -> Endpoint.of(IpPrefix.parse(text)));
+    Optional<Endpoint> src = line.value("src", Endpoint::parse);
+    Optional<Endpoint> dst = line.value("dst", Endpoint::parse);
+    checkArgument(
+        Stream.of(host, ip, src.or(() -> dst)).filter(Optional::isPresent).count() <= 1,
+        "host and ip stand for either end, so they cannot be combined with each other, src or dst");
     return new TrafficSelector(
-        line.value("src", IpPrefix::parse),
-        line.value("dst", IpPrefix::parse),
+        host.or(() -> ip).or(() -> src).orElse(Endpoint.ANY),
+        dst.orElse(Endpoint.ANY),
+        host.isPresent() || ip.isPresent(),
         line.value("proto").map(TrafficSelector::protocol),
         line.number("sport", 0, 0xffff),
         line.number("dport", 0, 0xffff));
   }
 
-  private static MatchField protocol(String value) {
-    String rule = "proto must be tcp, udp, icmp, icmpv6 or a number from 0 to 255, not " + value;
-    return switch (value) {
-      case "icmp" -> MatchField.ICMP;
-      case "tcp" -> MatchField.TCP;
-      case "udp" -> MatchField.UDP;
-      case "icmpv6" -> MatchField.ICMPV6;
-      default -> Field.IP_PROTO.is(PolicyLine.number(value, 0, 255, rule));
-    };
+  /**
+   * Parses the name or number of an IP protocol.
+   *
+   * @throws IllegalArgumentException if it is none
+   */
+  public static MatchField protocol(String value) {
+    String rule =
+        "proto must be tcp, udp, icmp, icmpv6 or a number from 0 to 255, not "
+            + value
+            + PolicyLine.hint(value, PROTOCOLS.keySet());
+    return PROTOCOLS.containsKey(value)
+        ? PROTOCOLS.get(value)
+        : Field.IP_PROTO.is(PolicyLine.number(value, 0, 255, rule));
   }
 
-  /** Returns the address families of packets that can have all of this. */
-  private static List<MatchField> families(
-      Optional<IpPrefix> src, Optional<IpPrefix> dst, Optional<MatchField> protocol) {
-    Optional<Boolean> isV4 = src.or(() -> dst).map(IpPrefix::isV4);
-    List<MatchField> families = new ArrayList<>();
-    if (isV4.orElse(true) && !protocol.equals(Optional.of(MatchField.ICMPV6))) {
-      families.add(MatchField.IPV4);
-    }
-    if (!isV4.orElse(false) && !protocol.equals(Optional.of(MatchField.ICMP))) {
-      families.add(MatchField.IPV6);
-    }
-    return families;
+  /** Returns the address families of packets that can have all of this: true for IPv4. */
+  private static List<Boolean> families(Endpoint src, Endpoint dst, Optional<MatchField> protocol) {
+    return Stream.of(true, false)
+        .filter(v4 -> src.admits(v4) && dst.admits(v4))
+        .filter(v4 -> !protocol.equals(Optional.of(v4 ? MatchField.ICMPV6 : MatchField.ICMP)))
+        .toList();
+  }
+
+  /** Returns the host that the key {@code host} names. */
+  public Optional<Endpoint> host() {
+    return Optional.of(src).filter(end -> bothWays && end.isHost());
+  }
+
+  /** Returns a text that is the same for equal selectors only, in every process. */
+  public String identity() {
+    return List.of(src, src.isHost(), dst, dst.isHost(), bothWays, protocol, srcPort, dstPort)
+        .toString();
   }
 
   /**
-   * Returns the matches for this traffic, one per address family.
+   * Returns the matches for this traffic, with the hosts as they are known now.
    *
-   * @param more further conditions
+   * @param exactly whether to match too little rather than too much, as an allow must
    */
-  public List<Match> matches(MatchField... more) {
-    return families(src, dst, protocol).stream().map(family -> match(family, more)).toList();
+  public List<Match> matches(NamedHosts hosts, boolean exactly) {
+    Set<Match> matches = new LinkedHashSet<>();
+    for (List<Endpoint> ends :
+        bothWays ? List.of(List.of(src, dst), List.of(dst, src)) : List.of(List.of(src, dst))) {
+      for (boolean v4 : families(src, dst, protocol)) {
+        for (var from : ends.get(0).conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, exactly)) {
+          for (var to : ends.get(1).conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, exactly)) {
+            matches.add(match(v4, Stream.concat(from.stream(), to.stream()).toList()));
+          }
+        }
+      }
+    }
+    return List.copyOf(matches);
   }
 
-  private Match match(MatchField family, MatchField... more) {
-    List<MatchField> fields = new ArrayList<>(List.of(more));
-    fields.add(family);
-    src.map(Field.IP_SRC::is).ifPresent(fields::add);
-    dst.map(Field.IP_DST::is).ifPresent(fields::add);
+  /** Returns the match for the protocol and ports of this traffic between other ends. */
+  public Match match(boolean v4, List<MatchField> ends) {
+    List<MatchField> fields = new ArrayList<>(ends);
+    fields.add(v4 ? MatchField.IPV4 : MatchField.IPV6);
     protocol.ifPresent(fields::add);
     boolean tcp = protocol.equals(TCP);
     srcPort.ifPresent(port -> fields.add(tcp ? Field.TCP_SRC.is(port) : Field.UDP_SRC.is(port)));

@@ -1,6 +1,8 @@
 /**
- * Shared by the apps that want rules on switches: the difference between what they have requested
- * and what they want ({@link io.vantage.apps.policy.Changes}), its reconciler for rules that depend
- * on settings ({@link io.vantage.apps.policy.RuleReconciler}), and settings written as lines.
+ * Shared by the apps that want rules on switches: settings written as lines, the traffic and hosts
+ * that they select, the rules for an ordered list of them ({@link
+ * io.vantage.apps.policy.RuleList}), the difference between what is requested and what is wanted
+ * ({@link io.vantage.apps.policy.Changes}), and its reconciler ({@link
+ * io.vantage.apps.policy.RuleReconciler}).
  */
 package io.vantage.apps.policy;

@@ -4,35 +4,40 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** The members of each segment. Derived from the settings, so it is the same on all replicas. */
-final class Membership {
-  static final Membership NONE = new Membership(Map.of(), Map.of());
-
+/**
+ * The VLAN of everything that belongs to a segment. All else is in VLAN 0. Immutable.
+ *
+ * @param ports VLAN of the untagged frames at a port
+ * @param hosts VLAN of the untagged frames of a host, at any port
+ */
+record Membership(
+    SortedMap<ConnectPoint, Integer> ports,
+    SortedMap<MacAddress, Integer> hosts,
+    SortedSet<Trunk> trunks) {
+  static final Membership NONE = empty();
   private static final int MAX_SEGMENTS = 500;
 
-  private final Map<Integer, Segment> byVlan;
+  /** A port that carries a VLAN with its tag. */
+  record Trunk(ConnectPoint port, int vlan) {}
 
-  /** Names of segments by what belongs to only one of them: ports, hosts and the like. */
-  private final Map<Object, String> owners;
-
-  /** How a frame leaves by a port without a link. */
-  enum Exit {
-    AS_IT_IS,
-    UNTAGGED,
-    /** The frame does not leave. */
-    CLOSED
-  }
-
-  private Membership(Map<Integer, Segment> byVlan, Map<Object, String> owners) {
-    this.byVlan = byVlan;
-    this.owners = owners;
+  /** Returns a membership to fill. */
+  static Membership empty() {
+    return new Membership(
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeSet<>(Comparator.comparing(Trunk::port).thenComparing(Trunk::vlan)));
   }
 
   /**
@@ -42,15 +47,16 @@ final class Membership {
    */
   static Membership parse(List<String> lines) {
     Map<Object, String> owners = new HashMap<>();
-    List<Segment> segments =
+    Membership all = empty();
+    for (Segment segment :
         PolicyLine.each(
-            "segments", lines, MAX_SEGMENTS, line -> claim(Segment.parse(line), owners));
-    Map<Integer, Segment> byVlan = new HashMap<>();
-    for (Segment segment : segments) {
+            "segments", lines, MAX_SEGMENTS, line -> claim(Segment.parse(line), owners))) {
       int vlan = segment.vlan() == 0 ? freeVlan(segment.name(), owners) : segment.vlan();
-      byVlan.put(vlan, segment.withVlan(vlan));
+      segment.ports().forEach(port -> all.ports.put(port, vlan));
+      segment.hosts().forEach(host -> all.hosts.put(host, vlan));
+      segment.trunks().forEach(port -> all.trunks.add(new Trunk(port, vlan)));
     }
-    return new Membership(byVlan, owners);
+    return all;
   }
 
   private static Segment claim(Segment segment, Map<Object, String> owners) {
@@ -80,56 +86,56 @@ final class Membership {
     return vlan;
   }
 
-  Collection<Segment> segments() {
-    return byVlan.values();
+  /** Returns the VLANs of all segments. */
+  SortedSet<Integer> vlans() {
+    SortedSet<Integer> vlans = new TreeSet<>(ports.values());
+    vlans.addAll(hosts.values());
+    trunks.forEach(trunk -> vlans.add(trunk.vlan));
+    return vlans;
   }
 
-  boolean isOfSegment(int vlan) {
-    return byVlan.containsKey(vlan);
+  /** Returns the VLAN that untagged frames get at a port, unless their sender has its own. */
+  int vlanOf(ConnectPoint port) {
+    return ports.getOrDefault(port, 0);
   }
 
-  /** Returns the VLAN that untagged frames of a host get at a port; 0 outside all segments. */
+  /** Returns the VLAN that untagged frames of a host get at a port. */
   int vlanOf(MacAddress host, ConnectPoint port) {
-    String owner = owners.getOrDefault(host, owners.get(port));
-    return byVlan.values().stream()
-        .filter(segment -> segment.name().equals(owner))
-        .mapToInt(Segment::vlan)
-        .findFirst()
-        .orElse(0);
+    return hosts.getOrDefault(host, vlanOf(port));
   }
 
-  /**
-   * Returns how a frame leaves by a port without a link.
-   *
-   * @param vlan VLAN of the frame inside the network; 0 if it has none
-   * @param to a host there, or a multicast address
-   */
-  Exit exit(ConnectPoint port, int vlan, MacAddress to) {
-    Segment segment = byVlan.get(vlan);
-    if (segment == null) {
-      boolean toMember = vlan == 0 && owners.containsKey(to);
-      return toMember || owners.containsKey(port) ? Exit.CLOSED : Exit.AS_IT_IS;
+  /** Returns this membership with further trunks. */
+  Membership and(Stream<Trunk> more) {
+    SortedSet<Trunk> all = new TreeSet<>(trunks);
+    more.forEach(all::add);
+    return new Membership(ports, hosts, all);
+  }
+
+  /** Returns a line of words such as {@code p10=1/3}: kind, VLAN and member. */
+  String text() {
+    List<String> words = new ArrayList<>();
+    ports.forEach((port, vlan) -> words.add("p" + vlan + "=" + text(port)));
+    hosts.forEach((host, vlan) -> words.add("h" + vlan + "=" + host));
+    trunks.forEach(trunk -> words.add("t" + trunk.vlan + "=" + text(trunk.port)));
+    return String.join(" ", words);
+  }
+
+  private static String text(ConnectPoint port) {
+    return "0x" + Long.toHexString(port.device().value()) + "/" + port.port();
+  }
+
+  /** Reads the result of {@link #text}. */
+  static Membership read(String text) {
+    Membership all = empty();
+    for (String word : text.isEmpty() ? List.<String>of() : List.of(text.split(" "))) {
+      int vlan = Integer.parseInt(word.substring(1, word.indexOf('=')));
+      String member = word.substring(word.indexOf('=') + 1);
+      switch (word.charAt(0)) {
+        case 'p' -> all.ports.put(Segment.port(member), vlan);
+        case 'h' -> all.hosts.put(MacAddress.parse(member), vlan);
+        default -> all.trunks.add(new Trunk(Segment.port(member), vlan));
+      }
     }
-    if (segment.trunks().contains(port)) {
-      return Exit.AS_IT_IS;
-    }
-    String owner = owners.getOrDefault(to, owners.get(port));
-    return segment.name().equals(owner) ? Exit.UNTAGGED : Exit.CLOSED;
-  }
-
-  /** Returns the same for a multicast frame: it leaves if any host known there may have it. */
-  Exit exit(ConnectPoint port, int vlan, List<Host> known) {
-    return known.stream()
-        .map(host -> exit(port, vlan, host.mac()))
-        .min(Exit::compareTo)
-        .orElseGet(() -> exit(port, vlan, MacAddress.BROADCAST));
-  }
-
-  /**
-   * Returns how frames of the host's VLAN leave to it; closed if the host has changed its segment
-   * since.
-   */
-  Exit exit(Host host) {
-    return exit(host.location(), host.vlan(), host.mac());
+    return all;
   }
 }

@@ -2,14 +2,20 @@ package io.vantage.apps.segments;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A group of hosts that reach each other and no others.
@@ -62,7 +68,7 @@ record Segment(
     return line.value(key, all).orElse(Set.of());
   }
 
-  private static ConnectPoint port(String text) {
+  static ConnectPoint port(String text) {
     int slash = text.indexOf('/');
     String number = text.substring(slash + 1);
     checkArgument(
@@ -79,7 +85,36 @@ record Segment(
     return host;
   }
 
-  Segment withVlan(int chosen) {
-    return new Segment(name, chosen, ports, trunks, hosts);
+  /** Checks the segment against the network. */
+  void check(Findings findings) {
+    Set<DatapathId> devices = new HashSet<>();
+    for (ConnectPoint port :
+        new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
+      devices.add(port.device());
+      findings.hasPort(port);
+      findings
+          .linkOf(port)
+          .ifPresent(
+              far ->
+                  findings.warn(
+                      "port "
+                          + port
+                          + " has a link to "
+                          + far
+                          + "; links carry all segments, so it is no member"));
+    }
+    SortedSet<MacAddress> unknown = new TreeSet<>(hosts);
+    for (Host host : findings.topology().hosts()) {
+      if (unknown.remove(host.mac())) {
+        devices.add(host.location().device());
+      }
+    }
+    unknown.forEach(
+        host ->
+            findings.warn(
+                "host " + host + " is not known; it gets no frames until it has sent one"));
+    findings.checkSwitches(
+        device -> !device.canResubmit() && devices.contains(device.id()),
+        "the segment's ports and hosts there are cut off");
   }
 }

@@ -1,126 +1,248 @@
 package io.vantage.apps.segments;
 
 import io.vantage.apps.policy.DesiredRules;
-import io.vantage.apps.segments.Membership.Exit;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.model.Group;
 import io.vantage.model.Host;
-import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
+import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.network.Egress;
+import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
-import java.util.ArrayList;
+import io.vantage.path.Paths;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The rules of all segments on one switch. In the segments stage, frames that come in at the edge
- * get the VLAN of their segment, and those with a VLAN that is not theirs are dropped. In the
- * forwarding stage, with priority over all apps that forward, frames to a host at one of the
- * switch's ports lose the tag and leave; those of another VLAN are dropped.
+ * get the VLAN of their segment, and those with a VLAN that is not theirs are dropped. The {@link
+ * Egress} table lets frames out only where their VLAN belongs, and removes the tag there. A switch
+ * that cannot have that table only drops: the frames of members, and all with their tags.
  */
-record SegmentRules(Device device, String owner) {
+final class SegmentRules {
+  // Priorities in the segments stage, above a base.
+  private static final int UNCLAIMED = 0;
+  private static final int FOREIGN_TAG = 1;
+  private static final int CLOSED_PORT = 2;
+  private static final int MEMBER_PORT = 3;
+  private static final int MEMBER_HOST = 4;
+  private static final int FROM_LINK = 5;
+
+  /** Above the rules of others, as far as possible. */
+  private static final int BASE = 65_530;
+
+  /** Above the access list, below the rules that catch probes. */
+  private static final int BASE_IN_SINGLE_TABLE = 35_000;
+
+  // Priorities in the egress table.
+  private static final int OUTSIDE = 1;
+  private static final int RESERVED = 2;
+  private static final int TO_PORT = 3;
+  private static final int OTHERS_TO_HOST = 4;
+  private static final int TO_HOST = 5;
+  private static final int AS_IT_IS = 6;
+  private static final int FIRST_TO_HOST = 7;
+
+  private static final int TAG = 0x8100;
+
+  private final Device device;
+  private final Phase phase;
+  private final Set<FlowRule> rules = new LinkedHashSet<>();
+
+  SegmentRules(Device device, Phase phase) {
+    this.device = device;
+    this.phase = phase;
+  }
+
   /**
-   * Not used by other policies: on a switch with a single table, rules with equal keys would
-   * conflict.
+   * Returns all desired rules and groups. They come in three steps, each once the switch has
+   * confirmed the last: the egress table, the groups that lead there, and the rules that tag. Until
+   * then, members are cut off.
    */
-  static final int FOREIGN_TAG = 25_000;
-
-  static final int CLOSED_PORT = 25_001;
-  static final int MEMBER_PORT = 25_002;
-  static final int MEMBER_HOST = 25_003;
-  static final int LINK = 25_004;
-  static final int OTHERS_TO_HOST = 25_005;
-  static final int TO_HOST = 25_006;
-  static final int FIRST_TO_HOST = 25_007;
-
-  static final int TAG = 0x8100;
-
-  /** Returns all desired rules. */
-  List<FlowRule> all(Membership membership, Topology topology) {
-    List<FlowRule> rules = new ArrayList<>();
-    if (membership.segments().isEmpty()) {
-      return rules;
+  DesiredRules all(NetworkView view, Topology topology, Paths paths) {
+    List<ConnectPoint> ports =
+        topology.portsOf(device.id()).stream().map(Port::connectPoint).toList();
+    phase.reserved().forEach(vlan -> add(sorting(FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
+    if (Egress.of(view, device.id()).ports().isEmpty()) {
+      cutOff(paths);
+    } else {
+      ports.stream()
+          .filter(port -> !paths.isEdge(port))
+          .forEach(link -> goOn(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
+      sort();
     }
-    for (Link link : topology.links()) {
-      if (isHere(link.to())) {
-        rules.add(goOn(LINK, List.of(), Field.IN_PORT.is(link.to().port())));
+    if (!device.canResubmit()) {
+      return DesiredRules.of(List.copyOf(rules));
+    }
+    enterEgress();
+    for (ConnectPoint port : ports) {
+      if (paths.isEdge(port)) {
+        deliver(port, topology.hostsAt(port));
+      } else {
+        add(egress(AS_IT_IS, port).output(port.port()));
       }
     }
-    membership.segments().forEach(segment -> sort(segment, rules));
-    deliver(membership, topology.hosts(), rules);
-    return rules;
+    boolean isEntered =
+        view.flow(Egress.entry(device.id()))
+            .filter(rule -> rule.state() == FlowState.ADDED)
+            .isPresent();
+    List<Group> groups =
+        ports.stream()
+            .filter(any -> isEntered)
+            .map(port -> Egress.group(device.id(), port.port(), Segments.NAME))
+            .toList();
+    return new DesiredRules(List.copyOf(rules), List.of(), groups);
   }
 
-  private void sort(Segment segment, List<FlowRule> rules) {
-    MatchField vlan = Field.VLAN_VID.is(segment.vlan());
-    for (var host : segment.hosts()) {
-      tag(MEMBER_HOST, Field.ETH_SRC.is(host), vlan, rules);
+  private void cutOff(Paths paths) {
+    for (MacAddress host : phase.sending().hosts().keySet()) {
+      add(sorting(MEMBER_HOST, Field.ETH_SRC.is(host)));
+      add(sorting(MEMBER_HOST, Field.ETH_DST.is(host)));
     }
-    for (ConnectPoint port : segment.ports()) {
-      if (isHere(port)) {
-        tag(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan, rules);
-        rules.add(rule(Stage.SEGMENTS, CLOSED_PORT, Field.IN_PORT.is(port.port())).build());
+    phase.sending().ports().keySet().stream()
+        .filter(port -> isHere(port) && paths.isEdge(port))
+        .forEach(port -> add(sorting(CLOSED_PORT, Field.IN_PORT.is(port.port()))));
+  }
+
+  private void sort() {
+    Membership members = phase.sending();
+    members.hosts().forEach((host, vlan) -> tag(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
+    members
+        .ports()
+        .forEach(
+            (port, vlan) -> {
+              if (isHere(port)) {
+                tag(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
+                add(sorting(CLOSED_PORT, Field.IN_PORT.is(port.port())));
+              }
+            });
+    members.trunks().stream()
+        .filter(trunk -> isHere(trunk.port()))
+        .forEach(
+            trunk ->
+                goOn(
+                    MEMBER_PORT,
+                    List.of(),
+                    Field.IN_PORT.is(trunk.port().port()),
+                    Field.VLAN_VID.is(trunk.vlan())));
+  }
+
+  private void tag(int priority, MatchField member, int vlan) {
+    Action set = new Action.SetField(Field.VLAN_VID.is(vlan));
+    goOn(priority, List.of(new Action.PushVlan(TAG), set), member, MatchField.UNTAGGED);
+    goOn(priority, List.of(set), member, MatchField.PRIORITY_TAGGED);
+  }
+
+  /**
+   * A frame that is to leave passes the segments stage again, since a rule in an early table may
+   * have sent it out before. If it has a tag by now, that must be one that its sender may have.
+   */
+  private void enterEgress() {
+    int table = Egress.tableOf(device);
+    int top = Egress.entry(device.id()).priority();
+    add(rule(Stage.ACCESS, top, Egress.LEAVING).gotoTable(device.table(Stage.SEGMENTS)));
+    for (Membership members : List.of(phase.sending(), phase.other())) {
+      members.hosts().forEach((host, vlan) -> mayLeave(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
+      members.ports().forEach(this::mayLeave);
+      members.trunks().forEach(trunk -> mayLeave(trunk.port(), trunk.vlan()));
+    }
+    goOn(
+        FROM_LINK,
+        List.of(),
+        Egress.LEAVING,
+        Field.IN_PORT.is(PortNumbers.CONTROLLER),
+        MatchField.TAGGED);
+    goOn(UNCLAIMED, List.of(), Egress.LEAVING);
+    add(rule(Stage.SERVICES, top, Egress.LEAVING).gotoTable(table));
+    phase
+        .reserved()
+        .forEach(vlan -> add(rule(Stage.ACCESS, RESERVED, Field.VLAN_VID.is(vlan)).table(table)));
+    add(rule(Stage.ACCESS, 0).table(table));
+  }
+
+  private void mayLeave(ConnectPoint from, int vlan) {
+    if (isHere(from)) {
+      mayLeave(MEMBER_PORT, Field.IN_PORT.is(from.port()), vlan);
+    }
+  }
+
+  private void mayLeave(int priority, MatchField sender, int vlan) {
+    goOn(priority, List.of(), Egress.LEAVING, sender, Field.VLAN_VID.is(vlan));
+  }
+
+  /** A port gets the VLANs of the hosts that are known there, or else its own. */
+  private void deliver(ConnectPoint port, List<Host> known) {
+    SortedSet<Integer> vlans = known.isEmpty() ? phase.vlansOf(port) : new TreeSet<>();
+    for (MacAddress host : known.stream().map(Host::mac).distinct().toList()) {
+      vlans.addAll(phase.vlansOf(host, port));
+      if (phase.isMember(host)) {
+        phase.vlansOf(host, port).forEach(vlan -> add(toHost(TO_HOST, host, port, vlan)));
+        add(egress(OTHERS_TO_HOST, port, Field.ETH_DST.is(host)));
       }
     }
-    for (ConnectPoint trunk : segment.trunks()) {
-      if (isHere(trunk)) {
-        rules.add(goOn(MEMBER_PORT, List.of(), Field.IN_PORT.is(trunk.port()), vlan));
-      }
+    for (int vlan : vlans) {
+      add(
+          (vlan == 0 ? egress(OUTSIDE, port) : egress(TO_PORT, port, Field.VLAN_VID.is(vlan)))
+              .actions(untagged(port, vlan)));
     }
-    rules.add(rule(Stage.SEGMENTS, FOREIGN_TAG, vlan).build());
+    phase.reserved().stream()
+        .filter(vlan -> phase.isTrunk(port, vlan))
+        .forEach(vlan -> add(egress(AS_IT_IS, port, Field.VLAN_VID.is(vlan)).output(port.port())));
   }
 
-  private void tag(int priority, MatchField member, MatchField vlan, List<FlowRule> rules) {
-    Action set = new Action.SetField(vlan);
-    rules.add(goOn(priority, List.of(new Action.PushVlan(TAG), set), member, MatchField.UNTAGGED));
-    rules.add(goOn(priority, List.of(set), member, MatchField.PRIORITY_TAGGED));
+  /** Returns a rule that lets frames out to a host until the others cover it. */
+  FlowRule.Builder firstTo(Host host) {
+    return toHost(FIRST_TO_HOST, host.mac(), host.location(), host.vlan());
   }
 
-  private void deliver(Membership membership, List<Host> sorted, List<FlowRule> rules) {
-    for (int i = 0; i < sorted.size(); i++) {
-      Host host = sorted.get(i);
-      if (isHere(host.location()) && membership.exit(host) == Exit.UNTAGGED) {
-        rules.add(toHost(host, TO_HOST).build());
-        if (!isSameMac(sorted, i, i - 1) && !isSameMac(sorted, i, i + 1)) {
-          rules.add(rule(Stage.FORWARDING, OTHERS_TO_HOST, Field.ETH_DST.is(host.mac())).build());
-        }
-      }
-    }
+  private FlowRule.Builder toHost(int priority, MacAddress host, ConnectPoint port, int vlan) {
+    return egress(priority, port, Field.ETH_DST.is(host), Field.VLAN_VID.is(vlan))
+        .actions(untagged(port, vlan));
   }
 
-  /** Hosts in several VLANs may share a MAC address, as routers do; the list is sorted by it. */
-  private static boolean isSameMac(List<Host> sorted, int one, int other) {
-    return other >= 0
-        && other < sorted.size()
-        && sorted.get(one).mac().equals(sorted.get(other).mac());
-  }
-
-  /** Returns a rule that removes the tag from frames to a host of a segment. */
-  FlowRule.Builder toHost(Host host, int priority) {
-    return rule(
-            Stage.FORWARDING,
-            priority,
-            Field.VLAN_VID.is(host.vlan()),
-            Field.ETH_DST.is(host.mac()))
-        .actions(new Action.PopVlan(), new Action.Output(host.location().port()));
+  private static List<Action> untagged(ConnectPoint port, int vlan) {
+    Action output = new Action.Output(port.port());
+    return vlan == 0 ? List.of(output) : List.of(new Action.PopVlan(), output);
   }
 
   private boolean isHere(ConnectPoint place) {
     return place.device().equals(device.id());
   }
 
-  private FlowRule goOn(int priority, List<Action> actions, MatchField... match) {
-    return rule(Stage.SEGMENTS, priority, match)
-        .actions(actions)
-        .gotoTable(device.tableAfter(Stage.SEGMENTS))
-        .build();
+  private void goOn(int priority, List<Action> actions, MatchField... match) {
+    add(sorting(priority, match).actions(actions).gotoTable(device.tableAfter(Stage.SEGMENTS)));
+  }
+
+  private FlowRule.Builder sorting(int priority, MatchField... match) {
+    return rule(
+        Stage.SEGMENTS, (device.hasStages() ? BASE : BASE_IN_SINGLE_TABLE) + priority, match);
+  }
+
+  private FlowRule.Builder egress(int priority, ConnectPoint port, MatchField... more) {
+    return FlowRule.on(device.id())
+        .table(Egress.tableOf(device))
+        .priority(priority)
+        .match(Match.of(Egress.leavingBy(port.port())).and(more))
+        .owner(Segments.NAME);
   }
 
   private FlowRule.Builder rule(Stage stage, int priority, MatchField... match) {
-    return DesiredRules.rule(device, stage, priority, Match.of(match), owner);
+    return DesiredRules.rule(device, stage, priority, Match.of(match), Segments.NAME);
+  }
+
+  private void add(FlowRule.Builder rule) {
+    rules.add(rule.build());
   }
 }

@@ -1,62 +1,58 @@
 package io.vantage.apps.segments;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.RuleReconciler;
-import io.vantage.apps.segments.Membership.Exit;
-import io.vantage.model.Action;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
+import io.vantage.apps.policy.Wakeup;
+import io.vantage.apps.segments.RolloutStore.Progress;
 import io.vantage.model.Device;
-import io.vantage.model.Field;
 import io.vantage.model.Host;
-import io.vantage.model.PacketIn;
-import io.vantage.model.PortNumbers;
-import io.vantage.model.packet.EthernetFrame;
+import io.vantage.network.Egress;
+import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.PacketInterceptor;
-import io.vantage.northbound.PortSettings;
-import io.vantage.northbound.Switch;
+import io.vantage.northbound.CheckedSettings;
+import io.vantage.northbound.CheckedSettings.Finding;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Isolates the hosts of different segments from each other. Switches tag frames with the VLAN of
- * their segment where they come in, and remove the tag where they leave, so all other apps see one
- * VLAN per segment and need not know more. Packets that these apps send are adjusted in the same
- * way by the {@link PacketInterceptor}.
- *
- * <p>A switch with a single table rejects the rules, which show as failed; ports of segments are
- * cut off there.
+ * their segment where they come in, and their {@link Egress} removes the tag where they leave, so
+ * all other apps see one VLAN per segment and need not know more. The leader of the cluster takes
+ * the switches from one setting to the next in a {@link Rollout}.
  */
 @AutoService(App.class)
 public final class Segments implements App {
-  /** Ample time for {@link RuleReconciler} to install a host's rule. */
-  private static final int FIRST_SECONDS = 2;
+  public static final String NAME = "segments";
 
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
-  /** Number of sweeps after a change until all hosts are known in their present VLAN only. */
-  private static final int TRANSFERS = 3;
+  /** How long frames of the last phase may be on their way, or in the caches of a switch. */
+  private static final Duration DRAIN = Duration.ofMillis(100);
 
-  private volatile Membership membership = Membership.NONE;
+  private volatile Membership wanted = Membership.NONE;
+  private volatile SegmentGuard guard;
   private volatile AppContext context;
+  private volatile RuleReconciler reconciler;
+  private volatile RolloutStore store;
+
+  // Used on the app's thread only.
+  private CompletableFuture<?> begun = CompletableFuture.completedFuture(true);
+  private long followedVersion;
+  private boolean hasFollowed;
 
   /**
    * The settings.
    *
    * @param segments one per line, such as {@code sales ports=1/1,2/1 vlan=10}
    */
-  public record Settings(List<String> segments) implements PortSettings {
+  public record Settings(List<String> segments) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of());
 
     public Settings {
@@ -65,170 +61,150 @@ public final class Segments implements App {
     }
 
     @Override
-    public Set<ConnectPoint> ports() {
-      return Membership.parse(segments).segments().stream()
-          .flatMap(segment -> Stream.concat(segment.ports().stream(), segment.trunks().stream()))
-          .collect(Collectors.toSet());
+    public List<Finding> check(NetworkView network) {
+      if (segments.isEmpty()) {
+        return List.of();
+      }
+      Findings findings = new Findings(network, "segments");
+      findings.eachLine(segments, Segment::parse, segment -> segment.check(findings));
+      findings.checkSwitches(device -> !device.canResubmit(), "segments do not pass there");
+      return findings.andRefusalsOf(NAME);
     }
+  }
+
+  /** Returns whether the switches are between two settings. */
+  public static boolean isChanging(NetworkView view) {
+    return RolloutStore.isUnderWay(view);
   }
 
   @Override
   public String name() {
-    return "segments";
+    return NAME;
+  }
+
+  @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(Settings.DEFAULT);
   }
 
   @Override
   public void start(AppContext given) {
     context = given;
-    RuleReconciler reconciler = new RuleReconciler(given, name());
+    guard = new SegmentGuard(given);
+    reconciler = new RuleReconciler(given, NAME);
+    Wakeup follow = new Wakeup(given, Duration.ZERO, this::follow);
+    store = new RolloutStore(given);
     given.configure(
         Settings.DEFAULT,
         settings -> {
-          Membership next = Membership.parse(settings.segments);
-          change(next);
-          reconciler.want(
-              (device, topology) ->
-                  DesiredRules.of(new SegmentRules(device, name()).all(next, topology)));
+          wanted = Membership.parse(settings.segments);
+          follow.request();
         });
-    given.every(SWEEP, () -> transfer(host -> membership.exit(host) == Exit.CLOSED));
-    given.guard(new Edge());
+    store.onChange(follow::request);
+    given.every(SWEEP, this::follow);
+    given.guard(guard);
   }
 
-  private void change(Membership next) {
-    Membership before = membership;
-    membership = next;
-    // By the first sweep, no switch uses the VLANs of former segments any more.
-    for (int time = 1; time <= TRANSFERS; time++) {
-      context.schedule(
-          SWEEP.multipliedBy(time),
-          () ->
-              transfer(
-                  host -> before.isOfSegment(host.vlan()) && !membership.isOfSegment(host.vlan())));
+  /** Follows the stored rollout; the leader begins the next one when it is done. */
+  private void follow() {
+    Optional<Progress> stored = store.read();
+    if (stored.isEmpty() && store.exists()) {
+      return;
+    }
+    Membership settled = stored.map(last -> last.rollout().to()).orElse(Membership.NONE);
+    if (stored.map(Progress::isDone).orElse(true)
+        && (!settled.equals(wanted) || wasCleared(settled))) {
+      followedVersion = 0;
+      reconciler.want(reconciler::present);
+      if (context.leadsCluster() && begun.isDone()) {
+        begun = store.begin(plan(stored.isPresent(), settled));
+      }
+      return;
+    }
+    hasFollowed = true;
+    long version = stored.map(Progress::version).orElse(-1L);
+    if (version != followedVersion) {
+      followedVersion = version;
+      Phase now = stored.map(Progress::phase).orElse(guard.phase());
+      boolean isOn =
+          stored.filter(last -> !last.isDone() || !settled.equals(Membership.NONE)).isPresent();
+      guard.enter(now);
+      reconciler.want(
+          (device, topology) -> desired(device, topology, now, isOn),
+          () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
+    }
+    Phase phase = guard.phase();
+    if (context.leadsCluster() && !phase.reserved().isEmpty()) {
+      Topology topology = context.network().topology();
+      topology.hosts().stream()
+          .filter(phase::assigns)
+          .forEach(host -> transfer(host, phase, topology));
     }
   }
 
-  /** Moves hosts, with their addresses, to the VLAN to which they belong now. */
-  private void transfer(Predicate<Host> strayed) {
-    if (context.leadsCluster()) {
-      context.network().topology().hosts().stream().filter(strayed).forEach(this::transfer);
+  /** Returns whether the rules were deleted while the app was stopped. */
+  private boolean wasCleared(Membership settled) {
+    return !hasFollowed
+        && context.leadsCluster()
+        && !settled.equals(Membership.NONE)
+        && !hasRules();
+  }
+
+  private boolean hasRules() {
+    Topology topology = context.network().topology();
+    return topology.devices().values().stream()
+        .anyMatch(device -> !reconciler.present(device, topology).rules().isEmpty());
+  }
+
+  /** Rules that an older release has left are replaced in one step. */
+  private Rollout plan(boolean isKnown, Membership settled) {
+    boolean hasRules = hasRules();
+    return hasRules && !isKnown
+        ? Rollout.steady(wanted)
+        : Rollout.plan(hasRules ? settled : Membership.NONE, wanted, context.network().topology());
+  }
+
+  private void advance(Progress confirmed) {
+    context.schedule(DRAIN, () -> store.advance(confirmed));
+  }
+
+  /** Egress groups go before the rules that they lead to. */
+  private DesiredRules desired(Device device, Topology topology, Phase now, boolean isOn) {
+    NetworkView view = context.network();
+    if (isOn) {
+      return new SegmentRules(device, now).all(view, topology, context.paths());
     }
+    return view.groups(device.id()).stream().anyMatch(entry -> entry.group().owner().equals(NAME))
+        ? DesiredRules.of(reconciler.present(device, topology).rules())
+        : DesiredRules.NOTHING;
   }
 
   /**
-   * Forgets a host in the old VLAN only once its addresses are known in the new one, where a packet
-   * without them may have registered it in the meantime.
+   * Makes a host known, with its addresses, in the VLANs that it receives. Only then is it
+   * forgotten in any other.
    */
-  private void transfer(Host host) {
-    int vlan = membership.vlanOf(host.mac(), host.location());
-    Optional<Host> known = context.network().topology().host(host.mac(), vlan);
-    if (known.isPresent() && known.get().addresses().containsAll(host.addresses())) {
+  private void transfer(Host host, Phase phase, Topology topology) {
+    Set<Integer> vlans = phase.vlansOf(host.mac(), host.location());
+    boolean canTag = topology.devices().get(host.location().device()).canResubmit();
+    boolean isTransferred = true;
+    for (int vlan : vlans) {
+      Optional<Host> known = topology.host(host.mac(), vlan);
+      boolean lacks =
+          known
+              .map(
+                  there ->
+                      there.location().equals(host.location())
+                          && !there.addresses().containsAll(host.addresses()))
+              .orElse(true);
+      if (lacks && (canTag || vlan == 0)) {
+        isTransferred = false;
+        context.learn(
+            new Host(
+                host.mac(), vlan, host.addresses(), host.location(), context.clock().millis()));
+      }
+    }
+    if (isTransferred && !vlans.contains(host.vlan())) {
       context.forget(host);
-    } else {
-      long now = context.clock().millis();
-      context.learn(new Host(host.mac(), vlan, host.addresses(), host.location(), now));
-    }
-  }
-
-  /** Adjusts frames between the apps and hosts. Runs on the event loops of switches. */
-  private final class Edge implements PacketInterceptor {
-    /**
-     * Drops packets from a switch that could not tag them. Lets the first packets to a host of a
-     * segment follow its own first packet at once.
-     */
-    @Override
-    public boolean arriving(PacketIn packet, Switch from) {
-      Membership now = membership;
-      ConnectPoint place = packet.receivedAt();
-      if (packet.cookie() == COOKIE || now.segments().isEmpty() || !context.isEdge(place)) {
-        return false; // packets for interceptors only, such as fragments, are not tagged yet
-      }
-      Optional<Host> sender =
-          EthernetFrame.parse(packet.data())
-              .filter(frame -> !frame.src().isMulticast())
-              .map(frame -> Neighbours.sender(frame, place));
-      boolean closed = sender.filter(host -> now.exit(host) == Exit.CLOSED).isPresent();
-      if (!closed) {
-        sender
-            .filter(host -> now.isOfSegment(host.vlan()))
-            .ifPresent(host -> meet(host, now, from));
-      }
-      return closed;
-    }
-
-    private void meet(Host host, Membership now, Switch at) {
-      Topology topology = context.network().topology();
-      Device device = topology.devices().get(at.id());
-      Optional<Host> known = topology.host(host.mac(), host.vlan());
-      boolean isNew = known.isEmpty() || !known.get().location().equals(host.location());
-      if (isNew && device != null && now.exit(host) == Exit.UNTAGGED) {
-        at.installEphemeral(
-            new SegmentRules(device, name())
-                .toHost(host, SegmentRules.FIRST_TO_HOST)
-                .hardTimeoutSeconds(FIRST_SECONDS)
-                .build());
-      }
-      context.learn(host);
-    }
-
-    @Override
-    public List<Action> leaving(DatapathId device, byte[] bytes, List<Action> actions) {
-      Membership now = membership;
-      return now.segments().isEmpty()
-          ? actions
-          : EthernetFrame.parse(bytes)
-              .map(frame -> leaving(device, frame, actions, now))
-              .orElse(List.of());
-    }
-
-    /** Ports to unmanaged switches come last, behind a change of the source: see PortLists. */
-    private List<Action> leaving(
-        DatapathId device, EthernetFrame frame, List<Action> actions, Membership now) {
-      int change = 0;
-      while (change < actions.size() && actions.get(change) instanceof Action.Output) {
-        change++;
-      }
-      List<Action> first = allowed(device, frame, actions.subList(0, change), now);
-      List<Action> rest = allowed(device, frame, actions.subList(change, actions.size()), now);
-      List<Action> all = new ArrayList<>(first);
-      if (rest.stream().anyMatch(Action.Output.class::isInstance)) {
-        if (first.contains(new Action.PopVlan())) {
-          all.add(new Action.PushVlan(SegmentRules.TAG));
-          all.add(new Action.SetField(Field.VLAN_VID.is(frame.vlan())));
-        }
-        all.addAll(rest);
-      }
-      return all;
-    }
-
-    private List<Action> allowed(
-        DatapathId device, EthernetFrame frame, List<Action> actions, Membership now) {
-      List<Action> allowed = new ArrayList<>();
-      List<Action> untagged = new ArrayList<>();
-      for (Action action : actions) {
-        switch (exit(device, frame, action, now)) {
-          case AS_IT_IS -> allowed.add(action);
-          case UNTAGGED -> untagged.add(action);
-          case CLOSED -> {}
-        }
-      }
-      if (!untagged.isEmpty()) {
-        allowed.add(new Action.PopVlan());
-        allowed.addAll(untagged);
-      }
-      return allowed;
-    }
-
-    private Exit exit(DatapathId device, EthernetFrame frame, Action action, Membership now) {
-      if (!(action instanceof Action.Output output) || !PortNumbers.isOrdinary(output.port())) {
-        return Exit.AS_IT_IS;
-      }
-      ConnectPoint port = new ConnectPoint(device, output.port());
-      if (!context.paths().isEdge(port)) {
-        return Exit.AS_IT_IS;
-      }
-      return frame.dst().isMulticast()
-          ? now.exit(port, frame.vlan(), context.network().topology().hostsAt(port))
-          : now.exit(port, frame.vlan(), frame.dst());
     }
   }
 }

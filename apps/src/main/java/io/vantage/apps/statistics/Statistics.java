@@ -46,6 +46,11 @@ public final class Statistics implements App {
   }
 
   @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(StatisticsSettings.DEFAULT);
+  }
+
+  @Override
   public void start(AppContext given) {
     context = given;
     alarms = given.map(MAP, Alarm::text, Alarm::parse);

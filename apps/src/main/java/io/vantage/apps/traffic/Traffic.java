@@ -81,6 +81,11 @@ public final class Traffic implements App {
   }
 
   @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(TrafficSettings.DEFAULT);
+  }
+
+  @Override
   public void start(AppContext given) {
     context = given;
     loads = given.map("loads", LinkLoad::text, LinkLoad::parse);

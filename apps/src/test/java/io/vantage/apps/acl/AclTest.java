@@ -8,13 +8,15 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
-import io.vantage.kit.Matching;
+import io.vantage.model.Action;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Host;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.Stage;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.network.NetworkCommand;
@@ -24,11 +26,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,7 +195,7 @@ class AclTest {
                   table.put(rule.key(), rule);
                 }
                 table.values().stream()
-                    .filter(each -> Matching.meets(packet, each.match()))
+                    .filter(each -> packet.meets(each.match()))
                     .max(Comparator.comparingInt(FlowRule::priority))
                     .ifPresent(met::add);
               }
@@ -259,19 +263,70 @@ class AclTest {
   }
 
   @Test
-  void shouldDenyOnASwitchWithOneTableUntilTheFirstAllow() {
+  void shouldSendExceptionsThroughTheControllerOnASwitchWithOneTable() {
     fabric.addSwitch(1, 2, OpenFlowVersion.OF_1_0);
-    FakeHost a = fabric.addHost(1, at(1, 1));
-    FakeHost b = fabric.addHost(2, at(1, 2));
-    configure("edge", "deny proto=udp dport=80 dst=10.0.0.2", "allow dst=10.0.0.2", "deny");
-    awaitRules(1, 2); // one for fragments
 
-    assertThat(passing(a, b)).containsExactly(0, 1);
-    assertThat(fabric.network().view().flows(at(1, 1).device()))
-        .as("the allow, which such a switch refuses with a reason, is there to be seen")
-        .extracting(entry -> entry.rule().gotoTable())
-        .containsExactly(
-            OptionalInt.empty(), OptionalInt.empty(), OptionalInt.of(Stage.FORWARDING.ordinal()));
+    configure("edge", "allow dst=10.0.1.0/24", "allow dst=10.0.0.2", "deny dst=10.0.0.0/24");
+    awaitRules(1, 2);
+
+    assertThat(fabric.rules(1))
+        .as("the first line changes nothing")
+        .extracting(FlowRule::actions)
+        .containsExactly(List.of(new Action.Output(PortNumbers.CONTROLLER)), List.of());
+  }
+
+  @Test
+  void shouldDenyAllOfIpv6RatherThanNoneWithOpenFlow10() {
+    fabric.addSwitch(1, 2, OpenFlowVersion.OF_1_0);
+
+    configure("edge", "allow src=fd00::/64", "deny src=::/0 proto=tcp");
+    awaitRules(1, 1);
+
+    assertThat(fabric.rules(1))
+        .extracting(FlowRule::match)
+        .containsExactly(Match.of(MatchField.IPV6));
+  }
+
+  @Test
+  void shouldTouchOnlyTheLinesThatDiffer() {
+    fabric.addSwitch(1, 2);
+    List<String> lines = new ArrayList<>();
+    IntStream.range(0, 100).forEach(line -> lines.add("deny dst=10.1." + line + ".0/24"));
+    configure("edge", lines.toArray(String[]::new));
+    awaitRules(1, 100);
+    Set<FlowKey> touched = new HashSet<>();
+    fabric
+        .network()
+        .view()
+        .subscribe(
+            (partition, index, event) -> {
+              if (event instanceof NetworkEvent.FlowChanged changed
+                  && changed.entry().state() != FlowState.ADDED) {
+                touched.add(changed.entry().rule().key());
+              }
+            });
+
+    lines.add(0, lines.remove(99));
+    lines.add(50, "allow dst=10.2.0.0/16");
+    configure("edge", lines.toArray(String[]::new));
+    fabric.advance(Duration.ofSeconds(10));
+
+    assertThat(touched).as("one rule moved and one added").hasSize(3);
+  }
+
+  @Test
+  void shouldBeginNoChangeBeforeTheSwitchHasConfirmedTheLastOne() {
+    fabric.addSwitch(1, 2);
+    fabric.confirm(false);
+    configure("edge", "deny dst=10.0.0.0/24");
+    awaitRules(1, 1);
+    List<FlowRule> first = List.copyOf(fabric.rules(1));
+
+    configure("edge", "deny dst=10.0.1.0/24");
+    fabric.advance(Duration.ofSeconds(20));
+    assertThat(fabric.rules(1)).containsExactlyElementsOf(first);
+
+    fabric.until("the end of its patience", () -> !fabric.rules(1).containsAll(first));
   }
 
   @ParameterizedTest

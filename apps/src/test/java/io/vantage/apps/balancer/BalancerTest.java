@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.apps.acl.Acl;
 import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
@@ -42,7 +44,9 @@ class BalancerTest {
 
   private final Balancer balancer = new Balancer();
   private final Segments segments = new Segments();
-  private final Fabric fabric = new Fabric(new Forwarding(), balancer, segments);
+  private final Acl acl = new Acl();
+  private final Mirror mirror = new Mirror();
+  private final Fabric fabric = new Fabric(new Forwarding(), balancer, segments, acl, mirror);
   private FakeHost client;
   private FakeHost one;
   private FakeHost two;
@@ -209,6 +213,25 @@ class BalancerTest {
     fabric.until("it to serve", () -> spreadOver(1) == 1);
   }
 
+  @Test
+  void shouldBeNoWayAroundPoliciesForItsHosts() {
+    build();
+    FakeHost near = fabric.addHost(4, at(1, 2));
+    FakeHost analyser = fabric.addHost(5, at(1, 4));
+    configure("dst=10.0.0.100 proto=udp dport=53 to=10.0.0.4");
+    fabric.configure(mirror, new Mirror.Settings(List.of("switch=1 host=10.0.0.4 to=4")));
+    fabric.configure(
+        acl, new Acl.Settings(List.of("deny dst=10.0.0.4 proto=udp sport=1000"), "edge"));
+    fabric.advance(Duration.ofSeconds(3));
+
+    sendFrom(1000);
+    sendFrom(1001);
+    fabric.advance(Duration.ofSeconds(1));
+
+    assertThat(Stream.of(near, analyser))
+        .allMatch(host -> packets(host, 1000).isEmpty() && packets(host, 1001).size() == 1);
+  }
+
   /** Not even where the switch of a client sends packets straight to a host of its own. */
   @Test
   void shouldServeNobodyInASegment() {
@@ -216,6 +239,7 @@ class BalancerTest {
     FakeHost near = fabric.addHost(4, at(1, 2));
     configure("dst=10.0.0.100 proto=udp dport=53 to=10.0.0.4");
     fabric.until("it to serve", () -> spreadOver(1) == 1);
+    fabric.advance(Duration.ofSeconds(1));
     sendFrom(1000);
     fabric.until("a packet to arrive", () -> packets(near, 1000).size() == 1);
 
@@ -285,17 +309,14 @@ class BalancerTest {
   }
 
   @Test
-  void shouldAskASwitchWithOneTableForWhatItRefuses() {
+  void shouldLeaveASwitchWithOneTableAlone() {
     fabric.addSwitch(1, 2, OpenFlowVersion.OF_1_0);
     fabric.addHost(2, at(1, 1));
-    configure("dst=10.0.0.100 to=10.0.0.2");
 
-    fabric.until(
-        "the answers' rule",
-        () ->
-            fabric.network().view().flows(at(1, 1).device()).stream()
-                .anyMatch(entry -> entry.rule().gotoTable().isPresent()));
-    assertThat(fabric.rules(1)).noneMatch(rule -> rule.gotoTable().isPresent());
+    configure("dst=10.0.0.100 to=10.0.0.2");
+    fabric.advance(Duration.ofSeconds(3));
+
+    assertThat(fabric.network().view().flows(at(1, 1).device())).isEmpty();
   }
 
   @ParameterizedTest

@@ -109,7 +109,6 @@ class ForwardingTest {
   @Test
   void shouldLeaveTheOtherRulesOfAPathAloneWhileOneSwitchHasNoRoomForItsRule() {
     List<FakeHost> hosts = fabric.linear(3);
-    fabric.confirm();
     fabric.refuse(2, true);
     fabric.introduce(hosts.get(0), hosts.get(2));
     List<FlowEntry> before = fabric.network().view().flows(at(1, 1).device());
@@ -294,6 +293,7 @@ class ForwardingTest {
 
   @Test
   void shouldCommitOnceForManyPacketsOfOnePair() {
+    fabric.confirm(false);
     List<FakeHost> hosts = fabric.linear(3);
     fabric.network().apply(known(hosts.get(0)), known(hosts.get(2)));
     long before = fabric.applied();

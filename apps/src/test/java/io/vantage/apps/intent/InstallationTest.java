@@ -49,6 +49,7 @@ class InstallationTest {
 
   @BeforeEach
   void buildRing() {
+    fabric.confirm(false);
     fabric.ring(4);
     installation = new Installation(context.get(), () -> {});
   }

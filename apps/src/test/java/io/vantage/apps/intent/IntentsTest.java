@@ -52,7 +52,6 @@ class IntentsTest {
 
   @BeforeEach
   void buildRing() {
-    fabric.confirm();
     hosts = fabric.ring(SWITCHES);
     List.of(1, 3, 4).forEach(this::learn);
   }

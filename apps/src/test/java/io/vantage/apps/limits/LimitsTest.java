@@ -3,19 +3,21 @@ package io.vantage.apps.limits;
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Host;
-import io.vantage.model.IpPrefix;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.Stage;
 import io.vantage.network.NetworkCommand;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -39,7 +41,14 @@ class LimitsTest {
   }
 
   private void awaitRules(long device, int number) {
-    fabric.until(number + " rules", () -> fabric.rules(device).size() == number);
+    fabric.until(number + " rules", () -> rules(device).size() == number);
+  }
+
+  /** Without those for fragments. */
+  private List<FlowRule> rules(long device) {
+    return fabric.rules(device).stream()
+        .filter(rule -> rule.match().get(Field.METADATA).isEmpty())
+        .toList();
   }
 
   private List<Meter> meters(long device) {
@@ -64,20 +73,23 @@ class LimitsTest {
     FakeHost host = fabric.addHost(1, at(1, 1));
     configure("host=10.0.0.1 kbps=1000 burst=200");
     learn(host);
-    awaitRules(1, 2);
+    awaitRules(1, 6);
 
     assertThat(meters(1)).containsExactly(meter(1, 0, 1000, 200));
-    assertThat(fabric.rules(1))
+    assertThat(rules(1))
         .allMatch(rule -> rule.meter().equals(OptionalInt.of(Limits.FIRST_METER)))
         .allMatch(rule -> rule.table() == 1 && rule.gotoTable().equals(OptionalInt.of(2)))
+        .as("both ways, in both families")
         .extracting(FlowRule::match)
-        .containsExactlyInAnyOrderElementsOf(Limits.ofHost(IpPrefix.parse("10.0.0.1")));
-    assertThat(fabric.rules(2)).isEmpty();
+        .contains(
+            Match.of(MatchField.IPV6, Field.ETH_SRC.is(host.mac())),
+            Match.of(MatchField.IPV6, Field.ETH_DST.is(host.mac())));
+    assertThat(rules(2)).isEmpty();
 
     fabric.move(host, at(2, 1));
     learn(host);
 
-    awaitRules(2, 2);
+    awaitRules(2, 6);
     awaitRules(1, 0);
     fabric.until("the meter to follow", () -> meters(1).isEmpty() && meters(2).size() == 1);
   }
@@ -89,12 +101,12 @@ class LimitsTest {
     FakeHost host = fabric.addHost(1, at(1, 1));
     configure("host=10.0.0.1 kbps=1000 burst=200");
     learn(host);
-    awaitRules(1, 2);
+    awaitRules(1, 6);
 
     Host moved = new Host(host.mac(), 10, Set.of(host.address()), at(2, 1), ++sightings);
     fabric.network().apply(new NetworkCommand.UpdateHost(moved));
 
-    awaitRules(2, 2);
+    awaitRules(2, 6);
   }
 
   private static Meter meter(long device, int index, long kbps, long burst) {
@@ -114,36 +126,66 @@ class LimitsTest {
     awaitRules(3, 3);
 
     assertThat(meters(3)).containsExactlyInAnyOrder(meter(3, 0, 500, 0), meter(3, 1, 100, 0));
-    assertThat(fabric.rules(2)).as("a switch with links only").isEmpty();
-    assertThat(fabric.rules(3))
+    assertThat(rules(2)).as("a switch with links only").isEmpty();
+    assertThat(rules(3))
         .extracting(FlowRule::priority)
         .as("the first limit of the list applies")
-        .containsExactlyInAnyOrder(20_000, 19_999, 19_999);
+        .containsExactlyInAnyOrder(29_000, 28_992, 28_992);
   }
 
   @Test
-  void shouldChangeARateInPlace() {
+  void shouldChangeARateByAnotherMeter() {
     fabric.addSwitch(1, 1);
     configure("proto=udp kbps=100");
     awaitRules(1, 2);
-    var before = List.copyOf(fabric.rules(1));
+    List<FlowKey> before = rules(1).stream().map(FlowRule::key).toList();
 
     configure("proto=udp kbps=200");
 
-    fabric.until("the new rate", () -> meters(1).equals(List.of(meter(1, 0, 200, 0))));
-    assertThat(fabric.rules(1)).containsExactlyInAnyOrderElementsOf(before);
+    fabric.until("the new rate", () -> meters(1).equals(List.of(meter(1, 1, 200, 0))));
+    assertThat(rules(1)).extracting(FlowRule::key).containsExactlyInAnyOrderElementsOf(before);
   }
 
   @Test
-  void shouldAskASwitchWithOneTableForWhatItRefuses() {
-    fabric.addSwitch(1, 1, OpenFlowVersion.OF_1_0);
-    configure("dst=10.0.0.1 kbps=100");
-    fabric.until("a rule", () -> !fabric.network().view().flows(at(1, 1).device()).isEmpty());
+  void shouldLeaveOtherLimitsAloneWhenOneIsPutInFront() {
+    fabric.addSwitch(1, 1);
+    configure("ip=10.0.0.3 kbps=9000");
+    awaitRules(1, 2);
+    List<FlowRule> before = rules(1);
 
-    assertThat(fabric.rules(1)).isEmpty();
-    assertThat(fabric.network().view().flows(at(1, 1).device()))
-        .extracting(entry -> entry.rule().table(), entry -> entry.rule().gotoTable())
-        .containsExactly(tuple(0, OptionalInt.of(Stage.FORWARDING.ordinal())));
+    configure("dst=10.0.0.1/32 kbps=1", "ip=10.0.0.3 kbps=9000");
+    awaitRules(1, 3);
+
+    assertThat(rules(1)).containsAll(before);
+    assertThat(meters(1)).containsExactly(meter(1, 0, 9000, 0), meter(1, 1, 1, 0));
+  }
+
+  @Test
+  void shouldStillLimitAHostThatComesBackWithAnotherAddress() {
+    fabric.addSwitch(1, 2);
+    fabric.addSwitch(2, 2);
+    FakeHost host = fabric.addHost(1, at(1, 1));
+    configure("host=10.0.0.1 kbps=1000");
+    learn(host);
+    awaitRules(1, 6);
+    fabric.network().apply(new NetworkCommand.RemoveHost(fabric.known(host).orElseThrow()));
+    awaitRules(1, 0);
+
+    fabric
+        .network()
+        .apply(new NetworkCommand.UpdateHost(new Host(host.mac(), 0, Set.of(), at(2, 1), 9)));
+
+    awaitRules(2, 6);
+  }
+
+  @Test
+  void shouldLeaveASwitchWithOneTableAlone() {
+    fabric.addSwitch(1, 1, OpenFlowVersion.OF_1_0);
+
+    configure("dst=10.0.0.1 kbps=100");
+    fabric.advance(Duration.ofSeconds(1));
+
+    assertThat(fabric.network().view().flows(at(1, 1).device())).isEmpty();
   }
 
   @ParameterizedTest
@@ -152,11 +194,11 @@ class LimitsTest {
       value = {
         "host=10.0.0.1               | limits[0] 'host=10.0.0.1': kbps is missing",
         "host=10.0.0.1 kbps=0        | kbps must be a whole number from 1 to 100000000, not 0",
-        "host=10.0.0.0/24 kbps=1     | host must be an address, not the prefix 10.0.0.0/24",
-        "host=::1 proto=tcp kbps=1   | must have either host or at least one of dport, dst, proto",
-        "kbps=1                      | must have either host or at least one of dport, dst, proto",
+        "host=10.0.0.0/24 kbps=1     | for a prefix, write ip=",
+        "host=::1 kbps=1.5           | kbps must be a whole number from 1 to 100000000, not 1.5",
+        "kbps=1                      | must have at least one of dport, dst, host, ip",
         "limit host=10.0.0.1 kbps=1  | 'limit' is not KEY=VALUE",
-        "host=10.0.0.1 kbps=1 rate=2 | unknown key 'rate'; keys are burst, dport, dst, host, kbps"
+        "host=10.0.0.1 kbps=1 rate=2 | unknown key 'rate'; known: burst, dport, dst, host, ip"
       })
   void shouldRefuseSettingsThatItCannotRead(String line, String reason) {
     assertThatThrownBy(() -> new Limits.Settings(List.of(line)))

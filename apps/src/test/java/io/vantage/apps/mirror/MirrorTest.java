@@ -9,6 +9,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -117,13 +118,58 @@ class MirrorTest {
     assertThat(observer.heardUdp(b, WEB)).isEqualTo(1);
   }
 
+  /** Its first packets go through the controller, past the tables of its switch. */
+  @Test
+  void shouldCopyEachPacketOfAHostOnceWhereverItIs() {
+    fabric.addSwitch(2, 3);
+    fabric.addSwitch(3, 3);
+    fabric.addSwitch(4, 3);
+    fabric.connect(at(2, 3), at(3, 2));
+    fabric.connect(at(3, 3), at(4, 2));
+    FakeHost analyser = fabric.addHost(5, at(2, 1));
+    FakeHost peer = fabric.addHost(6, at(3, 1));
+    FakeHost watched = fabric.addHost(7, at(2, 2));
+    fabric.introduce(watched, peer);
+    fabric.configure(mirror, new Mirror.Settings(List.of("switch=2 host=10.0.0.7 to=1")));
+
+    for (int port : List.of(WEB, NAMES)) {
+      fabric.advance(Duration.ofSeconds(15)); // the pair's rules time out
+      for (int time = 0; time < 3; time++) {
+        peer.sendUdp(watched, port);
+        fabric.rest();
+        watched.sendUdp(peer, port);
+        fabric.rest();
+      }
+      assertThat(
+              List.of(
+                  analyser.heardUdp(peer, port),
+                  analyser.heardUdp(watched, port),
+                  watched.heardUdp(peer, port),
+                  peer.heardUdp(watched, port)))
+          .containsOnly(3L);
+      fabric.move(watched, at(4, 1));
+      watched.askFor(peer);
+    }
+    assertThat(analyser.received()).allMatch(frame -> EthernetHeader.vlan(frame) == 0);
+  }
+
+  @Test
+  void shouldCopyNothingOnceItsPortHasALink() {
+    configure("switch=1 port=1 to=3");
+    fabric.addSwitch(2, 1);
+
+    fabric.connect(at(1, 3), at(2, 1));
+
+    fabric.until("the end of the copies", () -> mirrorRules() == 0);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "port=1 to=3               | mirrors[0] 'port=1 to=3': switch is missing",
         "switch=1 port=1           | to is missing",
-        "switch=1 to=3             | must have port or at least one of dport, dst, proto",
+        "switch=1 to=3             | must have port or at least one of dport, dst, host",
         "switch=1 port=3 to=3      | port and to must differ",
         "switch=one port=1 to=3    | 'one' is not a datapath id",
         "switch=1 port=0 to=3      | port must be a whole number from 1 to 65535, not 0",

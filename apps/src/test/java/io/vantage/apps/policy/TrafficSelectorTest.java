@@ -3,13 +3,22 @@ package io.vantage.apps.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vantage.model.Field;
-import io.vantage.model.IpPrefix;
-import io.vantage.model.Match;
+import com.google.common.net.InetAddresses;
+import io.vantage.kit.Fabric;
+import io.vantage.model.Host;
+import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
+import io.vantage.network.NetworkCommand;
+import io.vantage.northbound.App;
+import io.vantage.northbound.AppContext;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,51 +28,94 @@ class TrafficSelectorTest {
     return TrafficSelector.of(PolicyLine.parse(line, TrafficSelector.KEYS));
   }
 
-  @Test
-  void shouldMatchAddressesProtocolAndPorts() {
-    assertThat(
-            traffic("src=10.0.0.1 dst=10.0.1.0/24 proto=tcp sport=5 dport=80")
-                .matches(Field.IN_PORT.is(3)))
-        .containsExactly(
-            Match.of(
-                Field.IN_PORT.is(3),
-                MatchField.IPV4,
-                Field.IP_SRC.is(IpPrefix.parse("10.0.0.1")),
-                Field.IP_DST.is(IpPrefix.parse("10.0.1.0/24")),
-                Field.IP_PROTO.is(6),
-                Field.TCP_SRC.is(5),
-                Field.TCP_DST.is(80)));
-  }
+  private static List<String> matches(String line, boolean exactly) {
+    AtomicReference<NamedHosts> hosts = new AtomicReference<>();
+    App app =
+        new App() {
+          @Override
+          public String name() {
+            return "test";
+          }
 
-  @Test
-  void shouldBeOfBothFamiliesWithoutAnAddress() {
-    assertThat(traffic("proto=udp dport=53").matches()).hasSize(2);
-    assertThat(traffic("proto=icmp").matches())
-        .containsExactly(Match.of(MatchField.IPV4, Field.IP_PROTO.is(1)));
-    assertThat(traffic("proto=icmpv6").matches())
-        .containsExactly(Match.of(MatchField.IPV6, Field.IP_PROTO.is(58)));
-    assertThat(traffic("src=::/0").matches())
-        .as("a prefix of length 0 says no more than its family")
-        .containsExactly(Match.of(MatchField.IPV6));
+          @Override
+          public void start(AppContext context) {
+            hosts.set(new NamedHosts(context));
+          }
+        };
+    try (Fabric fabric = new Fabric(app)) {
+      fabric.addSwitch(1, 2);
+      Set<InetAddress> addresses =
+          Stream.of("10.0.0.1", "10.0.0.11", "fd00::1")
+              .map(InetAddresses::forString)
+              .collect(Collectors.toSet());
+      fabric
+          .network()
+          .apply(
+              new NetworkCommand.UpdateHost(
+                  new Host(new MacAddress(1), 0, addresses, Fabric.at(1, 1), 1)));
+      return traffic(line).matches(hosts.get(), exactly).stream()
+          .map(
+              match ->
+                  match.fields().stream()
+                      .map(MatchField::toString)
+                      .collect(Collectors.joining(" ")))
+          .map(
+              text ->
+                  text.replace("eth_type=0x0800", "v4")
+                      .replace("eth_type=0x86dd", "v6")
+                      .replace("00:00:00:00:00:01", "M"))
+          .toList();
+    }
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "source=10.0.0.1           | unknown key 'source'; keys are dport, dst, proto, sport, src",
+        "src=10.0.0.9 dst=10.0.1.0/24 proto=tcp dport=80 | v4 ip_proto=6 ip_src=10.0.0.9 ip_dst=10.0.1.0/24 tcp_dst=80",
+        "proto=udp dport=53     | v4 ip_proto=17 udp_dst=53; v6 ip_proto=17 udp_dst=53",
+        "proto=icmp             | v4 ip_proto=1",
+        "proto=icmpv6           | v6 ip_proto=58",
+        "src=::/0               | v6",
+        "src=10.0.0.1           | v4 ip_src=10.0.0.1; eth_src=M v4; eth_src=M v6",
+        "dst=fd00::1            | eth_dst=M v4; v6 ip_dst=fd00::1; eth_dst=M v6",
+        "dst=10.0.0.1/32        | v4 ip_dst=10.0.0.1",
+        "ip=10.0.0.1            | v4 ip_src=10.0.0.1; v4 ip_dst=10.0.0.1",
+        "host=00:00:00:00:00:01 | eth_src=M v4; eth_src=M v6; eth_dst=M v4; eth_dst=M v6"
+      })
+  void shouldMatchAllAddressesOfAHostUnlessAPrefixIsGiven(String line, String expected) {
+    assertThat(String.join("; ", matches(line, false))).isEqualTo(expected);
+  }
+
+  /** The host may be a router. */
+  @Test
+  void shouldAllowOnlyAddressesThatAHostHasConfirmed() {
+    assertThat(matches("src=10.0.0.1", true))
+        .containsExactly(
+            "v4 ip_src=10.0.0.1", "eth_src=M v4 ip_src=10.0.0.11", "eth_src=M v6 ip_src=fd00::1");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "source=10.0.0.1           | unknown key 'source'; known: dport, dst, host, ip, proto",
+        "dprot=80 | unknown key 'dprot'; did you mean dport?",
+        "proto=tpc | not tpc; did you mean tcp?",
+        "host=10.0.0.0/24 | for a prefix, write ip=",
+        "host=10.0.0.1 dst=10.0.0.2 | cannot be combined",
         "src=10.0.0.1 src=10.0.0.2 | src is given twice",
         "src=10.0.0                | src: '10.0.0'",
         "src=10.0.0.0/33           | src: prefix length 33",
-        "src=10.0.0.1 dst=::1      | both be IPv4 or both IPv6",
+        "src=10.0.0.0/8 dst=::/0   | both be IPv4 or both IPv6",
         "dport=80                  | need proto=tcp or proto=udp",
         "proto=icmp dport=80       | need proto=tcp or proto=udp",
         "proto=tcp dport=65536     | dport must be a whole number from 0 to 65535, not 65536",
         "proto=tcp dport=http      | dport must be a whole number from 0 to 65535, not http",
         "proto=ipx                 | proto must be tcp, udp, icmp, icmpv6 or a number",
         "proto=256                 | proto must be tcp, udp, icmp, icmpv6 or a number",
-        "src=::1 proto=icmp        | proto=icmp is for IPv4 only",
-        "dst=10.0.0.1 proto=58     | icmpv6 for IPv6 only"
+        "src=::/0 proto=icmp       | proto=icmp is for IPv4 only",
+        "ip=10.0.0.1 proto=58      | icmpv6 for IPv6 only"
       })
   void shouldNameTheKeyAndTheRuleOfWhatItRefuses(String line, String reason) {
     assertThatThrownBy(() -> traffic(line))

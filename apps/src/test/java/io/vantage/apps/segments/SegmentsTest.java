@@ -8,32 +8,40 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.learningswitch.LearningSwitch;
 import io.vantage.apps.proxyarp.ProxyArp;
-import io.vantage.apps.segments.Membership.Exit;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.Stage;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
-import io.vantage.network.Topology;
+import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SegmentsTest {
   private final Segments segments = new Segments();
   private Fabric fabric;
-  private Membership wanted = Membership.NONE;
+
   private int words;
 
   @AfterEach
@@ -53,26 +61,15 @@ class SegmentsTest {
 
   private void configure(String... lines) {
     fabric.configure(segments, new Segments.Settings(List.of(lines)));
-    wanted = Membership.parse(List.of(lines));
+
     settle();
   }
 
   /** Waits until the rules fit the segments and all hosts that are known. */
   private void settle() {
-    fabric.until(
-        "segments to be in force",
-        () -> {
-          Topology now = fabric.network().view().topology();
-          return now.hosts().stream().noneMatch(host -> wanted.exit(host) == Exit.CLOSED)
-              && now.devices().values().stream()
-                  .allMatch(
-                      device ->
-                          Set.copyOf(rulesOn(device.id().value()))
-                              .equals(
-                                  Set.copyOf(
-                                      new SegmentRules(device, "segments").all(wanted, now))));
-        });
     fabric.rest();
+    fabric.until("segments to be in force", () -> !Segments.isChanging(fabric.network().view()));
+    fabric.advance(Duration.ofSeconds(1));
   }
 
   private List<FlowRule> rulesOn(long device) {
@@ -294,6 +291,123 @@ class SegmentsTest {
     return EthernetFrame.parse(last).orElseThrow().vlan();
   }
 
+  static Stream<Arguments> outputs() {
+    Action two = new Action.Output(2);
+    Action three = new Action.Output(3);
+    return IntStream.rangeClosed(0, 5)
+        .boxed()
+        .flatMap(
+            table ->
+                Stream.of(
+                        List.of(two, three),
+                        List.of(three, two),
+                        List.<Action>of(new Action.Output(PortNumbers.FLOOD)),
+                        List.<Action>of(new Action.ToGroup(7)))
+                    .flatMap(
+                        actions ->
+                            Stream.of(
+                                Arguments.of(table, actions, true),
+                                Arguments.of(table, actions, false))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("outputs")
+  void shouldHoldForAnyOutputOfAnyRule(int table, List<Action> actions, boolean ruleIsFirst) {
+    run(segments);
+    FakeHost member = fabric.addHost(1, at(1, 1));
+    FakeHost colleague = fabric.addHost(2, at(1, 2));
+    FakeHost outsider = fabric.addHost(3, at(1, 3));
+    FakeHost stranger = fabric.addHost(4, at(1, 4));
+    DatapathId device = at(1, 1).device();
+    List<Group.Bucket> buckets =
+        Stream.of(2, 3)
+            .map(port -> new Group.Bucket(0, PortNumbers.ANY, List.of(new Action.Output(port))))
+            .toList();
+    Runnable install =
+        () ->
+            fabric
+                .network()
+                .apply(
+                    new NetworkCommand.PutGroup(
+                        new Group(device, 7, Group.Type.ALL, buckets, "user")),
+                    new NetworkCommand.AddFlows(
+                        device,
+                        List.of(
+                            FlowRule.on(device)
+                                .table(table)
+                                .match(Field.ETH_TYPE.is(0x88b5))
+                                .actions(actions)
+                                .owner("user")
+                                .build())));
+    Runnable separate = () -> configure("sales ports=1/1,1/2 vlan=10");
+    (ruleIsFirst ? List.of(install, separate) : List.of(separate, install)).forEach(Runnable::run);
+    fabric.rest();
+
+    member.tellAll("inside");
+    stranger.tellAll("outside");
+    stranger.send(tagged(stranger, colleague, "forged"));
+    fabric.rest();
+
+    int inside = table == Stage.SEGMENTS.ordinal() ? 0 : 1; // there, the rule that tags comes first
+    assertThat(colleague.heard("inside")).isEqualTo(inside);
+    assertThat(outsider.heard("outside")).isOne();
+    assertThat(colleague.received()).hasSize(inside);
+    assertThat(outsider.received()).hasSize(1);
+
+    configure();
+    member.tellAll("everywhere");
+    fabric.rest();
+    assertThat(List.of(colleague.heard("everywhere"), outsider.heard("everywhere")))
+        .containsOnly(1L);
+    assertThat(fabric.groups(1)).extracting(Group::id).containsExactly(7);
+  }
+
+  @Test
+  void shouldStayInForceForTheControllersFramesWhileItIsStopped() {
+    run(new Forwarding(), segments);
+    FakeHost one = fabric.addHost(1, at(1, 1));
+    FakeHost other = fabric.addHost(2, at(2, 1));
+    FakeHost outsider = fabric.addHost(3, at(2, 2));
+    configure("sales ports=1/1,2/1");
+
+    fabric.stop(segments);
+
+    assertTogether(one, other);
+    assertApart(one, outsider);
+    assertApart(outsider, other);
+  }
+
+  @Test
+  void shouldFindAHostThatReturnsToItsFormerPort() {
+    run(new Forwarding(), segments);
+    FakeHost roams = fabric.addHost(1, at(1, 1));
+    FakeHost stays = fabric.addHost(2, at(2, 1));
+    configure("guests hosts=00:00:00:00:00:01,00:00:00:00:00:02 vlan=20");
+    stays.askFor(roams);
+    settle();
+    assertTogether(roams, stays);
+
+    for (ConnectPoint place : List.of(at(3, 1), at(1, 1))) {
+      fabric.move(roams, place);
+      roams.tell(stays, "moved");
+      fabric.advance(Duration.ofSeconds(1));
+      assertThat(placeOf(roams)).isEqualTo(place);
+    }
+  }
+
+  @Test
+  void shouldRollOutMoreMembersThanFitIntoOneEntry() {
+    run(new Forwarding(), segments);
+    FakeHost member = fabric.addHost(1, at(1, 1));
+    FakeHost outsider = fabric.addHost(2, at(2, 1));
+    String far =
+        IntStream.range(1, 3000).mapToObj(port -> "77/" + port).collect(Collectors.joining(","));
+
+    configure("sales ports=1/1," + far);
+
+    assertApart(member, outsider);
+  }
+
   @Test
   void shouldCutOffPortsOfASwitchWithOneTable() {
     fabric = new Fabric(new Forwarding(), segments);
@@ -304,7 +418,7 @@ class SegmentsTest {
     fabric.configure(segments, new Segments.Settings(List.of("sales ports=1/1")));
     fabric.until(
         "a closed port",
-        () -> rulesOn(1).stream().anyMatch(r -> r.priority() == SegmentRules.CLOSED_PORT));
+        () -> rulesOn(1).stream().anyMatch(r -> r.match().get(Field.IN_PORT).isPresent()));
     fabric.until("nobody behind it", () -> fabric.known(member).isEmpty());
     fabric.rest();
 
@@ -350,7 +464,7 @@ class SegmentsTest {
         "labs ports=1/3 vlan=10     | vlan 10 already belongs to segment sales",
         "labs ports=1/2,1/1         | port 0000000000000001/1 already belongs to segment sales",
         "sales ports=1/2            | name sales already belongs to segment sales",
-        "labs ports=1/2 vlans=4     | unknown key 'vlans'; keys are hosts, ports, trunks, vlan"
+        "labs ports=1/2 vlans=4     | unknown key 'vlans'; did you mean vlan?"
       })
   void shouldRefuseSettingsThatItCannotRead(String line, String reason) {
     fabric = new Fabric(segments);

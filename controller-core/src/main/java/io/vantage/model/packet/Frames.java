@@ -155,6 +155,16 @@ public final class Frames {
     return packet.putShort(10, (short) ~ones(packet.array(), 0, HeaderReader.IPV4_LENGTH, 0));
   }
 
+  /** Returns the same for IPv4 or IPv6, by the family of the addresses. */
+  public static ByteBuffer ip(int protocol, InetAddress from, InetAddress to, int length) {
+    if (to instanceof Inet4Address) {
+      return ipv4(protocol, from, to, length);
+    }
+    ByteBuffer packet = ByteBuffer.allocate(40 + length).putInt(0x6000_0000);
+    packet.putShort((short) length).put((byte) protocol).put((byte) 255);
+    return packet.put(from.getAddress()).put(to.getAddress());
+  }
+
   /** The address and port of one end of a datagram's path. */
   public record Endpoint(InetAddress address, int port) {}
 
@@ -185,10 +195,7 @@ public final class Frames {
       int type,
       int flags,
       InetAddress target) {
-    ByteBuffer packet = ByteBuffer.allocate(40 + DISCOVERY_LENGTH);
-    packet.putInt(0x6000_0000).putShort((short) DISCOVERY_LENGTH);
-    packet.put((byte) HeaderReader.ICMPV6).put((byte) 255);
-    packet.put(from.getAddress()).put(to.getAddress());
+    ByteBuffer packet = ip(HeaderReader.ICMPV6, from, to, DISCOVERY_LENGTH);
     packet.put((byte) type).put((byte) 0).putShort((short) 0);
     packet.putInt(flags).put(target.getAddress());
     packet.put(type == SOLICITATION ? SOURCE_ADDRESS : TARGET_ADDRESS).put((byte) 1);
@@ -201,7 +208,7 @@ public final class Frames {
   }
 
   /** Returns the link-local address of an interface (RFC 4291, appendix A). */
-  private static InetAddress linkLocal(MacAddress mac) {
+  public static InetAddress linkLocal(MacAddress mac) {
     byte[] own = mac.toBytes();
     ByteBuffer address = ByteBuffer.allocate(16).putLong(0xfe80L << 48);
     address.put((byte) (own[0] ^ 2)).put(own, 1, 2).put((byte) 0xff).put((byte) 0xfe);

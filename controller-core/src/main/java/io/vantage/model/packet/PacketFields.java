@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toList;
 
 import io.vantage.model.Field;
 import io.vantage.model.Field.Protocol;
+import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.packet.HeaderReader.IpHeader;
 import java.nio.ByteBuffer;
@@ -177,6 +178,18 @@ public final class PacketFields {
   /** Returns the high 64 bits of an IPv6 address that the packet has; 0 for other fields. */
   public long high(Field field) {
     return width(field) > 64 && has(field) ? bits(place(field), 64) : 0;
+  }
+
+  /** Returns whether the packet has the field and meets the condition on it. */
+  public boolean meets(MatchField wanted) {
+    return has(wanted.field())
+        && (low(wanted.field()) & wanted.mask()) == wanted.value()
+        && (high(wanted.field()) & wanted.highMask()) == wanted.high();
+  }
+
+  /** Returns whether the packet meets all conditions. */
+  public boolean meets(Match match) {
+    return match.fields().stream().allMatch(this::meets);
   }
 
   /** Reads up to 64 bits. */

@@ -2,7 +2,6 @@ package io.vantage.model.packet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.kit.Matching;
 import io.vantage.model.Field;
 import io.vantage.model.MatchField;
 import java.util.HexFormat;
@@ -74,8 +73,8 @@ class PacketFieldsTest {
   void shouldMeetOneConditionAndNotTheOther(String name, String met, String missed, String frame) {
     Field field = Field.named(name).orElseThrow();
 
-    assertThat(Matching.meets(packet(frame), field.parse(met))).isTrue();
-    assertThat(Matching.meets(packet(frame), field.parse(missed))).isFalse();
+    assertThat(packet(frame).meets(field.parse(met))).isTrue();
+    assertThat(packet(frame).meets(field.parse(missed))).isFalse();
   }
 
   @ParameterizedTest
@@ -103,7 +102,7 @@ class PacketFieldsTest {
 
     PacketFields changed = new PacketFields(0, 0, packet(frame).with(field));
 
-    assertThat(Matching.meets(changed, field)).isTrue();
+    assertThat(changed.meets(field)).isTrue();
     assertThat(changed.frame()).isNotEqualTo(packet(frame).frame());
     assertThat(wrongSums(changed)).as(HexFormat.of().formatHex(changed.frame())).isZero();
     assertThat(wrongSums(packet(frame))).isZero();

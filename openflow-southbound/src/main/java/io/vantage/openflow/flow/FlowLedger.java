@@ -9,6 +9,8 @@ import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.model.GroupEntry;
+import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchError;
@@ -42,7 +44,7 @@ final class FlowLedger {
   /** In place of the revision of what was deleted. */
   static final long DELETED = -1;
 
-  /** In place of the revision of a group or meter that is there, with whatever content. */
+  /** In place of the revision of what is there, with whatever content. */
   static final long PRESENT = 0;
 
   private final DatapathId device;
@@ -52,6 +54,11 @@ final class FlowLedger {
   private final Set<Resource.Key> resources = new HashSet<>();
   private final Set<DesiredKey> inFlight = new HashSet<>();
   private final Map<DesiredKey, Settled> settled = new HashMap<>();
+
+  /** In flight, in the form for an earlier egress. */
+  private final Set<DesiredKey> outdated = new HashSet<>();
+
+  private Egress egress = Egress.NONE;
   private long sequence;
 
   /**
@@ -113,6 +120,44 @@ final class FlowLedger {
     touch(key);
   }
 
+  /** Returns a rule as the switch gets it. */
+  FlowRule onSwitch(FlowRule rule) {
+    return Cookies.replicated(egress.apply(rule));
+  }
+
+  /** Returns the desired groups and meters as the switch gets them. */
+  List<Resource> desiredResources() {
+    return Resource.on(device, view, egress);
+  }
+
+  boolean hasEgress() {
+    return !egress.ports().isEmpty();
+  }
+
+  /** Marks the rules and groups as pending that the egress, as it is desired now, changes. */
+  void followEgress() {
+    Egress before = egress;
+    egress = Egress.of(view, device);
+    if (egress.equals(before)) {
+      return;
+    }
+    view.flows(device).stream()
+        .map(FlowEntry::rule)
+        .filter(rule -> !egress.apply(rule).equals(before.apply(rule)))
+        .forEach(rule -> rewrite(rule.key()));
+    view.groups(device).stream()
+        .map(GroupEntry::group)
+        .filter(group -> !egress.apply(group).equals(before.apply(group)))
+        .forEach(group -> rewrite(new Resource.Key(true, group.id())));
+  }
+
+  private void rewrite(DesiredKey key) {
+    repair(key);
+    if (inFlight.contains(key)) {
+      outdated.add(key);
+    }
+  }
+
   boolean hasPending() {
     return !rules.isEmpty() || !resources.isEmpty();
   }
@@ -145,7 +190,7 @@ final class FlowLedger {
 
   private List<Resource> pendingResources() {
     List<Resource> pending =
-        Resource.on(device, view).stream()
+        desiredResources().stream()
             .filter(each -> resources.contains(each.key()))
             .filter(each -> !isSettled(each.key(), each.entry().revision()))
             .toList();
@@ -212,7 +257,7 @@ final class FlowLedger {
     if (entry.state() == FlowState.PENDING_REMOVE) {
       return Optional.of(deletion(key, desired));
     }
-    FlowRule rule = Cookies.replicated(entry.rule());
+    FlowRule rule = onSwitch(entry.rule());
     return Optional.of(
         new Change(key, desired, Command.ADD, new FlowMod(FlowMod.Command.ADD, rule, true)));
   }
@@ -235,6 +280,7 @@ final class FlowLedger {
    */
   boolean answered(Change change, Optional<SwitchError> error) {
     DesiredKey key = change.key();
+    boolean isOutdated = outdated.remove(key);
     boolean isThere =
         change.command() == Command.ADD
             && isOneOf(error, "OFPGMFC_GROUP_EXISTS", "OFPMMFC_METER_EXISTS");
@@ -251,7 +297,7 @@ final class FlowLedger {
       settle(key, isNeeded ? PRESENT : DELETED);
       return !isNeeded;
     }
-    settle(key, change.entry().orElseThrow().revision());
+    settle(key, isOutdated ? PRESENT : change.entry().orElseThrow().revision());
     return true;
   }
 
@@ -260,6 +306,7 @@ final class FlowLedger {
   }
 
   void notSent(DesiredKey key) {
+    outdated.remove(key);
     inFlight.remove(key);
     touch(key);
   }
@@ -304,5 +351,7 @@ final class FlowLedger {
     resources.clear();
     inFlight.clear();
     settled.clear();
+    outdated.clear();
+    egress = Egress.of(view, device);
   }
 }

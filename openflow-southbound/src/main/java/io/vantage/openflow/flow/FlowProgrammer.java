@@ -8,6 +8,7 @@ import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
@@ -20,9 +21,12 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,9 +52,10 @@ public final class FlowProgrammer {
   private final FlowWindow window;
   private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
-  /** What has changed in the network, with its newest revisions. */
-  private final Map<DesiredKey, Long> changed = new ConcurrentHashMap<>();
+  /** What has changed in the network, in the order of the changes, on which policies rely. */
+  private final Queue<DesiredKey> changed = new ConcurrentLinkedQueue<>();
 
+  private final AtomicBoolean egressChanged = new AtomicBoolean();
   private final AtomicBoolean wakeUp = new AtomicBoolean();
 
   private boolean pausing;
@@ -75,10 +80,10 @@ public final class FlowProgrammer {
    */
   void start() {
     ledger.clear();
-    Resource.on(device, view).forEach(each -> ledger.touch(each.key()));
+    ledger.desiredResources().forEach(each -> ledger.touch(each.key()));
     view.flows(device).stream()
         .filter(entry -> entry.state() != FlowState.ADDED)
-        .sorted(Comparator.comparingLong(FlowEntry::revision)) // see awake()
+        .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
         .forEach(entry -> ledger.touch(entry.rule().key()));
     proceed();
   }
@@ -95,6 +100,10 @@ public final class FlowProgrammer {
     if (!context.isMaster()) {
       return;
     }
+    if (Egress.changedBy(event).filter(device::equals).isPresent()) {
+      egressChanged.set(true);
+      wake();
+    }
     if (event instanceof NetworkEvent.FlowChanged flow) {
       follow(flow.entry().rule().key(), flow.change(), flow.entry());
     } else if (event instanceof NetworkEvent.GroupChanged group) {
@@ -110,7 +119,7 @@ public final class FlowProgrammer {
   private void follow(DesiredKey key, Change change, DesiredEntry entry) {
     // A rule whose removal was reported before this mastership may have been written again.
     if (change == Change.REMOVED || isPending(entry)) {
-      changed.put(key, entry.revision());
+      changed.add(key);
       wake();
     }
   }
@@ -129,12 +138,11 @@ public final class FlowProgrammer {
 
   private void awake() {
     wakeUp.set(false);
-    // In the order of the changes, on which access lists rely.
-    changed.entrySet().stream()
-        .map(Map.Entry::copyOf)
-        .sorted(Map.Entry.comparingByValue())
-        .filter(entry -> changed.remove(entry.getKey(), entry.getValue()))
-        .forEach(entry -> ledger.touch(entry.getKey()));
+    List<DesiredKey> keys = Stream.generate(changed::poll).takeWhile(Objects::nonNull).toList();
+    if (egressChanged.getAndSet(false)) {
+      ledger.followEgress(); // first: a confirmation of what follows then covers this, too
+    }
+    keys.forEach(ledger::touch);
     proceed();
   }
 
@@ -266,7 +274,8 @@ public final class FlowProgrammer {
   private void retryRefused() {
     for (FlowEntry entry : view.flows(device)) {
       FlowKey key = entry.rule().key();
-      if (needsOthers(entry.rule()) && (entry.state() != FlowState.ADDED || outbox.contains(key))) {
+      if (needsOthers(ledger.onSwitch(entry.rule()))
+          && (entry.state() != FlowState.ADDED || outbox.contains(key))) {
         ledger.repair(key);
       }
     }

@@ -136,7 +136,8 @@ public final class FlowReconciler {
     resourceRepairs.clear();
     compared = ledger.sequence();
     programmer.start();
-    if (servedSeconds < COMPARED_SECONDS) {
+    // The master before may have been rewriting rules for the egress, which leaves no trace.
+    if (servedSeconds < COMPARED_SECONDS || ledger.hasEgress()) {
       reconcile();
     }
   }
@@ -217,7 +218,7 @@ public final class FlowReconciler {
    * stay.
    */
   private void compareIds(boolean groups, Set<Integer> shown, long since) {
-    for (Resource each : Resource.on(device, view)) {
+    for (Resource each : ledger.desiredResources()) {
       Resource.Key key = each.key();
       boolean isThere = shown.contains(key.id());
       boolean isRight = isThere && each.entry().state() == FlowState.ADDED;
@@ -294,7 +295,7 @@ public final class FlowReconciler {
       FlowEntry entry, FlowRule there, boolean blank, List<FlowKey> wrong, List<FlowKey> unwanted) {
     FlowRule rule = entry.rule();
     boolean right =
-        there != null && Cookies.replicated(rule).withoutOwner().equals(there.withoutOwner());
+        there != null && ledger.onSwitch(rule).withoutOwner().equals(there.withoutOwner());
     switch (entry.state()) {
       case ADDED -> {
         if (right) {

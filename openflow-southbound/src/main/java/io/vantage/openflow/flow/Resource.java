@@ -11,6 +11,7 @@ import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
+import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.Command;
@@ -29,8 +30,8 @@ record Resource(
   /** Identifies a group or meter on its switch. */
   record Key(boolean isGroup, int id) implements DesiredKey {}
 
-  static Resource of(GroupEntry entry) {
-    Group group = entry.group();
+  static Resource of(GroupEntry entry, Egress egress) {
+    Group group = egress.apply(entry.group());
     Set<Key> needs =
         group.buckets().stream()
             .flatMap(bucket -> bucket.actions().stream())
@@ -54,9 +55,9 @@ record Resource(
   }
 
   /** Returns all that are desired on a switch. */
-  static List<Resource> on(DatapathId device, NetworkView view) {
+  static List<Resource> on(DatapathId device, NetworkView view, Egress egress) {
     List<Resource> all = new ArrayList<>();
-    view.groups(device).forEach(entry -> all.add(of(entry)));
+    view.groups(device).forEach(entry -> all.add(of(entry, egress)));
     view.meters(device).forEach(entry -> all.add(of(entry)));
     return all;
   }

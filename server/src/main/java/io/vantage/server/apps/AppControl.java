@@ -1,8 +1,5 @@
 package io.vantage.server.apps;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -12,14 +9,12 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.concurrent.Async;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.ForgetState;
-import io.vantage.network.NetworkCommand.InitializeConfiguration;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommand.RemoveGroup;
 import io.vantage.network.NetworkCommand.RemoveMeter;
@@ -29,7 +24,6 @@ import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
-import io.vantage.northbound.PortSettings;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
 import io.vantage.server.apps.AppOnReplica.State;
@@ -48,8 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Controls the apps of the whole cluster: a request to any replica applies to all. Thread-safe.
- * {@link #install} blocks while it loads the app once; {@link #configure} calls the app to validate
- * its settings.
+ * {@link #install} blocks while it loads the app once.
  */
 public final class AppControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppControl.class);
@@ -310,62 +303,15 @@ public final class AppControl implements AutoCloseable {
     return commands;
   }
 
-  /**
-   * Returns the stored settings of an app, even if the app does not have or accept them yet; empty
-   * if it does not run on this replica or has none.
-   */
-  public Optional<JsonNode> settings(String name) {
-    return apps.defaultSettings(name)
-        .map(defaults -> JsonSettings.complete(storedSettings(name), defaults));
-  }
-
-  private String storedSettings(String name) {
-    return network.view().configuration().getOrDefault(Apps.settingsKey(name), "{}");
-  }
-
-  /** Returns the ports that the stored settings of an app name, if the app can tell. */
-  public Set<ConnectPoint> portsInSettings(String name) {
-    try {
-      return apps.readSettings(name, storedSettings(name)) instanceof PortSettings settings
-          ? settings.ports()
-          : Set.of();
-    } catch (RuntimeException e) {
-      return Set.of(); // the app has stopped in the meantime, or cannot tell
-    }
-  }
-
-  /**
-   * Replaces the settings of an app that runs on this replica.
-   *
-   * @throws IllegalArgumentException if a setting is invalid; the message names key and rule
-   */
-  public CompletableFuture<Receipt> configure(String name, String json) {
-    var unused = apps.readSettings(name, json);
-    return network.change(() -> new SetConfiguration(Apps.settingsKey(name), json));
-  }
-
-  /**
-   * Changes some settings of an app that runs on this replica. Concurrent changes to other settings
-   * are kept. Fails with {@link IllegalArgumentException} like {@link #configure}.
-   */
-  public CompletableFuture<Receipt> adjust(String name, ObjectNode changes) {
-    String key = Apps.settingsKey(name);
-    return network
-        .change(() -> new InitializeConfiguration(key, "{}"))
-        .thenComposeAsync( // it runs code of the app
-            done -> network.change(() -> adjusted(name, key, changes)));
-  }
-
-  private NetworkCommand adjusted(String name, String key, ObjectNode changes) {
-    String known = network.view().configuration().get(key);
-    // What nobody has set follows the defaults of the release that runs.
-    ObjectNode next =
-        apps.defaultSettings(name)
-            .map(defaults -> JsonSettings.stored(known, defaults))
-            .orElseGet(JsonNodeFactory.instance::objectNode);
-    next.setAll(changes);
-    var unused = apps.readSettings(name, next.toString());
-    return new ReplaceConfiguration(key, known, Optional.of(next.toString()));
+  /** Returns the settings of an app; empty if it has none, or there is no such app. */
+  public Optional<StoredSettings> settings(String name) {
+    boolean runsHere = apps.statistics().containsKey(name);
+    boolean isBuiltIn = BuiltInApps.names().contains(name);
+    Optional<Record> defaults =
+        isBuiltIn ? BuiltInApps.create(name).defaultSettings() : apps.defaultSettings(name);
+    return defaults.isPresent() || (!isBuiltIn && !runsHere && list().containsKey(name))
+        ? Optional.of(new StoredSettings(network, name, defaults))
+        : Optional.empty();
   }
 
   @Override

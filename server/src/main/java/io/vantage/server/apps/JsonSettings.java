@@ -1,7 +1,5 @@
 package io.vantage.server.apps;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -10,19 +8,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
+import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
+import io.vantage.model.Nearest;
 import io.vantage.runtime.AppSettingsReader;
-import io.vantage.server.text.Nearest;
+import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /** Converts settings of apps to and from JSON objects. */
 public final class JsonSettings implements AppSettingsReader {
+  private static final int LONGEST_VALUE = 60;
+
   /** Creates a new mapper each time, because mappers cache classes and would leak those of apps. */
   private static JsonMapper mapper() {
     return JsonMapper.builder()
@@ -31,16 +35,21 @@ public final class JsonSettings implements AppSettingsReader {
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+        .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
         .build();
   }
 
   /** Returns the values in a stored text, valid or not, that settings with these defaults have. */
   static ObjectNode stored(String text, Record defaults) {
+    return object(text).retain(Lists.newArrayList(mapper().valueToTree(defaults).fieldNames()));
+  }
+
+  /** Returns all values in a stored text. */
+  static ObjectNode object(String text) {
     JsonMapper json = mapper();
     try {
-      return json.readTree(text) instanceof ObjectNode given
-          ? given.retain(Lists.newArrayList(json.valueToTree(defaults).fieldNames()))
-          : json.createObjectNode();
+      return json.readTree(text) instanceof ObjectNode given ? given : json.createObjectNode();
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("the stored settings are not JSON", e);
     }
@@ -55,51 +64,79 @@ public final class JsonSettings implements AppSettingsReader {
   @Override
   public <C extends Record> C read(String text, C defaults) {
     JsonMapper json = mapper();
+    ObjectNode whole = json.valueToTree(defaults);
     try {
-      JsonNode given = json.readTree(text);
-      if (!(given instanceof ObjectNode object)) {
+      if (!(json.readTree(text) instanceof ObjectNode given)) {
         throw new IllegalArgumentException("settings must be a JSON object");
       }
-      ObjectNode whole = json.valueToTree(defaults);
-      whole.setAll(object);
+      given
+          .properties()
+          .forEach(each -> refuseNull(each.getKey(), each.getValue(), whole.path(each.getKey())));
+      whole.setAll(given);
       @SuppressWarnings("unchecked")
       Class<C> type = (Class<C>) defaults.getClass();
       return json.treeToValue(whole, type);
+    } catch (JsonMappingException e) {
+      throw new IllegalArgumentException(reason(e, whole), e);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(reason(e), e);
+      throw new IllegalArgumentException("settings must be a JSON object", e);
     }
   }
 
-  private static String reason(JsonProcessingException problem) {
-    String where =
-        problem instanceof JsonMappingException mapping
-            ? mapping.getPath().stream()
-                .map(each -> requireNonNullElse(each.getFieldName(), "[" + each.getIndex() + "]"))
-                .collect(Collectors.joining("."))
-            : "";
-    Throwable cause = problem.getCause();
-    String rule = cause instanceof IllegalArgumentException ? cause.getMessage() : rule(problem);
-    return where.isEmpty() ? rule : where + ": " + rule;
+  /** An app would fail on it with an error that names no setting. */
+  private static void refuseNull(String where, JsonNode value, JsonNode byDefault) {
+    if (value.isNull() && !byDefault.isNull()) {
+      throw new IllegalArgumentException(where + ": must not be null");
+    }
+    for (int at = 0; value.isArray() && at < value.size(); at++) {
+      refuseNull(where + "[" + at + "]", value.get(at), MissingNode.getInstance());
+    }
   }
 
-  private static String rule(JsonProcessingException problem) {
+  /** Says what is wrong in terms of settings; Jackson's own messages speak of Java classes. */
+  private static String reason(JsonMappingException problem, JsonNode settings) {
+    StringBuilder where = new StringBuilder();
+    JsonNode value = settings;
+    for (JsonMappingException.Reference step : problem.getPath()) {
+      String name = step.getFieldName();
+      where.append(
+          name == null ? "[" + step.getIndex() + "]" : where.isEmpty() ? name : "." + name);
+      value = name == null ? value.path(step.getIndex()) : value.path(name);
+    }
+    return (where.isEmpty() ? "" : where + ": ") + rule(problem, value);
+  }
+
+  private static String rule(JsonMappingException problem, JsonNode value) {
     if (problem instanceof UnrecognizedPropertyException unknown) {
       List<String> known =
           unknown.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
       return "unknown setting" + Nearest.hint(unknown.getPropertyName(), known);
     }
+    String given = Ascii.truncate(value.toString(), LONGEST_VALUE, "...");
     if (problem instanceof MismatchedInputException wrong && wrong.getTargetType() != null) {
-      Class<?> type = Primitives.wrap(wrong.getTargetType());
-      if (Collection.class.isAssignableFrom(type)) {
-        return "must be a list, such as [\"a\", \"b\"]";
-      } else if (Number.class.isAssignableFrom(type)) {
-        return "must be a number";
-      } else if (type == Boolean.class) {
-        return "must be true or false";
-      } else if (type == String.class) {
-        return "must be text";
-      }
+      return "must be " + expected(Primitives.wrap(wrong.getTargetType())) + ", not " + given;
     }
-    return problem.getOriginalMessage();
+    Throwable cause = problem.getCause();
+    if (cause instanceof IllegalArgumentException && cause.getMessage() != null) {
+      return cause.getMessage();
+    }
+    return value.isNumber() ? given + " is out of range" : "the app does not accept " + given;
+  }
+
+  private static String expected(Class<?> type) {
+    if (Collection.class.isAssignableFrom(type) || type.isArray()) {
+      return "a list, such as [\"a\", \"b\"]";
+    } else if (type == Double.class || type == Float.class || type == BigDecimal.class) {
+      return "a number";
+    } else if (Number.class.isAssignableFrom(type)) {
+      return "a whole number";
+    } else if (type == Boolean.class) {
+      return "true or false";
+    } else if (type.isEnum()) {
+      return "one of " + Arrays.toString(type.getEnumConstants());
+    }
+    return type.isRecord() || Map.class.isAssignableFrom(type)
+        ? "an object, such as {\"a\": 1}"
+        : "text";
   }
 }

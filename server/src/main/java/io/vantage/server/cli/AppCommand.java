@@ -50,6 +50,9 @@ final class AppCommand {
   /** How much longer than others a request may take: as long as an installation. */
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** Characters before a mistake that an error shows. */
+  private static final int SHOWN = 30;
+
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
@@ -165,6 +168,7 @@ final class AppCommand {
   @Command(
       description = {
         "Shows the settings of an app, or changes some of them without restarting it.",
+        "The app need not be running. Settings that do not fit the network cause a warning, and are refused if they can only do harm.",
         "Example: vantage app settings my-app priority=20 'hosts=[\"10.0.0.1\"]'"
       })
   static void settings(
@@ -195,7 +199,15 @@ final class AppCommand {
     try {
       parsed = value.isBlank() ? parsed : JSON.readTree(value);
     } catch (JsonProcessingException e) {
-      // It is a string without quotes.
+      if (value.strip().matches("(?s)[\\[{\"].*")) { // else it is a string without quotes
+        int at = (int) Math.max(0, Math.min(value.length(), e.getLocation().getCharOffset()));
+        String before = value.substring(Math.max(0, at - SHOWN), at);
+        throw new CliException(
+            ExitCode.USAGE,
+            "%s: invalid JSON after '%s'; write a list as '%s=[\"a\", \"b\"]', with both kinds of quotes"
+                .formatted(change.substring(0, equals), before, change.substring(0, equals)),
+            e);
+      }
     }
     to.set(change.substring(0, equals), parsed);
   }
@@ -210,7 +222,10 @@ final class AppCommand {
   static void stop(
       @Mixin Change change,
       @Parameters(paramLabel = "APP", description = APP) String app,
-      @Option(names = "--clear", description = "Also deletes its flow rules, groups and meters.")
+      @Option(
+              names = "--clear",
+              description =
+                  "Also deletes its flow rules, groups and meters, even if it is stopped already.")
           boolean clear) {
     change.setState(app, "stopped");
     RequestOptions api = change.api;
@@ -235,9 +250,12 @@ final class AppCommand {
     Table table =
         new Table(
             "APP", "ORDER", "VERSION", "REPLICA", "STATE", "PACKETS", "FAILURES", "LATE", "REASON");
+    StringBuilder warnings = new StringBuilder();
     StringBuilder failures = new StringBuilder();
     for (JsonNode app : answer.path("apps")) {
       String name = app.path("name").asText();
+      app.path("warnings")
+          .forEach(each -> warnings.append("warning: %s: %s%n".formatted(name, each.asText())));
       Map<List<String>, String> replicas = new LinkedHashMap<>();
       for (Map.Entry<String, JsonNode> each : app.path("replicas").properties()) {
         JsonNode status = each.getValue();
@@ -264,6 +282,7 @@ final class AppCommand {
           });
     }
     table.print(out);
+    out.print(warnings.isEmpty() ? "" : System.lineSeparator() + warnings);
     out.print(failures);
     out.flush();
   }

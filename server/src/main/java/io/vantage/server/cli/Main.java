@@ -61,6 +61,7 @@ public final class Main implements Runnable {
           .put("flow", FlowCommand.class)
           .put("intent", IntentCommand.class)
           .put("app", AppCommand.class)
+          .put("policy", PolicyCommand.class)
           .put("events", EventsCommand.class)
           .put("doctor", Main.class)
           .put("completion", Main.class)

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.vantage.server.text.Nearest;
+import io.vantage.model.Nearest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

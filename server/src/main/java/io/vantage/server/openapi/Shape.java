@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
-import io.vantage.server.text.Nearest;
+import io.vantage.model.Nearest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -5,28 +5,27 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.javalin.http.Context;
-import io.vantage.model.ConnectPoint;
-import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.AppOnReplica;
 import io.vantage.server.apps.BadAppException;
 import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.StoredSettings;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** The apps of the cluster and their status on each replica. */
 @Description("Apps and their status on each replica.")
-record AppsResource(AppControl apps, NetworkView view) {
+record AppsResource(AppControl apps) {
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(5);
   private static final Duration COMMIT_DEADLINE = Duration.ofSeconds(60);
   private static final String LATE = "not done by the deadline; the change may still happen";
@@ -35,7 +34,7 @@ record AppsResource(AppControl apps, NetworkView view) {
   private static final String APP = "Name of an app.";
 
   AppsResource(ApiContext backend) {
-    this(backend.apps(), backend.view());
+    this(backend.apps());
   }
 
   private enum Wanted {
@@ -66,7 +65,9 @@ record AppsResource(AppControl apps, NetworkView view) {
               "Place among the apps that run on this replica: 1 gets a packet first, the next one"
                   + " only if that does not handle it.")
           OptionalInt order,
-      @Description("Status by replica name.") Map<String, AppOnReplica> replicas) {}
+      @Description("Status by replica name.") Map<String, AppOnReplica> replicas,
+      @Description("What keeps the settings of a running app from doing what they say.")
+          List<String> warnings) {}
 
   @Route("GET apps")
   @Description("Lists the apps and their status on each replica")
@@ -74,21 +75,25 @@ record AppsResource(AppControl apps, NetworkView view) {
     Map<String, AppControl.AppsOnReplica> status =
         ApiContext.await(apps.status(), STATUS_DEADLINE, "the other replicas do not answer");
     List<String> inOrder = List.copyOf(apps.statistics().keySet());
-    return Maps.transformEntries(
-            apps.list(),
-            (name, app) -> {
-              int place = inOrder.indexOf(name) + 1;
-              return new AppAnswer(
-                  name,
-                  app.run() ? Wanted.RUNNING : Wanted.STOPPED,
-                  app.attempt(),
-                  app.version(),
-                  app.sha256(),
-                  app.isBuiltIn(),
-                  place == 0 ? OptionalInt.empty() : OptionalInt.of(place),
-                  Maps.transformValues(status, replica -> replica.of(name)));
-            })
-        .values();
+    return List.copyOf(
+        Maps.transformEntries(
+                apps.list(),
+                (name, app) -> {
+                  int place = inOrder.indexOf(name) + 1;
+                  return new AppAnswer(
+                      name,
+                      app.run() ? Wanted.RUNNING : Wanted.STOPPED,
+                      app.attempt(),
+                      app.version(),
+                      app.sha256(),
+                      app.isBuiltIn(),
+                      place == 0 ? OptionalInt.empty() : OptionalInt.of(place),
+                      Maps.transformValues(status, replica -> replica.of(name)),
+                      app.run()
+                          ? apps.settings(name).map(StoredSettings::warnings).orElse(List.of())
+                          : List.of());
+                })
+            .values());
   }
 
   @Route(
@@ -137,36 +142,43 @@ record AppsResource(AppControl apps, NetworkView view) {
         apps.setRunning(app, body.state == Wanted.RUNNING), COMMIT_DEADLINE, LATE);
   }
 
-  @Route("GET " + ONE + "/settings")
+  @Route(value = "GET " + ONE + "/settings", notes = "The app need not be running.")
   @Description("Returns the settings of an app")
   JsonNode getSettingsOfApp(@Description(APP) String app) {
+    return settings(app).get();
+  }
+
+  private StoredSettings settings(String app) {
     find(app);
     return apps.settings(app)
-        .orElseThrow(
-            () ->
-                Problem.notFound(
-                    "app " + app + " is not running on this replica or has no settings"));
+        .orElseThrow(() -> Problem.notFound("app " + app + " has no settings"));
   }
 
   @Route(value = "PUT " + ONE + "/settings", notes = "Omitted settings get their defaults.")
   @Description("Replaces the settings of an app")
   Json.CheckedReceiptAnswer putSettingsOfApp(@Description(APP) String app, ObjectNode body) {
-    return change(app, () -> apps.configure(app, body.toString()));
+    return change(app, settings -> settings.replace(body));
   }
 
   @Route(value = "POST " + ONE + "/settings", notes = "Omitted settings stay as they are.")
   @Description("Changes some settings of an app")
   Json.CheckedReceiptAnswer changeSettingsOfApp(@Description(APP) String app, ObjectNode body) {
-    return change(app, () -> apps.adjust(app, body));
+    return change(app, settings -> settings.adjust(body));
   }
 
   private Json.CheckedReceiptAnswer change(
-      String app, Supplier<CompletableFuture<Receipt>> change) {
-    getSettingsOfApp(app); // fails unless the app runs here and has settings
+      String app, Function<StoredSettings, CompletableFuture<Receipt>> change) {
+    StoredSettings settings = settings(app);
     try {
-      Receipt commit = ApiContext.await(change.get(), COMMIT_DEADLINE, LATE);
-      Set<ConnectPoint> ports = apps.portsInSettings(app);
-      return Json.CheckedReceiptAnswer.of(commit, new MissingTargets(view).warningsOfPorts(ports));
+      Receipt commit = ApiContext.await(change.apply(settings), COMMIT_DEADLINE, LATE);
+      List<String> warnings = new ArrayList<>(settings.warnings());
+      if (settings.defaults().isEmpty()) {
+        warnings.add(
+            "app " + app + " is not running, so the settings are not checked until it starts");
+      } else if (!find(app).run()) {
+        warnings.add("app " + app + " is stopped; the settings take effect when it starts");
+      }
+      return Json.CheckedReceiptAnswer.of(commit, warnings);
     } catch (IllegalArgumentException e) {
       throw Problem.badRequest("body", String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import io.vantage.model.Nearest;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
 import io.vantage.runtime.Apps;
@@ -10,7 +11,6 @@ import io.vantage.server.openapi.Header;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import io.vantage.server.openapi.Tagged;
-import io.vantage.server.text.Nearest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

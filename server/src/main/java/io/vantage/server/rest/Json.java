@@ -54,8 +54,7 @@ import java.util.regex.Pattern;
 final class Json {
   /** Description of the warnings about a change. */
   static final String WARNINGS =
-      "Ports, groups, tables and switches that the change names but that do not exist. They may"
-          + " come later.";
+      "What keeps the change from having its effect, such as a port that does not exist yet.";
 
   static final String OWNER = "Owner; rest by default.";
 

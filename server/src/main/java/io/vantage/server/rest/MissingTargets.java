@@ -23,12 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Finds ports, groups, meters and tables that flow rules, groups and settings name although their
- * switch does not have them, and rules that keep ARP from the controller. Switches accept rules for
- * missing ports, and drop the packets. For one request.
+ * Finds ports, groups, meters and tables that flow rules and groups name although their switch does
+ * not have them, and rules that keep ARP from the controller. Switches accept rules for missing
+ * ports, and drop the packets. For one request.
  */
 final class MissingTargets {
   /** Conditions that ARP requests of a host can meet. */
@@ -82,20 +81,6 @@ final class MissingTargets {
       checkActions(group.device(), bucket.actions(), missing);
     }
     return missing.stream().map(each -> warning(group.device(), each)).toList();
-  }
-
-  List<String> warningsOfPorts(Collection<ConnectPoint> ports) {
-    Set<String> warnings = new TreeSet<>();
-    for (ConnectPoint port : ports) {
-      if (topology.devices().containsKey(port.device())) {
-        Set<String> missing = new HashSet<>();
-        checkPort(port.device(), port.port(), missing);
-        missing.forEach(each -> warnings.add(warning(port.device(), each)));
-      } else {
-        warnings.add("there is no switch " + port.device());
-      }
-    }
-    return List.copyOf(warnings);
   }
 
   private static String warning(DatapathId device, String missing) {

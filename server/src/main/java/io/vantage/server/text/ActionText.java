@@ -6,6 +6,7 @@ import io.vantage.model.Action;
 import io.vantage.model.ActionType;
 import io.vantage.model.Field;
 import io.vantage.model.MatchField;
+import io.vantage.model.Nearest;
 import io.vantage.model.PortNumbers;
 import java.util.List;
 import java.util.Locale;

@@ -3,6 +3,7 @@ package io.vantage.server.text;
 import io.vantage.model.Field;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
+import io.vantage.model.Nearest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

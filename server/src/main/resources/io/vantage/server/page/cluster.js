@@ -81,6 +81,7 @@ export function showApps(container, network) {
     wanted: app.wanted,
     version: app.version || "built in",
     states: Object.entries(app.replicas).map(([id, { state, reason }]) => ({ id, state, reason })),
+    warnings: app.warnings ?? [],
   }));
   fill(container, rows, () => [
     table("Apps", ["app", "order", "version", "requested", "on the replicas", "change"], rows.map(row => [
@@ -91,6 +92,7 @@ export function showApps(container, network) {
       onReplicas(row.states),
       appButton(row),
     ])),
+    ...rows.flatMap(row => row.warnings.map(text => element("p", { class: "warning" }, `Warning: ${row.name}: ${text}`))),
     element("p", { class: "note" }, `${count(rows.length, "app")}. Install and remove apps with vantage app.`),
   ]);
 }

@@ -123,6 +123,31 @@ class CommandLineTest {
   }
 
   @Test
+  void shouldPointAtAMistakeInAList() {
+    Run run = run("app", "settings", "acl", "rules=[\"allow\" \"deny\"]");
+
+    assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err()).contains("rules: invalid JSON after '[\"allow\" ");
+  }
+
+  @Test
+  void shouldNameTheLinesOfAPolicyTestThatFailOrAreWrong(@TempDir Path directory)
+      throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("policy"), "# mine\n\nh77 to h2 tcp/80: denied\n");
+
+    Run failed = run("policy", "test", file.toString());
+    Files.writeString(file, "\nh1 to h2 tcp: denied");
+    Run wrong = run("policy", "test", file.toString());
+
+    assertThat(failed.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(failed.out())
+        .contains("line 3 is unknown: host 10.0.0.77 is not known", "0 passed, 1 failed");
+    assertThat(wrong.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(wrong.err()).contains(file + ":2: ", "need a port");
+  }
+
+  @Test
   void shouldNameTheAppsThatMayKeepHostsUnknown(@TempDir Path directory) throws IOException {
     Path jar = Files.write(directory.resolve("hub.jar"), AppJars.app("hub", "1.0", ""));
     try (TestApi empty = new TestApi()) {

@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.net.InetAddresses;
 import io.vantage.kit.AppJars;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Host;
+import io.vantage.model.MacAddress;
+import io.vantage.network.NetworkCommand;
 import io.vantage.runtime.Apps;
 import io.vantage.server.rest.TestApi.Answer;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -200,10 +207,14 @@ class AppApiTest {
     assertThat(api.get(path).path("priority").asInt()).isEqualTo(20);
 
     wrongSettings("{\"prio\":1}", "prio: unknown setting; known: mode, priority");
-    wrongSettings("{\"priority\":[]}", "priority: must be a number");
+    wrongSettings("{\"priority\":[]}", "priority: must be a whole number, not []");
     wrongSettings("{\"priority\":0}", "priority must be at least 1");
     wrongSettings("{\"prority\":1}", "prority: unknown setting; did you mean priority?");
     wrongSettings("{\"priority\":\"high\"}", "priority: ");
+    wrongSettings("{\"priority\":1.5}", "priority: must be a whole number, not 1.5");
+    wrongSettings("{\"priority\":99999999999}", "priority: 99999999999 is out of range");
+    wrongSettings("{\"mode\":{}}", "mode: must be text, not {}");
+    wrongSettings("{\"mode\":null}", "mode: must not be null");
     wrongSettings("7", "must be a JSON object");
     assertThat(api.get(path).path("priority").asInt()).isEqualTo(20);
   }
@@ -215,11 +226,50 @@ class AppApiTest {
       awaitState(app, "running", "");
     }
 
-    assertThat(warnings("segments", "{\"segments\":[\"sales ports=1/2,2/33,7/1\"]}"))
-        .containsExactly(
-            "switch 0000000000000002 has no port 33", "there is no switch 0000000000000007");
+    assertThat(warnings("segments", "{\"segments\":[\"sales ports=2/33,7/1\"]}"))
+        .startsWith(
+            "segments 'sales ports=2/33,7/1': switch 0000000000000002 has no port 33",
+            "segments 'sales ports=2/33,7/1': there is no switch 0000000000000007");
     assertThat(warnings("mirror", "{\"mirrors\":[\"switch=1 port=2 to=5\"]}"))
-        .containsExactly("switch 0000000000000001 has no port 5");
+        .startsWith("mirrors 'switch=1 port=2 to=5': switch 0000000000000001 has no port 5");
+    assertThat(api.get("/api/v1/apps/mirror").path("warnings").toString())
+        .contains("has no port 5");
+  }
+
+  @Test
+  void shouldRefuseWhatCanOnlyHarmUnlessItIsSoAlready() {
+    String path = "/api/v1/apps/balancer/settings";
+    String service = "{\"services\":[\"dst=10.0.0.77 to=10.0.0.2\"]}";
+    assertThat(api.send("PUT", path, service).status()).isEqualTo(200);
+    Set<InetAddress> address = Set.of(InetAddresses.forString("10.0.0.77"));
+    api.submit(
+        new NetworkCommand.UpdateHost(
+            new Host(new MacAddress(77), 0, address, new ConnectPoint(TestApi.S1, 1), 1)));
+
+    assertThat(warnings("balancer", "{\"misses\":5}"))
+        .anyMatch(text -> text.contains("has this address"));
+    assertThat(api.send("PUT", path, "{}").status()).isEqualTo(200);
+    Answer again = api.send("PUT", path, service);
+    assertThat(again.status()).isEqualTo(400);
+    assertThat(again.body().path("detail").asText()).contains("has this address");
+  }
+
+  @Test
+  void shouldLetTheSettingsOfAStoppedAppBeCorrected() {
+    assertThat(warnings("acl", "{\"rules\":[\"deny\"]}"))
+        .containsExactly("app acl is stopped; the settings take effect when it starts");
+    assertThat(api.get("/api/v1/apps/acl/settings"))
+        .hasToString("{\"rules\":[\"deny\"],\"switches\":\"edge\"}");
+    assertThat(api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\":[\"dney\"]}").status())
+        .isEqualTo(400);
+
+    install(AppJars.app("mine", "1.0", SETTINGS));
+    awaitState("mine", "running", "1.0");
+    api.send("PUT", "/api/v1/apps/mine/state", "{\"state\":\"stopped\"}");
+    awaitState("mine", "stopped", "");
+    assertThat(warnings("mine", "{\"priority\":30}"))
+        .anyMatch(text -> text.contains("not checked"));
+    assertThat(api.get("/api/v1/apps/mine/settings")).hasToString("{\"priority\":30}");
   }
 
   private List<String> warnings(String app, String settings) {
@@ -309,8 +359,8 @@ class AppApiTest {
     assertThat(answer.body().path("errors").path(0).path("field").asText()).isEqualTo("state");
     assertThat(api.send("PUT", "/api/v1/apps/none/state", "{\"state\":\"running\"}").status())
         .isEqualTo(404);
-    assertThat(api.send("PUT", "/api/v1/apps/acl/settings", "{}").status())
-        .as("settings of an app that does not run")
+    assertThat(api.send("PUT", "/api/v1/apps/forwarding/settings", "{}").status())
+        .as("settings of an app that has none")
         .isEqualTo(404);
     assertThat(api.send("POST", "/api/v1/apps", "{}").status()).isEqualTo(415);
   }

@@ -151,6 +151,8 @@ class OpenApiTest {
       changeSettingsOfApp  | 200 | POST   /api/v1/apps/mine/settings | {"priority":21}
       removeApp            | 200 | DELETE /api/v1/apps/mine
       removeApp            | 409 | DELETE /api/v1/apps/forwarding
+      testPolicy           | 200 | POST   /api/v1/policy/tests | {"tests":["h1 to h2: denied"]}
+      testPolicy           | 400 | POST   /api/v1/policy/tests | {"tests":["h1"]}
       getWideArea          | 200 | GET    /api/v1/wan
       putWideAreaEnd       | 200 | PUT    /api/v1/wan/ends/r1 | {"extraMs":20,"cut":false}
       putWideAreaEnd       | 400 | PUT    /api/v1/wan/ends/r1 | {"extraMs":20000}
@@ -274,7 +276,7 @@ class OpenApiTest {
     if (answer.status() == 200) {
       await()
           .atMost(Duration.ofSeconds(20))
-          .until(() -> api.send("GET", example.path + "/mine/settings", "").status() == 200);
+          .until(() -> api.send("GET", example.path + "/mine/settings", "").body().has("priority"));
     }
     return answer;
   }

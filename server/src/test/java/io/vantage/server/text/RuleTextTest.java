@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.Match;
+import io.vantage.model.Nearest;
 import io.vantage.model.SampleMatch;
 import java.util.List;
 import java.util.Set;

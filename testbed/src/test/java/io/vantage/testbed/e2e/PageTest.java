@@ -3,6 +3,8 @@ package io.vantage.testbed.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.server.local.LocalClusterPlan;
@@ -342,6 +344,28 @@ class PageTest {
           "document.getElementById('alarms').textContent.includes('r1 does not answer')");
     } finally {
       cluster.restart(0);
+    }
+  }
+
+  @Test
+  void shouldWarnOfSettingsThatDoNotFitTheNetwork() throws IOException {
+    ObjectNode settings = JsonNodeFactory.instance.objectNode();
+    settings.putArray("mirrors").add("switch=99 port=1 to=2");
+    cluster.rest().put(2, "/api/v1/apps/mirror/settings", settings);
+    cluster
+        .rest()
+        .put(2, "/api/v1/apps/mirror/state", settings.objectNode().put("state", "running"));
+    try {
+      openPage(2, "");
+
+      browser.await(
+          "a warning",
+          SOON,
+          "document.getElementById('apps').textContent.includes('there is no switch')");
+    } finally {
+      cluster
+          .rest()
+          .put(2, "/api/v1/apps/mirror/state", settings.objectNode().put("state", "stopped"));
     }
   }
 

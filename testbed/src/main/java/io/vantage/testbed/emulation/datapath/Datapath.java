@@ -2,7 +2,6 @@ package io.vantage.testbed.emulation.datapath;
 
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
@@ -12,25 +11,25 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.Pipeline;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
+import java.util.Collection;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The forwarding part of a switch: ports, flow tables, groups and meters. Meters limit nothing. All
- * state belongs to the event loop of the switch.
+ * The forwarding part of a switch: ports, flow tables, groups and meters. All state belongs to the
+ * event loop of the switch.
  */
 public final class Datapath {
   public static final int TABLES = 8;
@@ -55,7 +54,7 @@ public final class Datapath {
   private final Map<Integer, Socket> sockets = new TreeMap<>();
   private final List<RuleTable> tables;
   private final Groups groups = new Groups();
-  private final Set<Integer> meters = new TreeSet<>();
+  private final Map<Integer, TokenBucket> meters = new TreeMap<>();
 
   /**
    * @param clock returns nanoseconds and never goes back
@@ -81,7 +80,7 @@ public final class Datapath {
   /** Handles a frame that arrives at a port. */
   public void receive(int port, Frame frame) {
     sockets.get(port).received.accept(frame.bytes().length);
-    new PacketRun(port, frame).throughTables();
+    new Pipeline(new Passage(frame), port, frame.bytes()).run();
   }
 
   private void send(int port, Frame frame) {
@@ -91,113 +90,47 @@ public final class Datapath {
     }
   }
 
-  /** The way of one packet through the tables, actions and groups of a switch. */
-  private final class PacketRun {
-    /** Groups may refer to each other, but only to this depth. */
-    private static final int MOST_GROUPS = 16;
+  /** The switch as one frame meets it; its copies share its limits. */
+  private final class Passage implements Pipeline.Tables {
+    private final Frame original;
 
-    private final int inPort;
-    private Frame frame;
-    private long metadata;
-    private int table;
-    private long cookie;
-    private int reason = PacketIn.ACTION;
-    private int depth;
-    private boolean dropped;
-
-    PacketRun(int inPort, Frame frame) {
-      this.inPort = inPort;
-      this.frame = frame;
+    Passage(Frame original) {
+      this.original = original;
     }
 
-    void throughTables() {
-      OptionalInt next = OptionalInt.of(0);
-      while (next.isPresent() && !dropped) {
-        table = next.getAsInt();
-        Optional<RuleTable.Entry> found = tables.get(table).lookup(packet());
-        if (found.isEmpty()) {
-          return;
-        }
-        found.get().count(frame.bytes().length, clock.getAsLong());
-        next = through(found.get().rule);
-      }
+    @Override
+    public Optional<FlowRule> lookup(int table, PacketFields packet) {
+      Optional<RuleTable.Entry> found = tables.get(table).lookup(packet);
+      found.ifPresent(entry -> entry.count(packet.frame().length, clock.getAsLong()));
+      return found.map(entry -> entry.rule);
     }
 
-    private OptionalInt through(FlowRule rule) {
-      boolean tableMiss = rule.priority() == 0 && rule.match().equals(Match.ANY);
-      reason = tableMiss ? PacketIn.NO_MATCH : PacketIn.ACTION;
-      cookie = rule.cookie();
-      apply(rule.actions());
-      return rule.gotoTable();
+    @Override
+    public List<Group.Bucket> buckets(int group, byte[] frame) {
+      return groups.choose(group, frame, sockets::containsKey);
     }
 
-    private PacketFields packet() {
-      return new PacketFields(inPort, metadata, frame.bytes());
+    @Override
+    public boolean admits(int meter, byte[] frame) {
+      return meters.get(meter).admits(frame.length, clock.getAsLong());
     }
 
-    void apply(List<Action> actions) {
-      for (Action action : actions) {
-        if (!dropped) {
-          apply(action);
-        }
-      }
+    @Override
+    public Collection<Integer> ports() {
+      return sockets.keySet();
     }
 
-    private void apply(Action action) {
-      if (action instanceof Action.Output output) {
-        output(output.port());
-      } else if (action instanceof Action.ToGroup to) {
-        through(groups.choose(to.group(), frame, sockets::containsKey));
-      } else if (action instanceof Action.SetField set && set.field().field() == Field.METADATA) {
-        metadata = set.field().value();
-      } else if (action instanceof Action.SetField set) {
-        frame = frame.withBytes(packet().with(set.field()));
-      } else if (action instanceof Action.PushVlan push) {
-        frame = frame.withBytes(packet().withTag(push.etherType()));
-      } else if (action instanceof Action.PopVlan) {
-        frame = frame.withBytes(packet().withoutTag());
-      } else if (action instanceof Action.DecrementTtl) {
-        packet()
-            .older()
-            .ifPresentOrElse(bytes -> frame = frame.withBytes(bytes), () -> dropped = true);
-      }
-      // Setting a queue has no effect, because there are none.
+    @Override
+    public void transmit(int port, byte[] frame) {
+      send(port, original.withBytes(frame));
     }
 
-    /** Gives every bucket its own copy of the packet; changes end with the bucket. */
-    private void through(List<Group.Bucket> buckets) {
-      if (depth == MOST_GROUPS) {
-        return;
-      }
-      depth++;
-      Frame before = frame;
-      for (Group.Bucket bucket : buckets) {
-        apply(bucket.actions());
-        frame = before;
-        dropped = false;
-      }
-      depth--;
-    }
-
-    private void output(int port) {
-      switch (port) {
-        case PortNumbers.IN_PORT -> send(inPort, frame);
-        case PortNumbers.TABLE -> new PacketRun(inPort, frame).throughTables();
-        case PortNumbers.ALL, PortNumbers.FLOOD ->
-            sockets.keySet().stream()
-                .filter(other -> other != inPort)
-                .forEach(other -> send(other, frame));
-        case PortNumbers.CONTROLLER ->
-            outlet.packetIn(
-                new PacketIn(
-                    device, inPort, PacketIn.NO_BUFFER, reason, table, cookie, frame.bytes()));
-        default -> {
-          // A packet returns to its ingress port only through IN_PORT (section A.2.5).
-          if (port != inPort) {
-            send(port, frame);
-          }
-        }
-      }
+    @Override
+    public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
+      int table = rule.map(FlowRule::table).orElse(0);
+      long cookie = rule.map(FlowRule::cookie).orElse(0L);
+      outlet.packetIn(
+          new PacketIn(device, inPort, PacketIn.NO_BUFFER, reason, table, cookie, frame));
     }
   }
 
@@ -213,7 +146,8 @@ public final class Datapath {
       change(mod);
     } else if (message instanceof SwitchMessage.PacketOut out) {
       check(out.actions(), true);
-      new PacketRun(out.inPort(), Frame.of(out.data())).apply(out.actions());
+      new Pipeline(new Passage(Frame.of(out.data())), out.inPort(), out.data())
+          .apply(out.actions());
     } else if (message instanceof SwitchMessage.ClearCookies clear) {
       removeIf(
           each -> (each.rule.cookie() & clear.mask()) == clear.cookie(), FlowRemoved.Reason.DELETE);
@@ -248,7 +182,7 @@ public final class Datapath {
           .ifPresent(gone -> tellRemoved(gone, FlowRemoved.Reason.DELETE));
       return;
     }
-    rule.meter().ifPresent(meter -> check(meters.contains(meter), "OFPMMFC_UNKNOWN_METER"));
+    rule.meter().ifPresent(meter -> check(meters.containsKey(meter), "OFPMMFC_UNKNOWN_METER"));
     check(rule.actions(), false);
     rule.actions().forEach(action -> checkField(action, rule.match()));
     tables.get(rule.table()).put(new RuleTable.Entry(rule, mod.notifyRemoval(), clock.getAsLong()));
@@ -282,13 +216,16 @@ public final class Datapath {
 
   private void change(SwitchMessage.MeterMod mod) {
     int number = mod.meter().id();
-    boolean known = meters.contains(number);
+    boolean known = meters.containsKey(number);
     switch (mod.command()) {
       case ADD -> {
         check(!known, "OFPMMFC_METER_EXISTS");
-        meters.add(number);
+        meters.put(number, new TokenBucket(mod.meter(), clock.getAsLong()));
       }
-      case MODIFY -> check(known, "OFPMMFC_UNKNOWN_METER");
+      case MODIFY -> {
+        check(known, "OFPMMFC_UNKNOWN_METER");
+        meters.put(number, new TokenBucket(mod.meter(), clock.getAsLong()));
+      }
       case DELETE -> {
         meters.remove(number);
         removeIf(
@@ -341,6 +278,6 @@ public final class Datapath {
 
   /** Returns the IDs of the meters. */
   public List<Integer> meters() {
-    return List.copyOf(meters);
+    return List.copyOf(meters.keySet());
   }
 }

@@ -31,35 +31,10 @@ final class Groups {
    * Returns the buckets that a frame passes through: one per connection, the first live one in a
    * fast-failover group, or all.
    */
-  List<Group.Bucket> choose(int number, Frame frame, IntPredicate isLive) {
-    Group group = groups.get(number);
-    if (group == null) {
-      return List.of();
-    }
-    List<Group.Bucket> buckets = group.buckets();
-    return switch (group.type()) {
-      case ALL, INDIRECT -> buckets;
-      case SELECT -> byConnection(buckets, frame);
-      case FAST_FAILOVER ->
-          buckets.stream().filter(each -> isLive.test(each.watchPort())).limit(1).toList();
-    };
-  }
-
-  private static List<Group.Bucket> byConnection(List<Group.Bucket> buckets, Frame frame) {
-    int total = buckets.stream().mapToInt(Group.Bucket::weight).sum();
-    int point =
-        total == 0
-            ? 0
-            : EthernetFrame.parse(frame.bytes())
-                .map(header -> Math.floorMod(header.payload().hashCode(), total))
-                .orElse(0);
-    for (Group.Bucket bucket : buckets) {
-      point -= bucket.weight();
-      if (point < 0) {
-        return List.of(bucket);
-      }
-    }
-    return List.of();
+  List<Group.Bucket> choose(int number, byte[] frame, IntPredicate isLive) {
+    int connection =
+        EthernetFrame.parse(frame).map(header -> header.payload().hashCode()).orElse(0);
+    return has(number) ? groups.get(number).bucketsFor(connection, isLive) : List.of();
   }
 
   List<Integer> ids() {

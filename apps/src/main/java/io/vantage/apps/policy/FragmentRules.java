@@ -1,18 +1,17 @@
-package io.vantage.apps.fragments;
+package io.vantage.apps.policy;
 
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
-import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.packet.Fragment;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +25,10 @@ import java.util.stream.Collectors;
  * <p>Open vSwitch accepts metadata from the controller. There, fragments that a rule may concern go
  * to the controller, come back with a {@link Label}, and match a twin of that rule. On other
  * switches, denying a port denies all fragments of its protocol.
+ *
+ * @param stage tells the owner's rules that send fragments to the controller from those of others
  */
-public record FragmentRules(Device device, String owner) {
+public record FragmentRules(Device device, Stage stage, String owner) {
   /** Above all policies, below the rules that catch probes. */
   private static final int TO_CONTROLLER = 39_999;
 
@@ -38,10 +39,14 @@ public record FragmentRules(Device device, String owner) {
   private static final List<MatchField> UDP =
       List.of(MatchField.UDP, Field.UDP_SRC.is(0), Field.UDP_DST.is(0));
 
+  /** What it sees in all but the first fragment of IPv6. */
+  private static final List<MatchField> LATER = List.of(Field.IP_PROTO.is(Fragment.HEADER));
+
   private static final Set<Field> PORTS =
       Set.of(Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
   private static final Set<Field> UNTOUCHED_ON_THE_WAY =
-      Set.of(Field.IN_PORT, Field.ETH_TYPE, Field.IP_SRC, Field.IP_DST);
+      Set.of(
+          Field.IN_PORT, Field.ETH_SRC, Field.ETH_DST, Field.ETH_TYPE, Field.IP_SRC, Field.IP_DST);
 
   /** A label does not contain these fields, or they take its place. */
   private static final Set<Field> BEYOND_LABELS =
@@ -53,7 +58,7 @@ public record FragmentRules(Device device, String owner) {
           Field.ICMPV6_CODE);
 
   /** Returns whether packets can meet a match that their fragments do not. */
-  static boolean missesFragments(Match match) {
+  public static boolean missesFragments(Match match) {
     boolean onProtocol = has(match, Set.of(Field.IP_PROTO)) && isIpv6(match);
     return (onProtocol || has(match, PORTS)) && !has(match, BEYOND_LABELS);
   }
@@ -67,11 +72,12 @@ public record FragmentRules(Device device, String owner) {
   }
 
   /** Returns all rules that are needed in addition to those of others. */
-  List<FlowRule> beside(List<FlowRule> others) {
+  public List<FlowRule> beside(List<FlowRule> others) {
+    Set<Match> closed = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (FlowRule rule : others) {
-      if (!takesLabels()) {
-        closing(rule).ifPresent(rules::add);
+      if (!device.canResubmit()) {
+        closing(rule).filter(drop -> closed.add(drop.match())).ifPresent(rules::add);
       } else if (missesFragments(rule.match())) {
         rules.add(twin(rule, List.of(Label.matching(rule.match()))));
         fragmentsOf(rule.match()).forEach(each -> rules.add(toController(rule.match(), each)));
@@ -81,25 +87,12 @@ public record FragmentRules(Device device, String owner) {
     return rules.stream().filter(rule -> !taken.contains(rule.key())).toList();
   }
 
-  /**
-   * Returns a rule that drops all fragments that a denial may concern; empty if it needs none. With
-   * a label, they no longer match it. So a firewall that adds it lets none pass by mistake, even if
-   * nobody labels them.
-   */
-  public Optional<FlowRule> closing(FlowRule denial) {
-    Match match = denial.match();
+  /** Returns a rule that drops all fragments that a denial may concern; empty if it needs none. */
+  private Optional<FlowRule> closing(FlowRule denial) {
     boolean drops = denial.actions().isEmpty() && denial.gotoTable().isEmpty();
-    if (!drops || !missesFragments(match)) {
-      return Optional.empty();
-    }
-    List<MatchField> fragments = new ArrayList<>(takesLabels() ? List.of(Label.NONE) : List.of());
-    fragments.addAll(fragmentsOf(match).get(0));
-    return Optional.of(twin(denial, fragments));
-  }
-
-  private boolean takesLabels() {
-    return device.version() == OpenFlowVersion.OF_1_3
-        && device.description().hardware().equals("Open vSwitch");
+    return drops && missesFragments(denial.match())
+        ? Optional.of(twin(denial, fragmentsOf(denial.match()).get(0)))
+        : Optional.empty();
   }
 
   /** Returns the same rule with other fields instead of the protocol and the ports. */
@@ -108,22 +101,17 @@ public record FragmentRules(Device device, String owner) {
     rule.match().fields().stream()
         .filter(field -> field.field() != Field.IP_PROTO && !PORTS.contains(field.field()))
         .forEach(fields::add);
-    FlowRule.Builder twin =
-        FlowRule.on(device.id())
-            .table(rule.table())
-            .priority(rule.priority())
-            .match(new Match(fields))
-            .actions(rule.actions())
-            .owner(owner);
-    rule.gotoTable().ifPresent(twin::gotoTable);
-    rule.meter().ifPresent(twin::meter);
-    return twin.build();
+    FlowRule.Builder twin = rule.toBuilder().match(new Match(fields)).owner(owner);
+    return twin.idleTimeoutSeconds(0)
+        .hardTimeoutSeconds(0)
+        .cookie(RuleList.isOfLine(rule) ? rule.cookie() : 0)
+        .build();
   }
 
   /** Returns what a switch sees in fragments of the packets that a match may concern. */
   private static List<List<MatchField>> fragmentsOf(Match match) {
     return isIpv6(match)
-        ? List.of(List.of(Field.IP_PROTO.is(Fragment.HEADER)), TCP, UDP)
+        ? List.of(LATER, TCP, UDP)
         : List.of(match.fields().contains(MatchField.TCP) ? TCP : UDP);
   }
 
@@ -133,7 +121,9 @@ public record FragmentRules(Device device, String owner) {
     concerned.fields().stream()
         .filter(field -> UNTOUCHED_ON_THE_WAY.contains(field.field()))
         .forEach(fields::add);
-    return DesiredRules.rule(device, Stage.ACCESS, TO_CONTROLLER, new Match(fields), owner)
+    // Later fragments wait for the first one, so their rule comes after its rule, and goes before.
+    int priority = TO_CONTROLLER - 2 * stage.ordinal() - (fragments.equals(LATER) ? 1 : 0);
+    return DesiredRules.rule(device, Stage.ACCESS, priority, new Match(fields), owner)
         .output(PortNumbers.CONTROLLER)
         .cookie(PacketInterceptor.COOKIE)
         .build();

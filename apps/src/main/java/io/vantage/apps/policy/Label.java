@@ -1,4 +1,4 @@
-package io.vantage.apps.fragments;
+package io.vantage.apps.policy;
 
 import io.vantage.model.Field;
 import io.vantage.model.Match;
@@ -10,7 +10,7 @@ import java.util.Set;
  * The metadata of a fragment on a switch: protocol and ports of the packet, and a bit that marks
  * them as known.
  */
-final class Label {
+public final class Label {
   private static final long KNOWN = 1L << 40;
 
   /** Matches packets without a label. */
@@ -22,11 +22,11 @@ final class Label {
   private Label() {}
 
   /** Returns whether the label of a fragment needs more than its protocol. */
-  static boolean needsPorts(int protocol) {
+  public static boolean needsPorts(int protocol) {
     return PROTOCOLS_WITH_PORTS.contains(protocol);
   }
 
-  static MatchField of(int protocol, int srcPort, int dstPort) {
+  public static MatchField of(int protocol, int srcPort, int dstPort) {
     return Field.METADATA.is(KNOWN | bits(protocol, srcPort, dstPort), -1);
   }
 

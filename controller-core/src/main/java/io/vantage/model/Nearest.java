@@ -1,4 +1,4 @@
-package io.vantage.server.text;
+package io.vantage.model;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,0 +1,191 @@
+package io.vantage.apps.mirror;
+
+import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.NamedHosts;
+import io.vantage.apps.policy.RuleList;
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Device;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Link;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.Stage;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Topology;
+import io.vantage.path.Paths;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The rules of all mirrors in one topology. A copy that is made on another switch than its
+ * analyser's travels with an extra tag, as with RSPAN: VLAN 4095, which IEEE 802.1Q reserves, and a
+ * priority that tells the analyser. On its way, it skips all other policies.
+ */
+final class MirrorRules {
+  /** A tag has so many priorities. */
+  static final int MAX_REMOTE = 8;
+
+  private static final MatchField CARRIED = Field.VLAN_VID.is(4095);
+
+  /** Above all policies, and the rules that send fragments to the controller. */
+  private static final int CARRYING = 45_000;
+
+  private final List<Copies> all;
+  private final List<Copies> mirrors;
+  private final NamedHosts hosts;
+  private final Topology topology;
+  private final Paths paths;
+  private final Map<ConnectPoint, Integer> remote;
+
+  /**
+   * @param all a mirror to a port with a link, or to the host itself, is left out: the receiver
+   *     would get everything twice
+   */
+  MirrorRules(List<Copies> all, NamedHosts hosts, Topology topology) {
+    Paths anyLinks = new Paths(() -> topology);
+    this.mirrors =
+        all.stream()
+            .filter(copies -> anyLinks.isEdge(copies.to()) && !copies.isToItself(topology))
+            .toList();
+    this.all = all;
+    this.hosts = hosts;
+    this.topology = topology;
+    this.paths = carriers(topology);
+    this.remote = topology.links().isEmpty() ? Map.of() : numbers(mirrors);
+  }
+
+  boolean isOf(List<Copies> lines, Topology now) {
+    return now.version() == topology.version() && lines.equals(all);
+  }
+
+  /** Returns the paths over the switches that can carry copies. */
+  private static Paths carriers(Topology topology) {
+    Predicate<ConnectPoint> carries = end -> topology.table(end.device(), Stage.MIRRORS) > 0;
+    Topology some = topology.only(link -> carries.test(link.from()) && carries.test(link.to()));
+    return new Paths(() -> some);
+  }
+
+  /** Numbers the analysers of mirrors that follow hosts; few numbers change with the list. */
+  static Map<ConnectPoint, Integer> numbers(List<Copies> mirrors) {
+    Map<ConnectPoint, Integer> numbers = new TreeMap<>();
+    for (Copies copies : mirrors) {
+      ConnectPoint to = copies.to();
+      if (!copies.followed().isEmpty() && !numbers.containsKey(to) && numbers.size() < MAX_REMOTE) {
+        int number = Math.floorMod(3 * to.device().value() + to.port(), MAX_REMOTE);
+        while (numbers.containsValue(number)) {
+          number = (number + 1) % MAX_REMOTE;
+        }
+        numbers.put(to, number);
+      }
+    }
+    return numbers;
+  }
+
+  List<FlowRule> on(Device device, NetworkView view) {
+    if (!device.hasStages()) {
+      return List.of();
+    }
+    RuleList list = new RuleList(device, Stage.MIRRORS, Mirror.NAME);
+    for (Copies copies : mirrors) {
+      if (sources(copies).contains(device.id())) {
+        add(copies, device, list);
+      }
+    }
+    List<FlowRule> rules = new ArrayList<>(list.rules(view));
+    if (!remote.isEmpty()) {
+      carry(device, rules);
+    }
+    return rules;
+  }
+
+  /** Returns the switches that make the copies. */
+  private Set<DatapathId> sources(Copies copies) {
+    return copies.followed().stream()
+        .map(hosts::switchesOf)
+        .filter(switches -> !switches.isEmpty() && remote.containsKey(copies.to()))
+        .findFirst()
+        .orElse(Set.of(copies.to().device()));
+  }
+
+  private void add(Copies copies, Device device, RuleList list) {
+    List<Match> matches = copies.matches(hosts);
+    int onwards = device.tableAfter(Stage.MIRRORS);
+    if (device.id().equals(copies.to().device())) {
+      list.add(
+          copies.cookie(), matches, rule -> rule.output(copies.to().port()).gotoTable(onwards));
+      return;
+    }
+    next(device.id(), copies.to())
+        .ifPresent(
+            port -> {
+              // A switch sends a frame back to where it came from only if told so.
+              List<Match> back =
+                  matches.stream().map(match -> match.and(Field.IN_PORT.is(port))).toList();
+              list.add(
+                  copies.cookie() ^ 1,
+                  back,
+                  rule -> rule.actions(tagged(copies, PortNumbers.IN_PORT)).gotoTable(onwards));
+              list.add(
+                  copies.cookie(),
+                  matches,
+                  rule -> rule.actions(tagged(copies, port)).gotoTable(onwards));
+            });
+  }
+
+  private List<Action> tagged(Copies copies, int port) {
+    return List.of(
+        new Action.PushVlan(0x8100),
+        new Action.SetField(CARRIED),
+        new Action.SetField(Field.VLAN_PCP.is(remote.get(copies.to()))),
+        new Action.Output(port),
+        new Action.PopVlan());
+  }
+
+  private Optional<Integer> next(DatapathId from, ConnectPoint to) {
+    return paths
+        .shortest(new ConnectPoint(from, 0), to)
+        .map(path -> path.links().get(0).from().port());
+  }
+
+  /** Adds the rules that pass on the copies from links, and drop those that hosts make up. */
+  private void carry(Device device, List<FlowRule> rules) {
+    for (Link link : topology.links()) {
+      if (link.to().device().equals(device.id())) {
+        Match match = Match.of(CARRIED, Field.IN_PORT.is(link.to().port()));
+        rules.add(
+            rule(device, Stage.ACCESS, CARRYING + 1, match)
+                .gotoTable(device.table(Stage.MIRRORS))
+                .build());
+      }
+    }
+    rules.add(rule(device, Stage.ACCESS, CARRYING, Match.of(CARRIED)).build());
+    remote.forEach(
+        (to, number) -> {
+          FlowRule.Builder rule =
+              rule(
+                  device,
+                  Stage.MIRRORS,
+                  CARRYING + 3,
+                  Match.of(CARRIED, Field.VLAN_PCP.is(number)));
+          if (to.device().equals(device.id())) {
+            rules.add(rule.actions(new Action.PopVlan(), new Action.Output(to.port())).build());
+          } else {
+            next(device.id(), to).ifPresent(port -> rules.add(rule.output(port).build()));
+          }
+        });
+    rules.add(rule(device, Stage.MIRRORS, CARRYING + 2, Match.of(CARRIED)).build());
+  }
+
+  private static FlowRule.Builder rule(Device device, Stage stage, int priority, Match match) {
+    return DesiredRules.rule(device, stage, priority, match, Mirror.NAME);
+  }
+}

@@ -1,0 +1,88 @@
+package io.vantage.apps.mirror;
+
+import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.RuleList;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.Switch;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Applies the mirrors of a switch to frames that the controller sends out of it without their
+ * having passed its tables, such as the first packet of a flow. Thread-safe.
+ */
+final class PacketOutCopies implements PacketInterceptor {
+  private static final int MAX_PASSED = 65_536;
+
+  /** Longer than a packet waits in the controller. */
+  private static final Duration PASSED = Duration.ofSeconds(4);
+
+  private final NetworkView view;
+  private final ExpiringSet<Passage> passed;
+
+  /** The rules of mirrors, the highest priority first. */
+  private final Map<DatapathId, List<FlowRule>> rules = new ConcurrentHashMap<>();
+
+  private record Passage(DatapathId device, int frameHash) {}
+
+  PacketOutCopies(AppContext context) {
+    this.view = context.network();
+    this.passed = new ExpiringSet<>(MAX_PASSED, PASSED, context::nanoTime);
+    context.onEvent(
+        (partition, index, event) -> {
+          if (event instanceof NetworkEvent.FlowChanged changed
+              && isMirror(changed.entry().rule())) {
+            rules.remove(changed.entry().rule().device());
+          } else if (event instanceof NetworkEvent.PartitionRestored
+              || event instanceof NetworkEvent.DeviceChanged) {
+            rules.clear();
+          }
+        });
+  }
+
+  private static boolean isMirror(FlowRule rule) {
+    return RuleList.isOfLine(rule) && rule.owner().equals(Mirror.NAME);
+  }
+
+  private List<FlowRule> rulesOn(DatapathId device) {
+    return rules.computeIfAbsent(
+        device, id -> DesiredRules.rulesOn(view, id).filter(PacketOutCopies::isMirror).toList());
+  }
+
+  @Override
+  public boolean arriving(PacketIn packet, Switch from) {
+    if (!rulesOn(from.id()).isEmpty()) {
+      Passage passage = new Passage(from.id(), Arrays.hashCode(packet.data()));
+      passed.remove(passage); // so that it counts from now
+      passed.add(passage);
+    }
+    return false;
+  }
+
+  @Override
+  public List<Action> copies(DatapathId device, byte[] frame) {
+    List<FlowRule> mirrors = rulesOn(device);
+    if (mirrors.isEmpty() || passed.contains(new Passage(device, Arrays.hashCode(frame)))) {
+      return List.of();
+    }
+    PacketFields packet = new PacketFields(PortNumbers.CONTROLLER, 0, frame);
+    return mirrors.stream()
+        .filter(rule -> packet.meets(rule.match()))
+        .findFirst()
+        .map(FlowRule::actions)
+        .orElse(List.of());
+  }
+}

@@ -1,0 +1,179 @@
+package io.vantage.apps.policy;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
+import io.vantage.model.Device;
+import io.vantage.model.FlowState;
+import io.vantage.model.IpPrefix;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Stage;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Topology;
+import io.vantage.northbound.CheckedSettings.Finding;
+import io.vantage.path.Paths;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Collects what keeps the lines of one setting from doing what they say. For one check. */
+public final class Findings {
+  /** Switches or lines that a finding names; others are counted. */
+  private static final int NAMED = 3;
+
+  private static final Pattern PREFIX =
+      Pattern.compile("(?:^|\\s)(?:src|dst|ip)=(([^\\s/]+)/\\S+)");
+
+  private final NetworkView network;
+  private final Topology topology;
+  private final Paths paths;
+  private final String setting;
+  private final Set<Finding> found = new LinkedHashSet<>();
+  private final Set<Endpoint> unknown = new HashSet<>();
+  private String place;
+
+  public Findings(NetworkView network, String setting) {
+    this.network = network;
+    this.topology = network.topology();
+    this.paths = new Paths(() -> topology);
+    this.setting = setting;
+    this.place = setting;
+  }
+
+  public Topology topology() {
+    return topology;
+  }
+
+  public NetworkView network() {
+    return network;
+  }
+
+  /** Runs a check on each line; its findings quote the line. */
+  public <T> void eachLine(List<String> lines, Function<String, T> parser, Consumer<T> check) {
+    for (String line : lines) {
+      place = setting + " '" + line + "'";
+      check.accept(parser.apply(line));
+      checkPrefixes(line);
+    }
+    place = setting;
+  }
+
+  /** Bits beyond a prefix are ignored, which may not be what was meant. */
+  private void checkPrefixes(String line) {
+    for (Matcher found = PREFIX.matcher(line); found.find(); ) {
+      IpPrefix prefix = IpPrefix.parse(found.group(1));
+      if (!prefix.address().equals(IpPrefix.parse(found.group(2)).address())) {
+        warn(found.group(1) + " stands for all of " + prefix);
+      }
+    }
+  }
+
+  public void warn(String text) {
+    found.add(new Finding(place + ": " + text, false));
+  }
+
+  /** Records something that can only do harm. */
+  public void refuse(String text) {
+    found.add(new Finding(place + ": " + text, true));
+  }
+
+  /** Returns a switch; warns if there is none. */
+  public Optional<Device> device(DatapathId id) {
+    Optional<Device> device = Optional.ofNullable(topology.devices().get(id));
+    if (device.isEmpty()) {
+      warn("there is no switch " + id);
+    }
+    return device;
+  }
+
+  /** Returns whether a port exists; warns if not. */
+  public boolean hasPort(ConnectPoint port) {
+    boolean exists = topology.ports().containsKey(port);
+    if (device(port.device()).isPresent() && !exists) {
+      warn("switch " + port.device() + " has no port " + port.port());
+    }
+    return exists;
+  }
+
+  /** Returns the port at the other end of a port's link, if it has one. */
+  public Optional<ConnectPoint> linkOf(ConnectPoint port) {
+    return paths.medium(port).stream().filter(other -> !other.equals(port)).findFirst();
+  }
+
+  /** Warns of the hosts of some traffic that are not known, once for each. */
+  public void checkHosts(TrafficSelector traffic, String consequence) {
+    for (Endpoint end : List.of(traffic.src(), traffic.dst())) {
+      if (end.isHost() && end.hosts(topology).isEmpty() && unknown.add(end)) {
+        warn("host " + end + " is not known; until it is, " + consequence);
+      }
+    }
+  }
+
+  /**
+   * Warns of switches that lack something.
+   *
+   * @param consequence what follows for them
+   */
+  public void checkSwitches(Predicate<Device> lacks, String consequence) {
+    Map<String, List<DatapathId>> byReason = new TreeMap<>();
+    topology.devices().values().stream()
+        .filter(lacks)
+        .forEach(
+            device ->
+                byReason
+                    .computeIfAbsent(reason(device), any -> new ArrayList<>())
+                    .add(device.id()));
+    byReason.forEach((reason, ids) -> warn(switches(ids) + " (" + reason + "): " + consequence));
+  }
+
+  private static String reason(Device device) {
+    if (device.version() == OpenFlowVersion.OF_1_0) {
+      return "OpenFlow 1.0";
+    }
+    return device.tables() > Stage.values().length
+        ? "not Open vSwitch"
+        : "only " + device.tables() + (device.tables() == 1 ? " table" : " tables");
+  }
+
+  private static String switches(List<DatapathId> ids) {
+    String names =
+        ids.stream().limit(NAMED).map(DatapathId::toString).collect(Collectors.joining(", "));
+    String more = ids.size() > NAMED ? " and " + (ids.size() - NAMED) + " more" : "";
+    return (ids.size() == 1 ? "switch " : "switches ") + names + more;
+  }
+
+  /**
+   * Returns all findings, and one for each reason for which switches have refused an app's rules.
+   */
+  public List<Finding> andRefusalsOf(String owner) {
+    Map<String, List<DatapathId>> byReason = new TreeMap<>();
+    for (DatapathId device : topology.devices().keySet()) {
+      DesiredRules.entries(network, device, owner)
+          .filter(entry -> entry.state() == FlowState.FAILED)
+          .map(DesiredEntry::reason)
+          .distinct()
+          .forEach(
+              reason -> byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(device));
+    }
+    byReason.forEach(
+        (reason, ids) ->
+            warn(
+                "not fully in force: "
+                    + switches(ids)
+                    + " refused rules ("
+                    + reason
+                    + "); see 'vantage flows --state FAILED'"));
+    return List.copyOf(found);
+  }
+}

@@ -1,0 +1,139 @@
+package io.vantage.apps.segments;
+
+import io.vantage.apps.segments.Membership.Trunk;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.MacAddress;
+import io.vantage.network.Topology;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A change of segments in phases, such that at every moment, hosts that are together before and
+ * after reach each other, and hosts that are apart before and after do not. Each phase begins when
+ * all switches have confirmed the last one, and its frames have arrived.
+ *
+ * <p>A member moves as in a two-phase update (Reitblatt et al., SIGCOMM 2012): it receives its new
+ * VLAN as well, then sends in it, then ceases to receive the old one. That is safe unless a VLAN
+ * gains and loses members at once, as when two segments swap their IDs. So those who would join
+ * such a VLAN wait in a spare one until the others have left, together with all who come from the
+ * same VLAN. Immutable.
+ *
+ * @param via the membership between the two moves
+ */
+record Rollout(Membership from, Membership via, Membership to) {
+  private record Move(int from, int to) {}
+
+  static Rollout steady(Membership members) {
+    return new Rollout(members, members, members);
+  }
+
+  /** Plans a change, with the hosts where they are known to be. */
+  static Rollout plan(Membership from, Membership to, Topology topology) {
+    Map<ConnectPoint, Move> ports = new TreeMap<>();
+    Stream.of(from, to)
+        .flatMap(members -> members.ports().keySet().stream())
+        .forEach(port -> ports.put(port, new Move(from.vlanOf(port), to.vlanOf(port))));
+    Map<MacAddress, ConnectPoint> places = new HashMap<>();
+    topology.hosts().forEach(host -> places.put(host.mac(), host.location()));
+    Function<MacAddress, ConnectPoint> placeOf =
+        host -> places.getOrDefault(host, ConnectPoint.NOWHERE);
+    Map<MacAddress, Move> hosts = new TreeMap<>();
+    Stream.of(from, to)
+        .flatMap(members -> members.hosts().keySet().stream())
+        .forEach(
+            host -> {
+              ConnectPoint place = placeOf.apply(host);
+              hosts.put(host, new Move(from.vlanOf(host, place), to.vlanOf(host, place)));
+            });
+
+    Set<Integer> losing = new HashSet<>();
+    Stream.concat(ports.values().stream(), hosts.values().stream())
+        .filter(move -> move.from != move.to)
+        .forEach(move -> losing.add(move.from));
+    from.trunks().stream()
+        .filter(trunk -> !to.trunks().contains(trunk))
+        .forEach(trunk -> losing.add(trunk.vlan()));
+
+    Set<Integer> used = new HashSet<>(from.vlans());
+    used.addAll(to.vlans());
+    topology.hosts().forEach(host -> used.add(host.vlan()));
+    Iterator<Integer> spare =
+        IntStream.iterate(Segment.MAX_VLAN, vlan -> vlan > 0, vlan -> vlan - 1)
+            .filter(vlan -> !used.contains(vlan))
+            .iterator();
+    Map<Move, Integer> stops = new HashMap<>();
+    Function<Move, Integer> stop =
+        move ->
+            move.from != move.to && losing.contains(move.to) && spare.hasNext()
+                ? spare.next()
+                : move.to;
+
+    Membership via = Membership.empty();
+    ports.forEach((port, move) -> via.ports().put(port, stops.computeIfAbsent(move, stop)));
+    hosts.forEach((host, move) -> via.hosts().put(host, stops.computeIfAbsent(move, stop)));
+    via.ports().values().removeIf(vlan -> vlan == 0);
+    via.hosts()
+        .entrySet()
+        .removeIf( // hosts that follow their port from here on
+            host ->
+                !to.hosts().containsKey(host.getKey())
+                    && host.getValue() == via.vlanOf(placeOf.apply(host.getKey())));
+    to.trunks().stream()
+        .filter(trunk -> from.trunks().contains(trunk) || !losing.contains(trunk.vlan()))
+        .forEach(via.trunks()::add);
+    return new Rollout(from, via, to);
+  }
+
+  /** Returns the phases, from the steady one before to the steady one after. */
+  List<Phase> phases() {
+    SortedSet<Integer> reserved = from.vlans();
+    reserved.addAll(via.vlans());
+    reserved.addAll(to.vlans());
+    // Ports outside segments carry all VLANs that no segment has, as trunks do.
+    Membership first = from.and(carriedAnyway(to, from));
+    Membership middle = via.and(carriedAnyway(from, to));
+    Membership last = to.and(carriedAnyway(from, to));
+    List<Phase> phases = new ArrayList<>(List.of(Phase.steady(from)));
+    Consumer<Phase> add =
+        phase -> {
+          if (!phase.equals(phases.get(phases.size() - 1))) {
+            phases.add(phase);
+          }
+        };
+    add.accept(new Phase(first, first, reserved));
+    add.accept(new Phase(first, middle, reserved));
+    add.accept(new Phase(middle, first, reserved));
+    add.accept(new Phase(middle, last, reserved));
+    add.accept(new Phase(last, middle, reserved));
+    add.accept(new Phase(last, last, reserved));
+    add.accept(Phase.steady(to));
+    return phases;
+  }
+
+  private static Stream<Trunk> carriedAnyway(Membership trunked, Membership other) {
+    Set<Integer> owned = other.vlans();
+    return trunked.trunks().stream()
+        .filter(trunk -> !owned.contains(trunk.vlan()) && other.vlanOf(trunk.port()) == 0);
+  }
+
+  String text() {
+    return String.join("\n", from.text(), via.text(), to.text());
+  }
+
+  /** Reads the result of {@link #text}. */
+  static Rollout read(String text) {
+    List<Membership> all = Stream.of(text.split("\n", -1)).map(Membership::read).toList();
+    return new Rollout(all.get(0), all.get(1), all.get(2));
+  }
+}

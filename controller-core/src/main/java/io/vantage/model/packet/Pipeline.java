@@ -1,0 +1,140 @@
+package io.vantage.model.packet;
+
+import io.vantage.model.Action;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
+import io.vantage.model.Match;
+import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The way of one frame through the tables, actions and groups of a switch (OpenFlow 1.3, section
+ * 5.1). As in Open vSwitch, any action list may set the metadata and send the frame to the first
+ * table again. Queues have no effect. Not thread-safe.
+ */
+public final class Pipeline {
+  /** Groups and resubmissions may nest, but only this deep; then the frame is dropped. */
+  private static final int MAX_DEPTH = 8;
+
+  /** What a frame meets in a switch. */
+  public interface Tables {
+    /** Returns the matching rule with the highest priority; without one, the frame is dropped. */
+    Optional<FlowRule> lookup(int table, PacketFields packet);
+
+    /** Returns the buckets of a group that the frame takes. */
+    List<Group.Bucket> buckets(int group, byte[] frame);
+
+    /** Returns whether a meter lets the frame pass. */
+    default boolean admits(int meter, byte[] frame) {
+      return true;
+    }
+
+    /** Returns the ports for flooding. */
+    Collection<Integer> ports();
+
+    void transmit(int port, byte[] frame);
+
+    /**
+     * Sends a frame to the controller.
+     *
+     * @param rule the rule that does so; empty for a packet-out
+     * @param reason as in {@link PacketIn}
+     */
+    void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame);
+  }
+
+  private final Tables tables;
+  private final int inPort;
+  private byte[] frame;
+  private long metadata;
+  private Optional<FlowRule> rule = Optional.empty();
+  private int depth;
+  private boolean dropped;
+
+  /**
+   * @param inPort port by which the frame came in, or {@link PortNumbers#CONTROLLER}
+   */
+  public Pipeline(Tables tables, int inPort, byte[] frame) {
+    this.tables = tables;
+    this.inPort = inPort;
+    this.frame = frame;
+  }
+
+  /** Returns a copy of the frame as it is now, whose changes do not affect this one. */
+  private Pipeline copy() {
+    Pipeline copy = new Pipeline(tables, inPort, frame);
+    copy.metadata = metadata;
+    copy.rule = rule;
+    copy.depth = depth + 1;
+    copy.dropped = depth == MAX_DEPTH;
+    return copy;
+  }
+
+  /** Takes the frame through the tables, from the first one on. */
+  public void run() {
+    OptionalInt next = OptionalInt.of(0);
+    while (next.isPresent() && !dropped) {
+      rule = tables.lookup(next.getAsInt(), packet());
+      if (rule.isEmpty()) {
+        return;
+      }
+      rule.get().meter().ifPresent(meter -> dropped = !tables.admits(meter, frame));
+      apply(rule.get().actions());
+      next = rule.get().gotoTable();
+    }
+  }
+
+  private PacketFields packet() {
+    return new PacketFields(inPort, metadata, frame);
+  }
+
+  /** Applies actions to the frame, as a packet-out does. */
+  public void apply(List<Action> actions) {
+    for (Action action : actions) {
+      if (!dropped) {
+        apply(action);
+      }
+    }
+  }
+
+  private void apply(Action action) {
+    if (action instanceof Action.Output output) {
+      output(output.port());
+    } else if (action instanceof Action.ToGroup to) {
+      tables.buckets(to.group(), frame).forEach(bucket -> copy().apply(bucket.actions()));
+    } else if (action instanceof Action.SetField set && set.field().field() == Field.METADATA) {
+      metadata = set.field().value();
+    } else if (action instanceof Action.SetField set) {
+      frame = packet().with(set.field());
+    } else if (action instanceof Action.PushVlan push) {
+      frame = packet().withTag(push.etherType());
+    } else if (action instanceof Action.PopVlan) {
+      frame = packet().withoutTag();
+    } else if (action instanceof Action.DecrementTtl) {
+      packet().older().ifPresentOrElse(older -> frame = older, () -> dropped = true);
+    }
+  }
+
+  private void output(int port) {
+    switch (port) {
+      case PortNumbers.IN_PORT -> tables.transmit(inPort, frame);
+      case PortNumbers.TABLE -> copy().run();
+      case PortNumbers.ALL, PortNumbers.FLOOD -> tables.ports().forEach(this::output);
+      case PortNumbers.CONTROLLER -> {
+        boolean miss =
+            rule.filter(met -> met.priority() == 0 && met.match().equals(Match.ANY)).isPresent();
+        tables.packetIn(inPort, rule, miss ? PacketIn.NO_MATCH : PacketIn.ACTION, frame);
+      }
+      default -> {
+        if (port != inPort) { // a frame returns there only by IN_PORT (section A.2.5)
+          tables.transmit(port, frame);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.vantage.network;
+
+import com.google.common.collect.ImmutableSortedSet;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Device;
+import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.model.Group;
+import io.vantage.model.GroupEntry;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.PortNumbers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The one place that decides whether a frame may leave a port, and with which tag: the last table
+ * of its switch. Apps ask for a plain output. Whatever is sent to the switch, be it a rule, a group
+ * or a packet-out, has the port's egress group in its place:
+ *
+ * <pre>{@code
+ * output:3  -->  group: set metadata to port 3, resubmit  -->  segments  -->  egress table
+ * }</pre>
+ *
+ * So a change of policy touches the egress table only. A port takes part while its {@link #group}
+ * is on the switch and the {@link #entry} rule is desired; without segments, none does. Only
+ * mirrors are exempt, since a copy is meant to leave its segment. Immutable.
+ *
+ * @param table the egress table
+ * @param ports ports whose frames pass it
+ */
+public record Egress(int table, SortedSet<Integer> ports) {
+  public static final Egress NONE = new Egress(0, ImmutableSortedSet.of());
+
+  /** The owner whose rules are exempt. */
+  public static final String MIRROR = "mirror";
+
+  private static final long LEAVING_BIT = 1L << 42;
+
+  /** Matches frames on their way to the egress table. */
+  public static final MatchField LEAVING = Field.METADATA.is(LEAVING_BIT, LEAVING_BIT);
+
+  private static final int ENTRY_PRIORITY = 0xffff;
+
+  /** Egress groups have this ID plus the port number, of which Open vSwitch uses 16 bits. */
+  private static final int GROUPS = 0x2000_0000;
+
+  /** Returns the egress of a switch as it is desired now. */
+  public static Egress of(NetworkView view, DatapathId id) {
+    boolean entered =
+        view.flow(entry(id)).filter(rule -> rule.state() != FlowState.PENDING_REMOVE).isPresent();
+    Device device = entered ? view.topology().devices().get(id) : null;
+    if (device == null) {
+      return NONE;
+    }
+    SortedSet<Integer> ports = new TreeSet<>();
+    for (GroupEntry entry : view.groups(id)) {
+      if (entry.state() == FlowState.ADDED && isOurs(entry.group())) {
+        int port = entry.group().id() - GROUPS;
+        ports.add(port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port);
+      }
+    }
+    return new Egress(tableOf(device), ImmutableSortedSet.copyOf(ports));
+  }
+
+  /**
+   * Returns the switch whose egress may have changed by an event other than a restored snapshot.
+   */
+  public static Optional<DatapathId> changedBy(NetworkEvent event) {
+    if (event instanceof NetworkEvent.GroupChanged changed && isOurs(changed.entry().group())) {
+      return Optional.of(changed.entry().group().device());
+    }
+    return event instanceof NetworkEvent.FlowChanged changed
+            && changed.entry().rule().priority() == ENTRY_PRIORITY
+            && changed.entry().rule().table() == 0
+        ? Optional.of(changed.entry().rule().device())
+        : Optional.empty();
+  }
+
+  private static boolean isOurs(Group group) {
+    return (group.id() & ~0xffff) == GROUPS;
+  }
+
+  /** Returns the egress table of a switch that {@linkplain Device#canResubmit can have one}. */
+  public static int tableOf(Device device) {
+    return device.tables() - 1;
+  }
+
+  /** Returns the key of the rule that takes {@link #LEAVING} frames from table 0 on their way. */
+  public static FlowKey entry(DatapathId device) {
+    return new FlowKey(device, 0, ENTRY_PRIORITY, Match.of(LEAVING));
+  }
+
+  /** Matches frames that are to leave by a port. */
+  public static MatchField leavingBy(int port) {
+    return Field.METADATA.is(LEAVING_BIT | Integer.toUnsignedLong(port), -1);
+  }
+
+  /** Returns the egress group of a port. */
+  public static Group group(DatapathId device, int port, String owner) {
+    List<Action> resubmit =
+        List.of(new Action.SetField(leavingBy(port)), new Action.Output(PortNumbers.TABLE));
+    Group.Bucket bucket = new Group.Bucket(0, PortNumbers.ANY, resubmit);
+    return new Group(device, groupId(port), Group.Type.INDIRECT, List.of(bucket), owner);
+  }
+
+  private static int groupId(int port) {
+    return GROUPS | (port & 0xffff);
+  }
+
+  /** Returns actions as the switch gets them. Reserved ports that flood become a list of ports. */
+  public List<Action> apply(List<Action> actions) {
+    if (ports.isEmpty()) {
+      return actions;
+    }
+    List<Action> applied = new ArrayList<>();
+    for (Action action : actions) {
+      int port = action instanceof Action.Output output ? output.port() : PortNumbers.ANY;
+      if (port == PortNumbers.FLOOD || port == PortNumbers.ALL || port == PortNumbers.NORMAL) {
+        ports.stream()
+            .filter(PortNumbers::isOrdinary)
+            .forEach(each -> applied.add(new Action.ToGroup(groupId(each))));
+      } else {
+        applied.add(ports.contains(port) ? new Action.ToGroup(groupId(port)) : action);
+      }
+    }
+    return applied;
+  }
+
+  /** Returns a rule as the switch gets it. */
+  public FlowRule apply(FlowRule rule) {
+    return ports.isEmpty() || rule.table() == table || rule.owner().equals(MIRROR)
+        ? rule
+        : rule.toBuilder().actions(apply(rule.actions())).build();
+  }
+
+  /** Returns a group as the switch gets it. */
+  public Group apply(Group group) {
+    List<Group.Bucket> buckets =
+        group.buckets().stream()
+            .map(each -> new Group.Bucket(each.weight(), each.watchPort(), apply(each.actions())))
+            .toList();
+    return new Group(group.device(), group.id(), group.type(), buckets, group.owner());
+  }
+}
