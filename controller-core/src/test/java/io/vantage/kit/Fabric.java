@@ -11,8 +11,10 @@ import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortCounters;
+import io.vantage.model.Stage;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Simulated switches, links and hosts under the real dispatcher and replicated network of one
@@ -131,6 +134,18 @@ public final class Fabric implements AutoCloseable {
    */
   public void confirm(boolean answering) {
     programming.confirm(answering);
+  }
+
+  /** Puts the table-miss rules, which these switches have by themselves, into the desired state. */
+  public void desireTableMissRules() {
+    for (FakeSwitch device : switches.values()) {
+      PacketFields any = new PacketFields(0, 0, new byte[0]);
+      List<FlowRule> rules =
+          IntStream.rangeClosed(0, device.description().table(Stage.FORWARDING))
+              .mapToObj(table -> device.baseRule(table, any))
+              .toList();
+      network.apply(new NetworkCommand.AddFlows(device.device(), rules));
+    }
   }
 
   /** Has a switch refuse rules, or take them again. */

@@ -150,8 +150,8 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   /**
    * Passes a frame on, after the segments without a priority tag, and at last to the controller.
    */
-  private FlowRule baseRule(int number, PacketFields packet) {
-    FlowRule.Builder rule = FlowRule.on(id).table(number).priority(0);
+  FlowRule baseRule(int number, PacketFields packet) {
+    FlowRule.Builder rule = FlowRule.on(id).table(number).priority(0).owner("core");
     int last = description().table(Stage.FORWARDING);
     if (number >= last) {
       return number == last ? rule.output(PortNumbers.CONTROLLER).build() : rule.build();

@@ -80,6 +80,7 @@ public final class Acl implements App {
       findings.checkSwitches(
           device -> device.version() == OpenFlowVersion.OF_1_0,
           "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
+      findings.checkBypasses(Stage.ACCESS);
       return findings.andRefusalsOf(NAME);
     }
   }

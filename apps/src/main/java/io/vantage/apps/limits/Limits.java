@@ -89,6 +89,7 @@ public final class Limits implements App {
             }
           });
       findings.checkSwitches(device -> !device.hasStages(), "nothing is limited there");
+      findings.checkBypasses(Stage.LIMITS);
       return findings.andRefusalsOf(NAME);
     }
   }

@@ -7,6 +7,7 @@ import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Stage;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
@@ -56,6 +57,7 @@ public final class Mirror implements App {
       Findings findings = new Findings(network, "mirrors");
       Set<ConnectPoint> remote = MirrorRules.numbers(parse(mirrors)).keySet();
       findings.eachLine(mirrors, Copies::parse, copies -> check(copies, remote, findings));
+      findings.checkBypasses(Stage.MIRRORS);
       return findings.andRefusalsOf(NAME);
     }
 

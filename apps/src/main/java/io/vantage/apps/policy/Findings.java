@@ -1,13 +1,17 @@
 package io.vantage.apps.policy;
 
+import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
 import io.vantage.model.Device;
+import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.northbound.CheckedSettings.Finding;
@@ -151,6 +155,45 @@ public final class Findings {
         ids.stream().limit(NAMED).map(DatapathId::toString).collect(Collectors.joining(", "));
     String more = ids.size() > NAMED ? " and " + (ids.size() - NAMED) + " more" : "";
     return (ids.size() == 1 ? "switch " : "switches ") + names + more;
+  }
+
+  /** Warns of rules that forward packets before they reach the policy of a stage. */
+  public void checkBypasses(Stage stage) {
+    Map<String, List<DatapathId>> byOwner = new TreeMap<>();
+    for (Device device : topology.devices().values()) {
+      DesiredRules.rulesOn(network, device.id())
+          .filter(
+              rule ->
+                  rule.table() < device.table(stage)
+                      || (stage == Stage.ACCESS
+                          && rule.table() == 0
+                          && rule.priority() > RuleList.BOTTOM))
+          .filter(Findings::forwards)
+          .map(FlowRule::owner)
+          .distinct()
+          .forEach(
+              owner -> byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(device.id()));
+    }
+    byOwner.forEach(
+        (owner, ids) ->
+            warn(
+                "rules of "
+                    + owner
+                    + " on "
+                    + switches(ids)
+                    + " forward packets before this applies; put them into table "
+                    + Stage.FORWARDING.ordinal()));
+  }
+
+  private static boolean forwards(FlowRule rule) {
+    return rule.gotoTable().isEmpty()
+        && !rule.owner().equals(Egress.MIRROR)
+        && rule.actions().stream()
+            .anyMatch(
+                action ->
+                    action instanceof Action.ToGroup
+                        || (action instanceof Action.Output output
+                            && output.port() != PortNumbers.CONTROLLER));
   }
 
   /**

@@ -27,7 +27,7 @@ public final class RuleList {
   static final int TOP = 30_000;
 
   /** Below the lowest one. */
-  private static final int BOTTOM = 20_000;
+  static final int BOTTOM = 20_000;
 
   /** Where a new list begins, which leaves room for lines in front. */
   private static final int START = 29_000;

@@ -1,5 +1,5 @@
 /**
- * Checks what users expect of their policies against the desired rules, without sending a packet:
- * the work behind {@code vantage policy test}.
+ * Follows packets through the rules without sending any: the work behind {@code vantage trace} and
+ * {@code vantage policy test}.
  */
 package io.vantage.apps.verification;

@@ -10,7 +10,9 @@ import io.vantage.apps.limits.Limits;
 import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
+import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.CheckedSettings;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +96,15 @@ class FindingsTest {
     assertThat(check(app, lines))
         .contains("switch 3 (OpenFlow 1.0): " + expected)
         .doesNotContain("refused");
+  }
+
+  @Test
+  void shouldWarnOfRulesThatForwardBeforeAPolicyApplies() {
+    FlowRule rule = FlowRule.on(at(1, 1).device()).output(2).owner("cli").build();
+    fabric.network().apply(new NetworkCommand.AddFlows(rule.device(), List.of(rule)));
+
+    assertThat(check("limits", "proto=udp kbps=1")).contains("rules of cli on switch 1 forward");
+    assertThat(check("acl", "deny")).as("its rules come first").isEqualTo("[]");
   }
 
   @Test

@@ -12,11 +12,7 @@ import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
-import io.vantage.model.DatapathId;
-import io.vantage.model.FlowRule;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
-import io.vantage.network.NetworkCommand;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -63,14 +59,7 @@ class ExpectationTest {
         new Balancer.Settings(
             List.of("dst=10.0.0.100 proto=udp dport=53 to=10.0.0.5,10.0.0.2"), 1000, 3));
     fabric.advance(Duration.ofSeconds(5));
-    for (long device = 1; device <= 2; device++) { // the kit's switches have these by themselves
-      for (int table = 0; table <= 5; table++) {
-        FlowRule.Builder miss = FlowRule.on(new DatapathId(device)).table(table).priority(0);
-        FlowRule rule =
-            (table < 5 ? miss.gotoTable(table + 1) : miss.output(PortNumbers.CONTROLLER)).build();
-        fabric.network().apply(new NetworkCommand.AddFlows(rule.device(), List.of(rule)));
-      }
-    }
+    fabric.desireTableMissRules();
   }
 
   @AfterAll
@@ -82,16 +71,16 @@ class ExpectationTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "h1 to h4 tcp/80: denied            | DENIED  | acl drops it on switch 0000000000000001",
+        "h1 to h4 tcp/80: denied            | DENIED  | a rule of acl on switch 0000000000000001",
         "h4 to h1 tcp/80: allowed           | ALLOWED | arrives at 0000000000000001/1",
         "fd00::1 to fd00::4 tcp/80: allowed | DENIED  | eth_type=0x86dd",
         "h1 to h4 tcp/22: denied            | ALLOWED | fd00::1 to fd00::4: arrives",
-        "h1 to 10.0.0.4 tcp/22: denied      | DENIED  | acl drops it",
+        "h1 to 10.0.0.4 tcp/22: denied      | DENIED  | a rule of acl",
         "h3 to 00:00:00:00:00:06: allowed   | ALLOWED | arrives at 0000000000000002/3",
         "h1 to h3 udp/1: denied             | DENIED  | the receiver is in another segment",
         "h6 to h1 ip/47: denied                | DENIED  | the receiver is in another segment",
         "h4 to 10.0.0.100 udp/53: allowed   | ALLOWED | arrives at",
-        "h1 to 10.0.0.100 udp/53: allowed   | DENIED  | acl drops it",
+        "h1 to 10.0.0.100 udp/53: allowed   | DENIED  | a rule of acl",
         "h1 to 10.0.0.100 udp/53: denied    | ALLOWED | arrives at 0000000000000002/2",
         "h1 to 10.0.0.101 udp/53: denied    | UNKNOWN | no host or service is known",
         "h3 to 10.0.0.100 udp/53: denied    | DENIED  | the sender is in a segment",
@@ -100,12 +89,10 @@ class ExpectationTest {
         "h1 to h4 tcp/24: allowed           | ALLOWED | arrives",
         "h9 to h1: denied                   | UNKNOWN | host 10.0.0.9 is not known"
       })
-  void shouldSayWhatBecomesOfTrafficAndWhy(
-      String line, Expectation.Outcome outcome, String reason) {
+  void shouldSayWhatBecomesOfTrafficAndWhy(String line, Trace.Outcome outcome, String reason) {
     long before = fabric.applied();
 
-    Expectation.Result result =
-        Expectation.parse(line).test(new DesiredNetwork(fabric.network().view()));
+    Trace result = Expectation.parse(line).test(PacketTracer.ofPolicies(fabric.network().view()));
 
     assertThat(result.reason()).contains(reason);
     assertThat(result.outcome()).isEqualTo(outcome);

@@ -3,8 +3,9 @@ package io.vantage.server.rest;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.segments.Segments;
-import io.vantage.apps.verification.DesiredNetwork;
 import io.vantage.apps.verification.Expectation;
+import io.vantage.apps.verification.PacketTracer;
+import io.vantage.apps.verification.Trace;
 import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkView;
 import io.vantage.server.openapi.Bounds;
@@ -35,8 +36,8 @@ record PolicyResource(ApiContext backend) {
   private record PolicyTestAnswer(
       @Description("The line.") String test,
       @Description("Whether the outcome is the expected one.") boolean passed,
-      @Description("What becomes of the packets; unknown if a host is not known.")
-          Expectation.Outcome outcome,
+      @Description("What becomes of the packets; unknown if a host is unknown or out of reach.")
+          Trace.Outcome outcome,
       @Description("Where they arrive, or what drops them.") String reason) {}
 
   @Description("The results of tests.")
@@ -62,13 +63,14 @@ record PolicyResource(ApiContext backend) {
     }
     Problem.check(errors);
     awaitSegments();
-    DesiredNetwork network = new DesiredNetwork(backend.view());
+    PacketTracer tracer = PacketTracer.ofPolicies(backend.view());
     List<PolicyTestAnswer> results = new ArrayList<>();
     for (Expectation expected : expectations) {
-      Expectation.Result result = expected.test(network);
+      Trace result = expected.test(tracer);
       String line = body.tests.get(results.size());
       results.add(
-          new PolicyTestAnswer(line, expected.isMetBy(result), result.outcome(), result.reason()));
+          new PolicyTestAnswer(
+              line, result.outcome() == expected.outcome(), result.outcome(), result.reason()));
     }
     return new PolicyTestsAnswer(
         results.stream().filter(each -> !each.passed).count(), results, leftovers());

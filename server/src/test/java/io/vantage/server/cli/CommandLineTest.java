@@ -148,6 +148,17 @@ class CommandLineTest {
   }
 
   @Test
+  void shouldSayWhyAPacketIsLostOrCannotBeTraced() {
+    Run lost = run("trace", "h77", "h2", "tcp,80");
+    Run wrong = run("trace", "h1", "h2", "80");
+
+    assertThat(lost.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(lost.out()).startsWith("The packet is lost. host 10.0.0.77 is not known");
+    assertThat(wrong.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(wrong.err()).startsWith("vantage trace: write tcp/80");
+  }
+
+  @Test
   void shouldNameTheAppsThatMayKeepHostsUnknown(@TempDir Path directory) throws IOException {
     Path jar = Files.write(directory.resolve("hub.jar"), AppJars.app("hub", "1.0", ""));
     try (TestApi empty = new TestApi()) {

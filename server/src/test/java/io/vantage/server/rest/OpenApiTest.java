@@ -153,6 +153,8 @@ class OpenApiTest {
       removeApp            | 409 | DELETE /api/v1/apps/forwarding
       testPolicy           | 200 | POST   /api/v1/policy/tests | {"tests":["h1 to h2: denied"]}
       testPolicy           | 400 | POST   /api/v1/policy/tests | {"tests":["h1"]}
+      tracePacket          | 200 | GET    /api/v1/trace?from=h1&to=h2&traffic=tcp/80
+      tracePacket          | 400 | GET    /api/v1/trace?from=h1
       getWideArea          | 200 | GET    /api/v1/wan
       putWideAreaEnd       | 200 | PUT    /api/v1/wan/ends/r1 | {"extraMs":20,"cut":false}
       putWideAreaEnd       | 400 | PUT    /api/v1/wan/ends/r1 | {"extraMs":20000}

@@ -1,0 +1,326 @@
+package io.vantage.apps.verification;
+
+import io.vantage.apps.verification.Trace.Outcome;
+import io.vantage.apps.verification.Trace.Step;
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.model.Group;
+import io.vantage.model.GroupEntry;
+import io.vantage.model.Host;
+import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.Stage;
+import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.Pipeline;
+import io.vantage.network.Egress;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Topology;
+import io.vantage.path.Path;
+import io.vantage.path.Paths;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Follows frames through the rules and groups of the switches, without sending any. Where no rule
+ * forwards a frame, it takes the shortest path to its receiver, as it would with a forwarding app.
+ * Meters let it pass, and mirrors make no copies. For one thread and one moment.
+ */
+public final class PacketTracer {
+  /** Ends a loop that changes the frame each time. */
+  private static final int MAX_CROSSINGS = 1000;
+
+  final Topology topology;
+  private final NetworkView view;
+  private final Paths paths;
+  private final boolean forwards;
+  private final BiFunction<DatapathId, Egress, Stream<FlowRule>> rules;
+  private final Map<DatapathId, RuleTables> switches = new HashMap<>();
+
+  private PacketTracer(
+      NetworkView view, boolean forwards, BiFunction<DatapathId, Egress, Stream<FlowRule>> rules) {
+    this.view = view;
+    this.topology = view.topology();
+    this.paths = new Paths(() -> topology);
+    this.forwards = forwards;
+    this.rules = rules;
+  }
+
+  /** Uses the desired rules, without those with a timeout, which come and go with traffic. */
+  public static PacketTracer ofPolicies(NetworkView view) {
+    return new PacketTracer(
+        view,
+        true,
+        (device, egress) -> desired(view, device, egress).filter(rule -> !rule.isTimed()));
+  }
+
+  /**
+   * Uses all desired rules.
+   *
+   * @param forwards whether an app forwards what reaches the controller
+   */
+  public static PacketTracer ofDesiredRules(NetworkView view, boolean forwards) {
+    return new PacketTracer(view, forwards, (device, egress) -> desired(view, device, egress));
+  }
+
+  /** Uses the rules that were found on the switches, and the desired groups. */
+  public static PacketTracer ofSwitches(
+      NetworkView view, boolean forwards, Function<DatapathId, Stream<FlowRule>> found) {
+    return new PacketTracer(view, forwards, (device, egress) -> found.apply(device));
+  }
+
+  private static Stream<FlowRule> desired(NetworkView view, DatapathId device, Egress egress) {
+    return view.flows(device).stream()
+        .filter(entry -> entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD)
+        .map(entry -> egress.apply(entry.rule()));
+  }
+
+  private RuleTables at(DatapathId device) {
+    return switches.computeIfAbsent(
+        device, id -> new RuleTables(view, id, egress -> rules.apply(id, egress)));
+  }
+
+  /**
+   * Follows an untagged frame from a host, once for each choice that select groups have.
+   *
+   * @param sender the entries of the host, of which some may be out of date
+   */
+  List<Trace> send(List<Host> sender, byte[] untagged) {
+    Host latest = Collections.max(sender, Comparator.comparingLong(Host::sinceMillis));
+    if (!topology.isUp(latest.location())) {
+      return List.of(Trace.unknown("the sender's port " + latest.location() + " is down"));
+    }
+    byte[] frame =
+        sender.stream().anyMatch(host -> host.vlan() == 0) ? untagged : asSent(latest, untagged);
+    List<Trace> traces = new ArrayList<>();
+    for (int choices = 1; traces.size() < choices; ) {
+      Journey journey = new Journey(traces.size());
+      traces.add(journey.from(latest.location(), frame));
+      choices = Math.max(choices, journey.choices);
+    }
+    return traces;
+  }
+
+  /** Returns the frame with the host's tag, unless it is the switch that tags its frames. */
+  private byte[] asSent(Host host, byte[] untagged) {
+    int port = host.location().port();
+    PacketFields packet = new PacketFields(port, 0, untagged);
+    byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan()));
+    RuleTables first = at(host.location().device());
+    int table = topology.table(host.location().device(), Stage.SEGMENTS);
+    boolean getsTag =
+        first
+            .matching(table, packet)
+            .limit(1)
+            .flatMap(rule -> rule.actions().stream())
+            .anyMatch(Action.PushVlan.class::isInstance);
+    boolean isTrunk =
+        first
+            .matching(table, new PacketFields(port, 0, tagged))
+            .limit(1)
+            .anyMatch(rule -> rule.priority() > 0 && rule.gotoTable().isPresent());
+    return getsTag && !isTrunk ? untagged : tagged;
+  }
+
+  /** Returns the receiver of a frame; if it is not in the frame's VLAN, the egress will tell. */
+  private Optional<Host> receiver(byte[] frame) {
+    MacAddress mac = new MacAddress(EthernetHeader.dst(frame));
+    return topology
+        .host(mac, EthernetHeader.vlan(frame))
+        .or(() -> topology.hostsWith(mac).stream().findFirst());
+  }
+
+  /** One frame and its copies. It counts as arrived if any of them does. */
+  private final class Journey {
+    private final Deque<Runnable> underWay = new ArrayDeque<>();
+    private final Set<List<Object>> entered = new HashSet<>();
+    private final SortedSet<String> arrivals = new TreeSet<>();
+    private final List<Step> steps = new ArrayList<>();
+    private final int choice;
+    private int choices;
+    private Outcome outcome = Outcome.DENIED;
+    private String reason = "";
+
+    Journey(int choice) {
+      this.choice = choice;
+    }
+
+    Trace from(ConnectPoint place, byte[] frame) {
+      enter(place, frame);
+      while (!underWay.isEmpty()) {
+        underWay.remove().run();
+      }
+      return arrivals.isEmpty()
+          ? new Trace(outcome, reason, steps)
+          : new Trace(Outcome.ALLOWED, "arrives at " + String.join(", ", arrivals), steps);
+    }
+
+    void end(Outcome how, String why) {
+      outcome = how;
+      reason = why;
+    }
+
+    void enter(ConnectPoint place, byte[] frame) {
+      if (at(place.device()).isEmpty()) {
+        end(Outcome.UNKNOWN, "no rules of switch " + place.device() + " are known");
+      } else if (entered.size() < MAX_CROSSINGS
+          && entered.add(List.of(place, ByteBuffer.wrap(frame)))) {
+        underWay.add(new Pipeline(new Hop(this, place), place.port(), frame)::run);
+      } else {
+        end(Outcome.DENIED, "rules send it in a loop, back to " + place);
+      }
+    }
+  }
+
+  /** A frame in one switch. */
+  private final class Hop implements Pipeline.Tables {
+    private final Journey journey;
+    private final ConnectPoint in;
+    private final DatapathId id;
+    private final RuleTables tables;
+
+    /** Names what has sent the frame on. */
+    private String sender = "";
+
+    Hop(Journey journey, ConnectPoint in) {
+      this.journey = journey;
+      this.in = in;
+      this.id = in.device();
+      this.tables = at(id);
+    }
+
+    @Override
+    public Optional<FlowRule> lookup(int table, PacketFields packet) {
+      Optional<FlowRule> met = tables.matching(table, packet).findFirst();
+      if (met.isEmpty()) {
+        journey.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
+        return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build())
+            .filter(miss -> topology.devices().get(id).version() == OpenFlowVersion.OF_1_0);
+      }
+      FlowRule rule = met.get();
+      tables.step(in, rule, packet).ifPresent(journey.steps::add);
+      if (rule.gotoTable().isEmpty()) {
+        journey.end(Outcome.DENIED, tables.whyDropped(rule));
+        sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(tables.asWritten(rule));
+      }
+      boolean isMirror = tables.asWritten(rule).owner().equals(Egress.MIRROR);
+      return Optional.of(isMirror ? rule.toBuilder().actions().build() : rule);
+    }
+
+    @Override
+    public List<Group.Bucket> buckets(int number, byte[] frame) {
+      return view.groups(id).stream()
+          .map(GroupEntry::group)
+          .filter(group -> group.id() == number)
+          .flatMap(group -> chosen(tables.egress.apply(group)))
+          .toList();
+    }
+
+    private Stream<Group.Bucket> chosen(Group group) {
+      if (group.type() != Group.Type.SELECT) {
+        return group.bucketsFor(0, port -> topology.isUp(new ConnectPoint(id, port))).stream();
+      }
+      List<Group.Bucket> distinct = group.buckets().stream().distinct().toList();
+      journey.choices = Math.max(journey.choices, distinct.size());
+      return distinct.stream().skip(journey.choice % Math.max(1, distinct.size())).limit(1);
+    }
+
+    @Override
+    public Collection<Integer> ports() {
+      return topology.portsOf(id).stream()
+          .map(Port::number)
+          .filter(PortNumbers::isOrdinary)
+          .toList();
+    }
+
+    @Override
+    public void transmit(int port, byte[] frame) {
+      ConnectPoint out = new ConnectPoint(id, port);
+      Set<ConnectPoint> medium = paths.medium(out);
+      int vlan = EthernetHeader.vlan(frame);
+      boolean isUntagged = vlan == 0 && tables.egress.ports().contains(port);
+      Optional<Host> receiver = receiver(frame).filter(host -> medium.contains(host.location()));
+      if (port == PortNumbers.NORMAL) {
+        journey.end(Outcome.UNKNOWN, sender + " leaves it to the switch's own forwarding");
+      } else if (!topology.isUp(out)) {
+        String state =
+            topology.ports().containsKey(out) ? ", which is down" : ", which does not exist";
+        journey.end(Outcome.UNKNOWN, sender + " sends it to port " + out + state);
+      } else if (receiver.filter(host -> vlan == host.vlan() || isUntagged).isPresent()) {
+        journey.arrivals.add(out.toString());
+      } else if (receiver.isPresent()) {
+        journey.end(
+            Outcome.UNKNOWN, "no policy drops it, but the hosts were last seen in different VLANs");
+      } else {
+        journey.end(
+            Outcome.DENIED, sender + " sends it out of " + out + ", where the receiver is not");
+        medium.stream().filter(far -> !far.equals(out)).forEach(far -> journey.enter(far, frame));
+      }
+    }
+
+    @Override
+    public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
+      Optional<Host> receiver = receiver(frame);
+      if (receiver.isEmpty() && tables.isForService(new PacketFields(inPort, 0, frame))) {
+        journey.end(
+            Outcome.DENIED,
+            "the service there is for another protocol or port, or the sender is in a segment");
+      } else if (EthernetHeader.dst(frame) == EthernetHeader.src(frame)) {
+        journey.end(Outcome.DENIED, "the service sends it back to its sender");
+      } else if (receiver.isEmpty()) {
+        journey.end(
+            Outcome.UNKNOWN,
+            "no policy drops it, but no host or service is known to have that address");
+      } else if (paths.medium(receiver.get().location()).contains(in)) {
+        journey.arrivals.add("the same port, without passing the switch");
+      } else if (!forwards) {
+        journey.end(
+            Outcome.UNKNOWN, "it reaches the controller, where no app forwards; start forwarding");
+      } else {
+        forward(receiver.get().location(), frame);
+      }
+    }
+
+    private void forward(ConnectPoint to, byte[] frame) {
+      Optional<Path> path = paths.toHost(in, to);
+      if (path.isEmpty()) {
+        String why =
+            Stream.of(id, to.device())
+                .filter(device -> !topology.connected().contains(device))
+                .findFirst()
+                .map(device -> "switch " + device + " is not connected to the controller")
+                .orElse("no links lead from switch " + id + " to switch " + to.device());
+        journey.end(Outcome.UNKNOWN, why);
+        return;
+      }
+      List<Link> links = path.get().links();
+      Action output =
+          new Action.Output((links.isEmpty() ? path.get().to() : links.get(0).from()).port());
+      sender = "forwarding";
+      new Pipeline(this, in.port(), frame).apply(tables.egress.apply(List.of(output)));
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.vantage.apps.verification;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.vantage.apps.policy.Endpoint;
+import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
+import io.vantage.model.MacAddress;
+import io.vantage.model.MatchField;
+import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.Frames;
+import io.vantage.network.Topology;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Packets from one host to another, or to a service.
+ *
+ * @param from an endpoint that is a host stands for all its addresses
+ * @param protocol IP protocol; ICMP stands for that of either family
+ * @param dstPort port of TCP or UDP, else 0
+ */
+public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort, int dstPort) {
+  private static final int SOURCE_PORT = 49_152;
+  private static final int PAYLOAD = 20;
+  private static final int ECHO = 8;
+  private static final int ECHO_V6 = 128;
+
+  /**
+   * Parses two hosts and a kind of traffic.
+   *
+   * @param kind {@code tcp/80} or {@code tcp,80}, the same for UDP, {@code ping} or {@code ip/47}
+   * @throws IllegalArgumentException naming the invalid part
+   */
+  public static TestTraffic parse(String from, String to, String kind) {
+    String[] parts = kind.split("[/,]", 2);
+    checkArgument(
+        !parts[0].matches("\\d+"),
+        "write tcp/%s or udp/%1$s for a port, or ip/%1$s for an IP protocol".formatted(parts[0]));
+    String name = parts[0].equals("ip") ? parts[parts.length - 1] : parts[0];
+    MatchField protocol = name.equals("ping") ? MatchField.ICMP : TrafficSelector.protocol(name);
+    boolean hasPorts = protocol.equals(MatchField.TCP) || protocol.equals(MatchField.UDP);
+    checkArgument(
+        hasPorts == (parts.length == 2 && name.equals(parts[0])),
+        "tcp and udp need a port, such as tcp/80; other protocols have none");
+    int port =
+        hasPorts
+            ? PolicyLine.number(
+                parts[1], 1, 0xffff, "the port must be from 1 to 65535, not " + parts[1])
+            : 0;
+    checkArgument(!host(from).equals(host(to)), "the hosts must differ");
+    return new TestTraffic(host(from), host(to), protocol.number(), SOURCE_PORT, port);
+  }
+
+  private static Endpoint host(String text) {
+    String rule = "'" + text + "' is not a host; write h1, or an IP or MAC address";
+    Endpoint host = PolicyLine.parse(text, Endpoint::parse, Endpoint::isHost, rule);
+    return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
+  }
+
+  /** Returns the answers; empty unless the receiver is a known host. */
+  public Optional<TestTraffic> answers(Topology topology) {
+    return Optional.of(new TestTraffic(to, from, protocol, dstPort, srcPort))
+        .filter(any -> !hosts(to, topology).isEmpty());
+  }
+
+  /**
+   * Follows a packet for each pair of addresses, and each backend of a service.
+   *
+   * @param linkLocal whether to use link-local addresses even if the hosts have others
+   * @return at least one trace
+   */
+  public List<Trace> follow(PacketTracer tracer, boolean linkLocal) {
+    List<Host> senders = hosts(from, tracer.topology);
+    List<Host> receivers = hosts(to, tracer.topology);
+    boolean mayBeService = to.prefix().isPresent() && receivers.isEmpty();
+    Optional<Trace> unknown =
+        unknown(from, senders).or(() -> unknown(to, receivers).filter(any -> !mayBeService));
+    if (unknown.isPresent()) {
+      return List.of(unknown.get());
+    }
+    MacAddress mac = mayBeService ? MacAddress.ZERO : receivers.get(0).mac();
+    List<Trace> traces = new ArrayList<>();
+    for (List<InetAddress> ends :
+        pairs(addresses(from, senders), addresses(to, receivers), linkLocal)) {
+      String prefix = IpPrefix.of(ends.get(0)) + " to " + IpPrefix.of(ends.get(1)) + ": ";
+      tracer
+          .send(senders, frame(senders.get(0).mac(), mac, ends.get(0), ends.get(1)))
+          .forEach(
+              trace ->
+                  traces.add(new Trace(trace.outcome(), prefix + trace.reason(), trace.steps())));
+    }
+    return traces.isEmpty()
+        ? List.of(Trace.unknown("no addresses of the same family are known for these hosts"))
+        : traces;
+  }
+
+  private static List<Host> hosts(Endpoint end, Topology topology) {
+    return end.prefix()
+        .map(one -> topology.hostsWith(one.address()))
+        .orElseGet(() -> end.hosts(topology));
+  }
+
+  private static Optional<Trace> unknown(Endpoint end, List<Host> hosts) {
+    long macs = hosts.stream().map(Host::mac).distinct().count();
+    String reason =
+        macs == 0
+            ? "host " + end + " is not known; a host is known once it has sent something"
+            : macs + " hosts have the address " + end + "; name one by its MAC address";
+    return macs == 1 ? Optional.empty() : Optional.of(Trace.unknown(reason));
+  }
+
+  /** A host has a link-local address, whether that has been seen or not. */
+  private static List<InetAddress> addresses(Endpoint end, List<Host> hosts) {
+    Set<InetAddress> all = new LinkedHashSet<>();
+    end.prefix().ifPresent(own -> all.add(own.address()));
+    if (end.isHost() && !hosts.isEmpty()) {
+      hosts.stream()
+          .flatMap(host -> host.addresses().stream())
+          .sorted(Comparator.comparing(InetAddress::getHostAddress))
+          .forEach(all::add);
+      if (all.stream().noneMatch(InetAddress::isLinkLocalAddress)) {
+        all.add(Frames.linkLocal(hosts.get(0).mac()));
+      }
+    }
+    return List.copyOf(all);
+  }
+
+  private List<List<InetAddress>> pairs(
+      List<InetAddress> sources, List<InetAddress> targets, boolean all) {
+    List<List<InetAddress>> pairs = new ArrayList<>();
+    for (InetAddress target : targets) {
+      boolean v4 = target instanceof Inet4Address;
+      sources.stream()
+          .filter(
+              source ->
+                  v4 == source instanceof Inet4Address
+                      && !(v4 && protocol == MatchField.ICMPV6.number()))
+          .forEach(source -> pairs.add(List.of(source, target)));
+    }
+    List<List<InetAddress>> usual =
+        pairs.stream()
+            .filter(ends -> ends.stream().noneMatch(InetAddress::isLinkLocalAddress))
+            .toList();
+    return all || usual.isEmpty() ? pairs : usual;
+  }
+
+  private byte[] frame(
+      MacAddress sender, MacAddress receiver, InetAddress source, InetAddress target) {
+    boolean v4 = target instanceof Inet4Address;
+    boolean isPing = protocol == MatchField.ICMP.number() || protocol == MatchField.ICMPV6.number();
+    ByteBuffer packet =
+        Frames.ip(isPing && !v4 ? MatchField.ICMPV6.number() : protocol, source, target, PAYLOAD);
+    if (isPing) {
+      packet.put((byte) (v4 ? ECHO : ECHO_V6));
+    } else {
+      packet.putShort((short) srcPort).putShort((short) dstPort);
+    }
+    return Frames.ethernet(
+        receiver, sender, 0, v4 ? EthernetFrame.IPV4 : EthernetFrame.IPV6, packet.array());
+  }
+}

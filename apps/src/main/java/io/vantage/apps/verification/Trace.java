@@ -1,0 +1,46 @@
+package io.vantage.apps.verification;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowRule;
+import java.util.List;
+
+/**
+ * The way of a packet.
+ *
+ * @param reason where it arrives, or what keeps it from that
+ */
+public record Trace(Outcome outcome, String reason, List<Step> steps) {
+  /** What becomes of a packet. */
+  public enum Outcome {
+    /** It arrives. */
+    ALLOWED,
+    /** A rule keeps it from arriving. */
+    DENIED,
+    /** No rule does, but a host is unknown or out of reach. */
+    UNKNOWN
+  }
+
+  /**
+   * A rule that the packet meets.
+   *
+   * @param at the port by which it has entered the switch
+   * @param rule as its owner wrote it; without an owner if it is not among the desired rules
+   * @param shadowed rules of lower priority that match, too, and would do something else
+   * @param refused rules that would have come first, had the switch not refused them
+   */
+  public record Step(
+      ConnectPoint at, FlowRule rule, List<FlowRule> shadowed, List<FlowEntry> refused) {}
+
+  static Trace unknown(String reason) {
+    return new Trace(Outcome.UNKNOWN, reason, List.of());
+  }
+
+  /** Returns the first trace that has not this outcome, or else the first. */
+  public static Trace firstUnlike(Outcome expected, List<Trace> traces) {
+    return traces.stream()
+        .filter(trace -> trace.outcome != expected)
+        .findFirst()
+        .orElse(traces.get(0));
+  }
+}
