@@ -182,6 +182,9 @@ public final class Acl implements App {
         list.add(rule.cookie, exceptions, pass -> pass.output(PortNumbers.CONTROLLER));
       }
     }
+    if (rules.stream().anyMatch(rule -> !rule.allow)) {
+      list.dropDoubleTags();
+    }
     return list;
   }
 }

@@ -76,7 +76,7 @@ public final class ChangePlan {
   }
 
   /** Every rule of an intent is for one port. */
-  private static ConnectPoint ingress(FlowRule rule) {
+  static ConnectPoint ingress(FlowRule rule) {
     return new ConnectPoint(rule.device(), rule.match().get(Field.IN_PORT).orElseThrow().number());
   }
 }

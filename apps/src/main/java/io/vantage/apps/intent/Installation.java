@@ -7,6 +7,7 @@ import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
+import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -49,6 +50,10 @@ final class Installation {
   private final Map<FlowKey, FlowRule> inUse = new HashMap<>();
 
   private final Deque<Changes> steps = new ArrayDeque<>();
+
+  /** Rules that take packets in, whose deletion the next step awaits. */
+  private List<FlowRule> closing = List.of();
+
   private Installed target = Installed.NOTHING;
   private CompletableFuture<?> commit = CompletableFuture.completedFuture(true);
   private long deadlineNanos;
@@ -160,6 +165,7 @@ final class Installation {
   /** Starts no further steps; rules stay as they are. */
   void halt() {
     steps.clear();
+    closing = List.of();
     commit = CompletableFuture.completedFuture(true);
   }
 
@@ -230,9 +236,34 @@ final class Installation {
         }
         return new Progress.Done();
       }
-      begin(steps.remove(), nowNanos);
+      if (nowNanos - deadlineNanos < 0 && closing.stream().anyMatch(this::isStillThere)) {
+        return new Progress.UnderWay();
+      }
+      begin(entrancesFirst(steps.remove()), nowNanos);
     }
     return new Progress.UnderWay();
+  }
+
+  private boolean isStillThere(FlowRule rule) {
+    NetworkView view = context.network();
+    return view.flow(rule.key()).isPresent() && view.topology().connected().contains(rule.device());
+  }
+
+  /** Returns the part of a step that is due: no packet may enter a path that is being deleted. */
+  private Changes entrancesFirst(Changes step) {
+    closing =
+        step.stale().rules().stream()
+            .filter(rule -> rule.match().get(Field.IN_PORT).isPresent())
+            .filter(rule -> context.paths().isEdge(ChangePlan.ingress(rule)))
+            .toList();
+    DesiredRules entrances = DesiredRules.of(closing);
+    Changes rest = Changes.between(step.stale(), entrances);
+    if (closing.isEmpty() || rest.isEmpty()) {
+      closing = List.of();
+      return step;
+    }
+    steps.addFirst(rest);
+    return new Changes(step.missing(), entrances);
   }
 
   private void begin(Changes step, long nowNanos) {

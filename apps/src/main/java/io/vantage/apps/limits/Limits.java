@@ -176,6 +176,7 @@ public final class Limits implements App {
     PrimitiveIterator.OfInt free =
         IntStream.iterate(FIRST_METER, id -> id + 1).filter(id -> !taken.contains(id)).iterator();
     RuleList list = new RuleList(device, Stage.LIMITS, NAME);
+    list.dropDoubleTags();
     Map<Long, Meter> meters = new LinkedHashMap<>();
     for (Limit limit : limits) {
       List<Match> matches = limit.traffic.matches(hosts, false);

@@ -1,6 +1,7 @@
 package io.vantage.apps.policy;
 
 import io.vantage.model.Device;
+import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.Stage;
@@ -45,6 +46,8 @@ public final class RuleList {
   /** By cookie; a line that repeats an earlier one can never apply. */
   private final Map<Long, List<FlowRule>> lines = new LinkedHashMap<>();
 
+  private final List<FlowRule> guards = new ArrayList<>();
+
   public RuleList(Device device, Stage stage, String owner) {
     this.device = device;
     this.stage = stage;
@@ -80,6 +83,18 @@ public final class RuleList {
     }
   }
 
+  /**
+   * Drops frames with two VLAN tags. A switch does not look behind the second one, but hosts do, so
+   * such frames would evade the list.
+   */
+  public void dropDoubleTags() {
+    for (int type : List.of(0x8100, 0x88a8)) {
+      guards.add(
+          DesiredRules.rule(device, stage, TOP + 2, Match.of(Field.ETH_TYPE.is(type)), owner)
+              .build());
+    }
+  }
+
   /** Returns the rules, with those for fragments and for the {@link SecondPass}. */
   public List<FlowRule> rules(NetworkView view) {
     if (lines.isEmpty()) {
@@ -103,6 +118,7 @@ public final class RuleList {
     List<FlowRule> again = SecondPass.beside(rules, view, device, stage);
     rules.addAll(new FragmentRules(device, stage, owner).beside(rules));
     rules.addAll(again);
+    rules.addAll(guards);
     return rules;
   }
 

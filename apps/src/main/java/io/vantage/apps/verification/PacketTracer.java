@@ -11,14 +11,17 @@ import io.vantage.model.FlowState;
 import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.Pipeline;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
@@ -117,8 +120,8 @@ public final class PacketTracer {
         sender.stream().anyMatch(host -> host.vlan() == 0) ? untagged : asSent(latest, untagged);
     List<Trace> traces = new ArrayList<>();
     for (int choices = 1; traces.size() < choices; ) {
-      Journey journey = new Journey(traces.size());
-      traces.add(journey.from(latest.location(), frame));
+      Journey journey = new Journey(frame, traces.size());
+      traces.add(journey.from(latest.location()));
       choices = Math.max(choices, journey.choices);
     }
     return traces;
@@ -159,17 +162,19 @@ public final class PacketTracer {
     private final Set<List<Object>> entered = new HashSet<>();
     private final SortedSet<String> arrivals = new TreeSet<>();
     private final List<Step> steps = new ArrayList<>();
+    private final byte[] sent;
     private final int choice;
     private int choices;
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
 
-    Journey(int choice) {
+    Journey(byte[] sent, int choice) {
+      this.sent = sent;
       this.choice = choice;
     }
 
-    Trace from(ConnectPoint place, byte[] frame) {
-      enter(place, frame);
+    Trace from(ConnectPoint place) {
+      enter(place, sent);
       while (!underWay.isEmpty()) {
         underWay.remove().run();
       }
@@ -181,6 +186,25 @@ public final class PacketTracer {
     void end(Outcome how, String why) {
       outcome = how;
       reason = why;
+    }
+
+    /** A host has no use for a packet whose addresses are not those of its connection. */
+    void arrive(Host receiver, ConnectPoint port, byte[] frame) {
+      Payload.Ip before = ip(sent);
+      Payload.Ip now = ip(frame);
+      if (!now.src().equals(before.src())) {
+        end(Outcome.UNKNOWN, "a rule changes its source address to " + IpPrefix.of(now.src()));
+      } else if (!now.dst().equals(before.dst()) && !receiver.addresses().contains(now.dst())) {
+        end(Outcome.UNKNOWN, "a rule changes its destination address to " + IpPrefix.of(now.dst()));
+      } else {
+        arrivals.add(port.toString());
+      }
+    }
+
+    private Payload.Ip ip(byte[] frame) {
+      return EthernetFrame.parse(frame).orElseThrow().payload() instanceof Payload.Ip ip
+          ? ip
+          : ip(sent);
     }
 
     void enter(ConnectPoint place, byte[] frame) {
@@ -232,11 +256,20 @@ public final class PacketTracer {
 
     @Override
     public List<Group.Bucket> buckets(int number, byte[] frame) {
-      return view.groups(id).stream()
-          .map(GroupEntry::group)
-          .filter(group -> group.id() == number)
-          .flatMap(group -> chosen(tables.egress.apply(group)))
-          .toList();
+      Optional<Group> group =
+          view.groups(id).stream()
+              .map(GroupEntry::group)
+              .filter(each -> each.id() == number)
+              .findFirst();
+      if (group.isEmpty()) {
+        journey.end(
+            Outcome.UNKNOWN,
+            sender
+                + " sends it to group "
+                + Integer.toUnsignedString(number)
+                + ", which is not, or no longer, desired");
+      }
+      return group.stream().flatMap(known -> chosen(tables.egress.apply(known))).toList();
     }
 
     private Stream<Group.Bucket> chosen(Group group) {
@@ -270,7 +303,7 @@ public final class PacketTracer {
             topology.ports().containsKey(out) ? ", which is down" : ", which does not exist";
         journey.end(Outcome.UNKNOWN, sender + " sends it to port " + out + state);
       } else if (receiver.filter(host -> vlan == host.vlan() || isUntagged).isPresent()) {
-        journey.arrivals.add(out.toString());
+        journey.arrive(receiver.get(), out, frame);
       } else if (receiver.isPresent()) {
         journey.end(
             Outcome.UNKNOWN, "no policy drops it, but the hosts were last seen in different VLANs");

@@ -54,8 +54,30 @@ class AclTest {
     fabric.configure(acl, new Acl.Settings(List.of(rules), switches));
   }
 
+  /** Without those that drop frames with two tags. */
+  private List<FlowRule> rules(long device) {
+    return fabric.rules(device).stream().filter(rule -> rule.priority() != 30_002).toList();
+  }
+
+  @Test
+  void shouldNotBeEvadedByASecondTag() {
+    fabric.addSwitch(1, 2);
+    FakeHost a = fabric.addHost(1, at(1, 1));
+    FakeHost b = fabric.addHost(2, at(1, 2));
+    configure("edge", "deny dst=10.0.0.2/32");
+    fabric.advance(Duration.ofSeconds(1));
+    Frames.Endpoint to = new Frames.Endpoint(b.address(), WEB);
+    byte[] tagged =
+        Frames.udp(b.mac(), a.mac(), 7, new Frames.Endpoint(a.address(), 1), to, new byte[0]);
+
+    a.send(new PacketFields(0, 0, tagged).withTag(0x8100));
+    fabric.rest();
+
+    assertThat(fabric.misses()).isZero();
+  }
+
   private void awaitRules(long device, int number) {
-    fabric.until(number + " rules", () -> fabric.rules(device).size() == number);
+    fabric.until(number + " rules", () -> rules(device).size() == number);
   }
 
   /** How many of two packets, to ports 80 and 53, the first stage of switch 1 lets pass. */
@@ -143,7 +165,7 @@ class AclTest {
     awaitRules(1, 1);
     awaitRules(3, 1);
     fabric.rest();
-    assertThat(fabric.rules(2)).isEmpty();
+    assertThat(rules(2)).isEmpty();
 
     configure("all", "deny dst=10.0.0.9");
     awaitRules(2, 1);
@@ -164,7 +186,7 @@ class AclTest {
     fabric.unplug(at(1, 1));
     fabric.advance(Duration.ofSeconds(10));
 
-    assertThat(fabric.rules(1)).hasSize(1);
+    assertThat(rules(1)).hasSize(1);
   }
 
   /** A switch carries out one change after the other, and long lists take several commits. */
@@ -180,7 +202,7 @@ class AclTest {
     configure("edge", "deny dst=10.0.0.2", "allow src=10.0.0.1", "allow dst=10.0.0.3");
     awaitRules(1, 3);
     Map<FlowKey, FlowRule> table = new HashMap<>();
-    fabric.rules(1).forEach(rule -> table.put(rule.key(), rule));
+    rules(1).forEach(rule -> table.put(rule.key(), rule));
     List<FlowRule> met = new ArrayList<>();
     fabric
         .network()
@@ -213,7 +235,7 @@ class AclTest {
     fabric.addSwitch(1, 1);
     awaitRules(1, 5);
 
-    assertThat(fabric.rules(1))
+    assertThat(rules(1))
         .allMatch(rule -> rule.table() == 0 && rule.actions().isEmpty())
         .extracting(FlowRule::gotoTable)
         .containsOnly(OptionalInt.empty(), OptionalInt.of(1));
@@ -224,14 +246,14 @@ class AclTest {
     fabric.addSwitch(1, 1);
     configure("edge", "deny dst=10.0.0.9");
     awaitRules(1, 1);
-    FlowRule rule = fabric.rules(1).iterator().next();
+    FlowRule rule = rules(1).iterator().next();
 
     NetworkCommands.removeFlows(List.of(rule.key())).forEach(fabric.network()::apply);
     fabric.rest(); // so that the switch has no rule, unless it has got it back already
 
     awaitRules(1, 0);
     awaitRules(1, 1);
-    assertThat(fabric.rules(1)).containsExactly(rule);
+    assertThat(rules(1)).containsExactly(rule);
   }
 
   @Test
@@ -240,7 +262,7 @@ class AclTest {
     fabric.network().cluster().lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
     configure("edge", "deny dst=10.0.0.9");
     fabric.advance(Duration.ofMinutes(1));
-    assertThat(fabric.rules(1)).isEmpty();
+    assertThat(rules(1)).isEmpty();
 
     fabric.network().cluster().lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r1")));
     awaitRules(1, 1);
@@ -255,11 +277,11 @@ class AclTest {
     NetworkCommands.addFlows(List.of(rule)).forEach(fabric.network()::apply);
 
     fabric.advance(Duration.ofMinutes(1));
-    assertThat(fabric.rules(1)).containsExactly(rule);
+    assertThat(rules(1)).containsExactly(rule);
 
     configure("edge", "deny dst=10.0.0.9");
-    fabric.until("the new rule", () -> !fabric.rules(1).contains(rule));
-    assertThat(fabric.rules(1)).hasSize(1);
+    fabric.until("the new rule", () -> !rules(1).contains(rule));
+    assertThat(rules(1)).hasSize(1);
   }
 
   @Test
@@ -269,7 +291,7 @@ class AclTest {
     configure("edge", "allow dst=10.0.1.0/24", "allow dst=10.0.0.2", "deny dst=10.0.0.0/24");
     awaitRules(1, 2);
 
-    assertThat(fabric.rules(1))
+    assertThat(rules(1))
         .as("the first line changes nothing")
         .extracting(FlowRule::actions)
         .containsExactly(List.of(new Action.Output(PortNumbers.CONTROLLER)), List.of());
@@ -282,9 +304,7 @@ class AclTest {
     configure("edge", "allow src=fd00::/64", "deny src=::/0 proto=tcp");
     awaitRules(1, 1);
 
-    assertThat(fabric.rules(1))
-        .extracting(FlowRule::match)
-        .containsExactly(Match.of(MatchField.IPV6));
+    assertThat(rules(1)).extracting(FlowRule::match).containsExactly(Match.of(MatchField.IPV6));
   }
 
   @Test
@@ -320,13 +340,13 @@ class AclTest {
     fabric.confirm(false);
     configure("edge", "deny dst=10.0.0.0/24");
     awaitRules(1, 1);
-    List<FlowRule> first = List.copyOf(fabric.rules(1));
+    List<FlowRule> first = List.copyOf(rules(1));
 
     configure("edge", "deny dst=10.0.1.0/24");
     fabric.advance(Duration.ofSeconds(20));
-    assertThat(fabric.rules(1)).containsExactlyElementsOf(first);
+    assertThat(rules(1)).containsExactlyElementsOf(first);
 
-    fabric.until("the end of its patience", () -> !fabric.rules(1).containsAll(first));
+    fabric.until("the end of its patience", () -> !rules(1).containsAll(first));
   }
 
   @ParameterizedTest

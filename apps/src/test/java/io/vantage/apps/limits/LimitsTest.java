@@ -44,10 +44,10 @@ class LimitsTest {
     fabric.until(number + " rules", () -> rules(device).size() == number);
   }
 
-  /** Without those for fragments. */
+  /** Without those for fragments, and for frames with two tags. */
   private List<FlowRule> rules(long device) {
     return fabric.rules(device).stream()
-        .filter(rule -> rule.match().get(Field.METADATA).isEmpty())
+        .filter(rule -> rule.match().get(Field.METADATA).isEmpty() && rule.meter().isPresent())
         .toList();
   }
 

@@ -7,10 +7,12 @@ import io.vantage.apps.acl.Acl;
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.MatchField;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkCommand;
@@ -100,6 +102,17 @@ class PacketTracerTest {
 
     add(on(1).output(55));
     assertThat(reason()).contains("port 1/55, which does not exist");
+  }
+
+  @Test
+  void shouldNotTakeAPacketWithOtherAddressesForArrived() {
+    IpPrefix other = IpPrefix.parse("10.0.0.99");
+
+    add(on(1).actions(new Action.SetField(Field.IP_SRC.is(other))).gotoTable(1));
+    assertThat(reason()).contains("changes its source address to 10.0.0.99");
+
+    add(on(1).actions(new Action.SetField(Field.IP_DST.is(other))).gotoTable(1));
+    assertThat(reason()).contains("changes its destination address to 10.0.0.99");
   }
 
   @Test
