@@ -83,6 +83,12 @@ public record Egress(int table, SortedSet<Integer> ports) {
         : Optional.empty();
   }
 
+  /** Returns whether egress groups of a switch are to go; rules there may still refer to them. */
+  public static boolean isShrinking(NetworkView view, DatapathId device) {
+    return view.groups(device).stream()
+        .anyMatch(entry -> entry.state() == FlowState.PENDING_REMOVE && isOurs(entry.group()));
+  }
+
   private static boolean isOurs(Group group) {
     return (group.id() & ~0xffff) == GROUPS;
   }

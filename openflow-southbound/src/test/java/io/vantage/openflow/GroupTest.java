@@ -5,11 +5,13 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.Action;
+import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Group;
 import io.vantage.model.Meter;
 import io.vantage.model.PortNumbers;
+import io.vantage.network.Egress;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
@@ -18,6 +20,7 @@ import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +64,32 @@ class GroupTest {
       assertThat(device.flows()).containsKey(moved.key());
     }
     assertThat(device.groups()).containsExactly(2);
+  }
+
+  @Test
+  void shouldNotLoseARuleWhoseEgressGroupGoesBetweenTwoMasters() {
+    Group egress = Egress.group(device.id(), 3, "test");
+    FlowKey entry = Egress.entry(device.id());
+    FlowRule rule = FlowRule.on(device.id()).priority(9).output(3).build();
+    scenario.desire(
+        device,
+        rule,
+        FlowRule.on(device.id()).priority(entry.priority()).match(entry.match()).build());
+    scenario.submit(new NetworkCommand.PutGroup(egress));
+    scenario.pass(Duration.ofSeconds(1));
+    assertThat(device.flows().get(rule.key()).actions())
+        .containsExactly(new Action.ToGroup(egress.id()));
+
+    IntStream.rangeClosed(1, 3).forEach(replica -> device.disconnect(scenario.replica(replica)));
+    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), egress.id()));
+    scenario.connectToAll(device);
+
+    for (int i = 0; i < 5_000; i++) {
+      scenario.pass(Duration.ofNanos(100_000));
+      assertThat(device.flows()).containsKey(rule.key());
+    }
+    assertThat(device.groups()).isEmpty();
+    assertThat(device.flows().get(rule.key()).actions()).isEqualTo(rule.actions());
   }
 
   @Test
