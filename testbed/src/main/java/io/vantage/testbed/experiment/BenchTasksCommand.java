@@ -82,7 +82,7 @@ public final class BenchTasksCommand extends LocalCommand {
             Cell.Partitioning.SINGLE,
             Cell.Balance.BALANCED,
             SPACING,
-            seed -> new Trace(List.of(), seconds),
+            seed -> new InjectionTrace(List.of(), seconds),
             List.of(),
             List.of())
         .experiment(SEED);

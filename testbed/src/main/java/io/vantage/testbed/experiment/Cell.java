@@ -26,7 +26,7 @@ record Cell(
     Partitioning partitioning,
     Balance balance,
     double spacingMillis,
-    LongFunction<Trace> trace,
+    LongFunction<InjectionTrace> trace,
     List<String> strategies,
     List<Long> seeds) {
   /** Source of the requests: a client next to each replica, as in the paper. */
@@ -83,14 +83,15 @@ record Cell(
 
   /** Returns a short experiment with twice the load and no disturbance. */
   Experiment warmUp() {
-    return experiment(new Trace(List.of(), Scenario.WARM_UP_SECONDS), spacingMillis / 2, 0);
+    return experiment(
+        new InjectionTrace(List.of(), Scenario.WARM_UP_SECONDS), spacingMillis / 2, 0);
   }
 
   /**
    * Draws the requests in advance, so that every strategy and every fixed leader serves the same
    * ones: exponential arrivals, each for a switch that is drawn uniformly.
    */
-  private Experiment experiment(Trace drawn, double spacing, long seed) {
+  private Experiment experiment(InjectionTrace drawn, double spacing, long seed) {
     double[][] delays = sites.delaysTo(places);
     SplittableRandom random = new SplittableRandom(seed ^ OF_REQUESTS);
     List<Request> requests = new ArrayList<>();

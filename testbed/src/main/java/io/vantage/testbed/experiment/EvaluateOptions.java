@@ -264,14 +264,15 @@ final class EvaluateOptions {
   }
 
   /** Returns the trace for each seed, by the name of its scenario. */
-  private Map<String, LongFunction<Trace>> traces(int count) {
+  private Map<String, LongFunction<InjectionTrace>> traces(int count) {
     if (trace.isPresent()) {
       Path file = trace.get();
-      Trace read =
-          Trace.parse(file.toString(), text("trace", file).lines().toList(), count, interval);
+      InjectionTrace read =
+          InjectionTrace.parse(
+              file.toString(), text("trace", file).lines().toList(), count, interval);
       return Map.of("trace", any -> read);
     }
-    Map<String, LongFunction<Trace>> traces = new LinkedHashMap<>();
+    Map<String, LongFunction<InjectionTrace>> traces = new LinkedHashMap<>();
     for (String name : scenarios.isEmpty() ? List.of("delay", "cpu", "limit") : scenarios) {
       Scenario scenario = one(Scenario.class, "--scenario", name);
       traces.put(Cell.word(scenario), drawn -> scenario.trace(count, injections, interval, drawn));

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * @param requests in chronological order
  */
 record Experiment(
-    double[][] delays, int partitions, List<Request> requests, Trace trace, long seed) {
+    double[][] delays, int partitions, List<Request> requests, InjectionTrace trace, long seed) {
 
   /**
    * A request of the client beside a replica.

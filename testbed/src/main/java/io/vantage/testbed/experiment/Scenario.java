@@ -30,7 +30,7 @@ enum Scenario {
   }
 
   /** Draws a trace. */
-  Trace trace(int replicas, int injections, double intervalSeconds, long seed) {
+  InjectionTrace trace(int replicas, int injections, double intervalSeconds, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Injection> drawn = new ArrayList<>();
     for (int i = 0; i < injections; i++) {
@@ -51,7 +51,7 @@ enum Scenario {
       }
       drawn.add(new Injection(time, kind, replica, value));
     }
-    return new Trace(drawn, WARM_UP_SECONDS + injections * intervalSeconds);
+    return new InjectionTrace(drawn, WARM_UP_SECONDS + injections * intervalSeconds);
   }
 
   /**

@@ -21,7 +21,7 @@ final class Timeline {
   private static final double DELAYS = 150;
 
   private final Trial trial;
-  private final Trace trace;
+  private final InjectionTrace trace;
   private final Axis time;
   private final Svg svg;
 

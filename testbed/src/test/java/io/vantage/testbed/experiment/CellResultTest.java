@@ -21,7 +21,7 @@ class CellResultTest {
         Cell.Partitioning.SINGLE,
         Cell.Balance.BALANCED,
         50,
-        seed -> new Trace(List.of(), 2),
+        seed -> new InjectionTrace(List.of(), 2),
         List.of(strategies),
         List.of(1L));
   }

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TrialTest {
-  private static final Trace TWO_INTERVALS =
-      new Trace(
+  private static final InjectionTrace TWO_INTERVALS =
+      new InjectionTrace(
           List.of(
               new Injection(1, Injection.Kind.DELAY_MS, 0, 5),
               new Injection(2, Injection.Kind.DELAY_MS, 1, 5)),

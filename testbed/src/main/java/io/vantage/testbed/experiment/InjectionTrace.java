@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param injections in chronological order
  * @param endSeconds no request arrives later
  */
-record Trace(List<Injection> injections, double endSeconds) {
+record InjectionTrace(List<Injection> injections, double endSeconds) {
   private static final String HEAD = "time_s,kind,replica,value";
   private static final int LAST_SECOND = 3_600;
 
@@ -45,7 +45,7 @@ record Trace(List<Injection> injections, double endSeconds) {
    * @param tailSeconds how long the run continues after the last injection
    * @throws IllegalArgumentException with file, line and rule
    */
-  static Trace parse(String name, List<String> lines, int replicas, double tailSeconds) {
+  static InjectionTrace parse(String name, List<String> lines, int replicas, double tailSeconds) {
     List<Injection> injections = new ArrayList<>();
     boolean headed = false;
     int line = 0;
@@ -67,7 +67,8 @@ record Trace(List<Injection> injections, double endSeconds) {
       }
       checkArgument(headed, "the head must be '%s'", HEAD);
       checkArgument(!injections.isEmpty(), "there must be at least one injection");
-      return new Trace(injections, Iterables.getLast(injections).timeSeconds() + tailSeconds);
+      return new InjectionTrace(
+          injections, Iterables.getLast(injections).timeSeconds() + tailSeconds);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "trace file '%s', line %d: %s".formatted(name, Math.max(1, line), e.getMessage()), e);

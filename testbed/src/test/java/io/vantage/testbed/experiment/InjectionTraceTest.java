@@ -8,16 +8,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TraceTest {
+class InjectionTraceTest {
   private static final String HEAD = "time_s,kind,replica,value";
 
-  private static Trace parse(String... lines) {
-    return Trace.parse("my.csv", List.of(lines), 3, 5);
+  private static InjectionTrace parse(String... lines) {
+    return InjectionTrace.parse("my.csv", List.of(lines), 3, 5);
   }
 
   @Test
   void shouldReadAllKinds() {
-    Trace trace =
+    InjectionTrace trace =
         parse(
             "# recorded",
             HEAD,
