@@ -34,7 +34,7 @@ final class Lists {
         paramLabel = "DEVICE",
         description =
             "Datapath ID of one switch, for example 1 or 0000000000000001 (default: all switches).")
-    private Optional<String> id = Optional.empty();
+    Optional<String> id = Optional.empty();
 
     /**
      * Returns the API path of a list, for example {@code ports}, of the switch or of all switches.
@@ -99,29 +99,11 @@ final class Lists {
   }
 
   @Command(description = "Lists the ports of all switches or one.")
-  static void ports(
-      @Mixin ReadOptions read,
-      @Mixin DeviceArgument device,
-      @Option(
-              names = "--counters",
-              description = "Shows the switch's port counters and the rates over one second.")
-          boolean counters) {
-    if (counters && device.id.isEmpty()) {
-      throw new CliException(ExitCode.USAGE, "--counters needs a DEVICE, for example 1");
-    } else if (counters) {
-      read.list(
-          device.path("ports/counters?seconds=1"),
-          new Columns("PORT=port, RX PACKETS=receivedPackets, RX BYTES=receivedBytes")
-              .with("RX MBPS={receivedBitsPerSecond /1e6 %.2f}, TX PACKETS=sentPackets")
-              .with("TX BYTES=sentBytes, TX MBPS={sentBitsPerSecond /1e6 %.2f}")
-              .with("ERRORS={receivedErrors}/{sentErrors}")
-              .with("DROPPED={receivedDropped}/{sentDropped}"));
-    } else {
-      read.list(
-          device.path("ports"),
-          new Columns("DEVICE=device, PORT=port, NAME=name, MAC=mac, UP=up")
-              .with("MBPS", each -> each.path("speedKbps").asLong() / 1000));
-    }
+  static void ports(@Mixin ReadOptions read, @Mixin DeviceArgument device) {
+    read.list(
+        device.path("ports"),
+        new Columns("DEVICE=device, PORT=port, NAME=name, MAC=mac, UP=up")
+            .with("MBPS", each -> each.path("speedKbps").asLong() / 1000));
   }
 
   @Command(

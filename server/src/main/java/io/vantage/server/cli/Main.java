@@ -62,6 +62,7 @@ public final class Main implements Runnable {
           .put("intent", IntentCommand.class)
           .put("app", AppCommand.class)
           .put("policy", PolicyCommand.class)
+          .put("counters", CountersCommand.class)
           .put("trace", TraceCommand.class)
           .put("events", EventsCommand.class)
           .put("doctor", Main.class)

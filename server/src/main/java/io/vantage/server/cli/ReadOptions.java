@@ -28,6 +28,9 @@ final class ReadOptions extends RequestOptions {
               + " change.")
   private Optional<String> minIndex = Optional.empty();
 
+  /** Whether {@code --watch} replaces the output on a terminal, or adds to it. */
+  boolean clearsScreen = true;
+
   /** Reads a path and prints the list in the response as a table. */
   void list(String path, Columns columns) {
     list(path, columns, (all, out) -> {});
@@ -72,7 +75,7 @@ final class ReadOptions extends RequestOptions {
         out().println(answer.toPrettyString());
         return;
       }
-      if (watch.isPresent() && System.console() != null) {
+      if (watch.isPresent() && clearsScreen && System.console() != null) {
         out().print(CLEAR_SCREEN);
       }
       text.accept(answer, out());

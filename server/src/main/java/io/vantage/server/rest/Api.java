@@ -182,7 +182,7 @@ public final class Api {
   private void admit(Operation operation, Object resource, Context context) throws Exception {
     boolean patient = context.queryParam("minIndex") != null || context.queryParam("wait") != null;
     boolean instant =
-        operation.method.equals("GET") && !operation.path.endsWith(StatisticsResource.COUNTERS);
+        operation.method.equals("GET") && !operation.path.contains(CountersResource.PATH);
     List<Semaphore> needed = instant ? List.of() : List.of(places);
     List<Semaphore> taken = new ArrayList<>();
     try {

@@ -1,54 +1,20 @@
 package io.vantage.server.rest;
 
-import io.vantage.apps.counters.PortRates;
-import io.vantage.apps.counters.Sample;
 import io.vantage.apps.statistics.Alarm;
 import io.vantage.apps.statistics.Statistics;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
-import io.vantage.model.PortCounters;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
-import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
-/** Port counters, read from the switches on request, and alarms. */
-@Description("Port counters of switches, and alarms.")
+@Description("Alarms.")
 record StatisticsResource(ApiContext backend) {
-  /** Path of the port counters below a switch; serving them waits for the switch. */
-  static final String COUNTERS = "/ports/counters";
-
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
-
-  @Description(
-      "Counters of a port since the switch started; those that the switch does not support are"
-          + " missing.")
-  private record PortCountersAnswer(
-      DatapathId device,
-      Json.PortNumber port,
-      OptionalLong receivedPackets,
-      OptionalLong receivedBytes,
-      OptionalLong receivedErrors,
-      OptionalLong receivedDropped,
-      OptionalLong sentPackets,
-      OptionalLong sentBytes,
-      OptionalLong sentErrors,
-      OptionalLong sentDropped,
-      @Description("Received rate, if requested; missing if the switch has reset its counters.")
-          Optional<Double> receivedBitsPerSecond,
-      @Description("Sent rate, if requested; missing if the switch has reset its counters.")
-          Optional<Double> sentBitsPerSecond) {}
-
   private enum Trouble {
     UTILISATION,
     ERRORS,
@@ -65,55 +31,6 @@ record StatisticsResource(ApiContext backend) {
       @Description("When it was raised, for example 2026-01-31T12:00:00Z.") Optional<Instant> since,
       @Description("Description with the figures at that time, or with how to fix it.")
           String what) {}
-
-  @Route(
-      value = "GET devices/{device}/ports/counters",
-      notes = "Works on every replica, whichever one is the switch's master.")
-  @Description("Reads the port counters of a switch")
-  List<PortCountersAnswer> listPortCounters(
-      DatapathId device,
-      @Description("Also measures rates, over this many seconds. The response takes that long.")
-          @Bounds(min = 1, max = 60)
-          Optional<Integer> seconds) {
-    Sample first = ask(device, 0);
-    Sample last = seconds.map(delay -> ask(device, delay)).orElse(first);
-    return last.counters().values().stream()
-        .map(port -> shown(device, port, last.ratesSince(first, port.port())))
-        .toList();
-  }
-
-  /** Reads the counters of a switch after a delay. */
-  private Sample ask(DatapathId device, int seconds) {
-    CompletableFuture<Sample> answer =
-        CompletableFuture.supplyAsync(
-                () -> backend.portCounters().apply(device),
-                CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS))
-            .thenCompose(Function.identity())
-            .thenApply(counters -> Sample.of(counters, System.nanoTime()));
-    return ApiContext.await(
-        answer, PATIENCE.plusSeconds(seconds), "switch " + device + " did not return its counters");
-  }
-
-  private static PortCountersAnswer shown(
-      DatapathId device, PortCounters port, Optional<PortRates> rates) {
-    return new PortCountersAnswer(
-        device,
-        new Json.PortNumber(port.port()),
-        known(port.receivedPackets()),
-        known(port.receivedBytes()),
-        known(port.receivedErrors()),
-        known(port.receivedDropped()),
-        known(port.sentPackets()),
-        known(port.sentBytes()),
-        known(port.sentErrors()),
-        known(port.sentDropped()),
-        rates.map(PortRates::receivedBitsPerSecond),
-        rates.map(PortRates::sentBitsPerSecond));
-  }
-
-  private static OptionalLong known(long count) {
-    return count < 0 ? OptionalLong.empty() : OptionalLong.of(count);
-  }
 
   @Route(
       value = "GET alarms",

@@ -192,10 +192,17 @@ class CommandLineTest {
     api.raiseAlarm("flaps");
     api.raiseAlarm("kind-of-another-release");
 
-    assertThat(run("ports", "1", "--counters").out())
+    Run all = run("counters");
+    assertThat(all.out())
         .containsPattern(
-            "(?m)^PORT +RX PACKETS .*\\R1 +\\d+ +\\d+000000 +[1-8]\\.\\d\\d .* 3/4 +1/2$")
-        .containsPattern("(?m)^2 .* -/- +-/-$");
+            "(?m)^DEVICE +PORT +LINK TO +RX PACKETS .*\\R0+1 +1 +- +\\d+ +\\d+000000 +\\d\\.\\d\\d .* 3/4 +1/2$")
+        .containsPattern("(?m)^0+1 +2 +0+2/1 .* -/- +-/-$");
+    assertThat(all.err()).contains("no answer from 0000000000000002");
+    assertThat(run("counters", "1", "--csv").out().lines())
+        .hasSize(3)
+        .first()
+        .asString()
+        .startsWith("time,device,port,");
     assertThat(run("alarms").out())
         .containsPattern("0{15}1 +2 +flaps +1970-01-01T00:00:01Z +7 changes within 60 s");
   }
@@ -677,8 +684,8 @@ class CommandLineTest {
         "intent remove web | 3 | no intent web",
         "flow remove 1 --priority 4711 | 3 | has no rule with table 0, priority 4711",
         "flow add 77 --actions drop | 3 | no switch 000000000000004d, decimal 77; known: 0000000000000001",
-        "ports --counters | 2 | --counters needs a DEVICE",
-        "ports 2 --counters | 4 | not connected here",
+        "counters --csv --json | 2 | either --csv or --json",
+        "counters 2 | 4 | not connected here",
         "ports 77 | 3 | no switch 000000000000004d",
         "seer explain p9 | 3 | no partition p9; known: system, p1, p2",
         "seer explain system | 3 | its leader decides about the others",

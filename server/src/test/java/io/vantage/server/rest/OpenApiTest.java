@@ -65,10 +65,13 @@ class OpenApiTest {
       listPorts            | 200 | GET    /api/v1/ports?device=1
       listPorts            | 404 | GET    /api/v1/ports?device=77
       listPortsOfDevice    | 200 | GET    /api/v1/devices/1/ports
-      listPortCounters     | 200 | GET    /api/v1/devices/1/ports/counters
-      listPortCounters     | 200 | GET    /api/v1/devices/1/ports/counters?seconds=1
-      listPortCounters     | 404 | GET    /api/v1/devices/77/ports/counters
-      listPortCounters     | 503 | GET    /api/v1/devices/2/ports/counters
+      getCountersOfDevice  | 200 | GET    /api/v1/devices/1/ports/counters
+      getCountersOfDevice  | 200 | GET    /api/v1/devices/1/ports/counters?seconds=1
+      getCountersOfDevice  | 404 | GET    /api/v1/devices/77/ports/counters
+      getCountersOfDevice  | 503 | GET    /api/v1/devices/2/ports/counters
+      getCounters          | 200 | GET    /api/v1/counters
+      exportCounters       | 200 | GET    /api/v1/counters.csv?device=1
+      followCounters       | 404 | GET    /api/v1/counters/stream?device=77
       listAlarms           | 200 | GET    /api/v1/alarms?device=1
       listLinks            | 200 | GET    /api/v1/links
       listLinksOfDevice    | 200 | GET    /api/v1/devices/1/links
@@ -291,6 +294,7 @@ class OpenApiTest {
     Set<String> described = new TreeSet<>();
     operations().forEach(operation -> described.add(operation.path("operationId").asText()));
     assertThat(described.remove(STREAM)).isTrue();
+    assertThat(described.remove("followCounters")).isTrue();
 
     assertThat(
             EXAMPLES.stream()
