@@ -29,6 +29,7 @@ final class AppRuntime implements AutoCloseable {
   private static final int LONGEST_ERROR = 500;
 
   final String name;
+  final Apps.Isolation isolation;
   final boolean isolated;
   final boolean takesAllPackets;
   final AppThread thread;
@@ -56,16 +57,27 @@ final class AppRuntime implements AutoCloseable {
 
   private volatile Optional<String> suspended = Optional.empty();
 
-  AppRuntime(App app, Dispatcher dispatcher, boolean isolated) {
+  AppRuntime(App app, Dispatcher dispatcher, Apps.Isolation isolation) {
     this.app = Optional.of(app);
     this.name = app.name();
-    this.isolated = isolated;
+    this.isolation = isolation;
+    this.isolated = isolation == Apps.Isolation.OWN_THREAD;
     this.takesAllPackets = app.takesAllPackets();
     this.dispatcher = dispatcher;
     String home = app.getClass().getPackageName();
     this.ownCode = home.isEmpty() ? app.getClass().getName() : home + ".";
     this.thread = new AppThread(this, dispatcher.time);
     this.context = new RuntimeContext(this, dispatcher);
+  }
+
+  boolean runs(App instance) {
+    return app.filter(instance::equals).isPresent();
+  }
+
+  /** Counts a packet that a remote app has not answered in time. */
+  void passedLate() {
+    late.increment();
+    passedBy.increment();
   }
 
   boolean isSuspended() {

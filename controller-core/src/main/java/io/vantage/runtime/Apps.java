@@ -17,10 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The apps that run on this replica, in the order in which packets are offered to them: isolated
- * ones first, by name, so that they can override the built-in ones; then the others in starting
- * order, with those that take all packets last. Apps can start and stop while packets flow.
- * Thread-safe; methods that change something exclude each other.
+ * The apps that run on this replica, in the order in which packets are offered to them: installed
+ * and remote ones first, by name, so that they can override the built-in ones; then those in
+ * starting order, with the apps that take all packets last, remote ones before built-in ones. Apps
+ * can start and stop while packets flow. Thread-safe; methods that change something exclude each
+ * other.
  */
 public final class Apps implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Apps.class);
@@ -29,9 +30,8 @@ public final class Apps implements AutoCloseable {
   public static final String KEY_PREFIX = "app.";
 
   private static final Comparator<AppRuntime> ORDER =
-      Comparator.comparing((AppRuntime app) -> !app.isolated)
-          .thenComparing(app -> app.isolated ? app.name : "")
-          .thenComparing(app -> app.takesAllPackets);
+      Comparator.comparingInt(Apps::rank)
+          .thenComparing(app -> app.isolation == Isolation.NONE ? "" : app.name);
 
   /** Decay of past allocations per tenth of a second: half remains after seven seconds. */
   private static final double REMEMBERED = 0.99;
@@ -50,7 +50,17 @@ public final class Apps implements AutoCloseable {
     /** The event loops of switches and the threads of partitions; for trusted code. */
     NONE,
     /** A thread of its own. */
-    OWN_THREAD
+    OWN_THREAD,
+    /** As with {@link #NONE}, but the code only stands in for an app in another process. */
+    OTHER_PROCESS
+  }
+
+  private static int rank(AppRuntime app) {
+    return switch (app.isolation) {
+      case OWN_THREAD -> 0;
+      case OTHER_PROCESS -> app.takesAllPackets ? 2 : 0;
+      case NONE -> app.takesAllPackets ? 3 : 1;
+    };
   }
 
   Apps(Dispatcher dispatcher) {
@@ -69,7 +79,7 @@ public final class Apps implements AutoCloseable {
    * @throws AppFailedException if it does not start; the apps that were running continue
    */
   public synchronized void start(App app, Isolation isolation) {
-    AppRuntime next = new AppRuntime(app, dispatcher, isolation == Isolation.OWN_THREAD);
+    AppRuntime next = new AppRuntime(app, dispatcher, isolation);
     try {
       if (closed) {
         throw new AppFailedException(next.name, "comes when all are being stopped");
@@ -97,6 +107,29 @@ public final class Apps implements AutoCloseable {
               app.close();
               running = running.stream().filter(each -> each != app).toList();
             });
+  }
+
+  /** Stops an app, unless another one has taken its place. */
+  public synchronized void stop(App app) {
+    runtime(app.name()).filter(each -> each.runs(app)).ifPresent(each -> stop(each.name));
+  }
+
+  /**
+   * Offers a packet that a remote app has taken to the apps after it; thread-safe.
+   *
+   * @param late whether the app has not answered in time
+   */
+  public void passOn(String app, PacketIn packet, boolean late) {
+    Optional<AppRuntime> before = runtime(app);
+    Optional<SwitchHandle> from = dispatcher.router.acting(packet.device());
+    if (before.isEmpty() || from.isEmpty()) {
+      dispatcher.redeliver(packet);
+      return;
+    }
+    if (late) {
+      before.get().passedLate();
+    }
+    offerAfter(before.get(), packet, from.get());
   }
 
   /** Returns whether any running app could be the one that fills the memory. */

@@ -75,6 +75,7 @@ public final class Controller implements AutoCloseable {
   private final NodeSettings settings;
   private final Cluster cluster;
   private final Network outside;
+  final LinkDiscovery discovery;
   final Paths paths;
   final RecentEvents events;
   private final Dispatcher dispatcher;
@@ -111,7 +112,7 @@ public final class Controller implements AutoCloseable {
     Network network = traffic.fromInside(plain, cluster);
     Clock clock = Clock.systemUTC();
     SecureRandom random = new SecureRandom();
-    LinkDiscovery discovery = new LinkDiscovery(network, clock, random, settings.probeInterval());
+    this.discovery = new LinkDiscovery(network, clock, random, settings.probeInterval());
     this.paths = new Paths(view::topology);
     this.dispatcher =
         new Dispatcher(

@@ -10,6 +10,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
+import io.vantage.network.Topology;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.Loans;
 import io.vantage.openflow.connection.OpenFlowServer;
@@ -186,6 +187,16 @@ public final class Node implements AutoCloseable {
     return ready;
   }
 
+  public Topology topology() {
+    return controller.network().view().topology();
+  }
+
+  /** Returns whether discovery knows of every port that is up if it has a link; for one replica. */
+  public boolean hasSettledPorts() {
+    return topology().ports().values().stream()
+        .allMatch(port -> !port.up() || controller.discovery.isSettled(port.connectPoint()));
+  }
+
   /** Returns the OpenFlow port; 0 before the start. */
   public int openflowPort() {
     return openflowAddress.map(InetSocketAddress::getPort).orElse(0);
@@ -199,6 +210,7 @@ public final class Node implements AutoCloseable {
   /** Stops all parts, outermost first; takes a few seconds at most. */
   @Override
   public void close() {
+    Controller.closing("remote apps", controller.apps.remote::close);
     Controller.closing("the REST API", () -> rest.ifPresent(RestServer::close));
     // First, so that connections closed below do not count as lost switches.
     Controller.closing("the southbound", controller.southbound()::close);

@@ -3,6 +3,7 @@ package io.vantage.testbed;
 import io.vantage.server.cli.CommandProvider;
 import io.vantage.testbed.demo.DemoCommand;
 import io.vantage.testbed.docs.DocsCommand;
+import io.vantage.testbed.emulation.SimulateCommand;
 import io.vantage.testbed.experiment.EvaluateCommand;
 import io.vantage.testbed.experiment.ExperimentCommand;
 import io.vantage.testbed.hunt.HuntCommand;
@@ -23,6 +24,7 @@ public final class TestbedCommands implements CommandProvider {
         new ExperimentCommand(),
         new HuntCommand(),
         new PlacesCommand(),
+        new SimulateCommand(),
         new WanCommand(),
         new WarmUpCommand());
   }

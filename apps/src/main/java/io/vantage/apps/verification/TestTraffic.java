@@ -154,7 +154,8 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     return all || usual.isEmpty() ? pairs : usual;
   }
 
-  private byte[] frame(
+  /** Returns a frame of this traffic with these addresses. */
+  public byte[] frame(
       MacAddress sender, MacAddress receiver, InetAddress source, InetAddress target) {
     boolean v4 = target instanceof Inet4Address;
     boolean isPing = protocol == MatchField.ICMP.number() || protocol == MatchField.ICMPV6.number();

@@ -26,7 +26,7 @@ sealed interface PeerFrame {
   int MAGIC = 0x56414E54;
 
   /** Version of these frames and of all messages in them. */
-  byte VERSION = 2;
+  byte VERSION = 3;
 
   int NAME_LIMIT = 255;
 

@@ -9,6 +9,7 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.packet.HeaderReader.IpHeader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * A packet as the flow tables of a switch see it: fields that can be read and changed, with the
- * values of {@link MatchField}. For emulated switches; the control plane uses {@link
+ * values of {@link MatchField}. For emulated switches and remote apps; other apps use {@link
  * EthernetFrame}.
  *
  * <p>As in Open vSwitch, fragments have transport port 0, and later fragments of IPv6 have the
@@ -41,6 +42,8 @@ public final class PacketFields {
       Stream.of(Field.values())
           .collect(groupingBy(Field::protocol, () -> new EnumMap<>(Protocol.class), toList()));
 
+  private static final List<Field> FIELDS = List.of(Field.values());
+
   private static final List<Protocol> TRANSPORT =
       List.of(Protocol.ICMP, Protocol.TCP, Protocol.UDP, Protocol.ICMPV6);
 
@@ -49,7 +52,7 @@ public final class PacketFields {
   private final byte[] frame;
 
   /** Bit offsets of the fields in the frame, by position in {@link Field}. */
-  private final int[] places = new int[Field.values().length];
+  private final int[] places = new int[FIELDS.size()];
 
   /** Offset of the network header; 0 if the frame is too short for an Ethernet header. */
   private int network;
@@ -190,6 +193,21 @@ public final class PacketFields {
   /** Returns whether the packet meets all conditions. */
   public boolean meets(Match match) {
     return match.fields().stream().allMatch(this::meets);
+  }
+
+  /** Returns the match that has all fields of the packet, with its ingress port. */
+  public Match exactMatch() {
+    List<MatchField> all = new ArrayList<>();
+    for (Field field : FIELDS) {
+      if (has(field) && field != Field.METADATA) {
+        MatchField exact =
+            new MatchField(field, high(field), low(field), width(field) > 64 ? -1 : 0, -1);
+        if (exact.lacking(all).isEmpty()) { // else a header belongs to another version of IP
+          all.add(exact);
+        }
+      }
+    }
+    return new Match(all);
   }
 
   /** Reads up to 64 bits. */

@@ -27,6 +27,7 @@ import io.vantage.network.StaleVersionException;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
 import io.vantage.server.apps.AppOnReplica.State;
+import io.vantage.server.remote.RemoteApps;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,9 @@ public final class AppControl implements AutoCloseable {
   /** Maximum size of a jar. */
   public static final int MAX_JAR_BYTES = 16 << 20;
 
+  /** The apps in other processes. */
+  public final RemoteApps remote;
+
   private final Cluster cluster;
   private final Network network;
   private final Apps apps;
@@ -85,6 +89,7 @@ public final class AppControl implements AutoCloseable {
     this.apps = apps;
     this.jars = new Jars(cluster, directory);
     this.reconciler = new AppReconciler(network.view(), apps, configured, jars, log);
+    this.remote = new RemoteApps(cluster, network.view(), apps, reconciler::isKnown);
   }
 
   /**
@@ -316,6 +321,7 @@ public final class AppControl implements AutoCloseable {
 
   @Override
   public void close() {
+    remote.close();
     reconciler.close();
     jars.close();
   }

@@ -1,6 +1,5 @@
 package io.vantage.server.apps;
 
-import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.vantage.concurrent.Async;
 import io.vantage.network.NetworkEvent;
@@ -101,6 +100,12 @@ final class AppReconciler implements AutoCloseable {
         () -> worker.scheduleWithFixedDelay(this::reconcile, 0, CHECK_SECONDS, TimeUnit.SECONDS));
   }
 
+  /** Returns whether a built-in or installed app has this name. */
+  boolean isKnown(String name) {
+    return BuiltInApps.names().contains(name)
+        || view.configuration().containsKey(DesiredApp.key(name));
+  }
+
   /** Returns all apps that the cluster wants or could run. */
   Map<String, DesiredApp> desired() {
     Map<String, DesiredApp> all = new TreeMap<>();
@@ -124,10 +129,19 @@ final class AppReconciler implements AutoCloseable {
   /** Returns the status of every app on this replica. */
   Map<String, AppOnReplica> status() {
     Map<String, AppStatistics> statistics = apps.statistics();
-    return new TreeMap<>(
-        Maps.transformEntries(
-            desired(),
-            (name, app) -> status(name, app, Optional.ofNullable(statistics.get(name)))));
+    Map<String, AppOnReplica> all = new TreeMap<>();
+    // Those that run without being desired are remote apps.
+    statistics.forEach(
+        (name, counted) ->
+            all.put(
+                name,
+                AppOnReplica.of(
+                    State.RUNNING, 0, Optional.empty(), "", Optional.of(counted), log)));
+    desired()
+        .forEach(
+            (name, app) ->
+                all.put(name, status(name, app, Optional.ofNullable(statistics.get(name)))));
+    return all;
   }
 
   private AppOnReplica status(String name, DesiredApp desired, Optional<AppStatistics> counted) {

@@ -21,13 +21,16 @@ public record DesiredApp(
     boolean run, long attempt, String reason, String version, String sha256, int size) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** How an app in another process is listed. */
+  public static final DesiredApp REMOTE = new DesiredApp(true, 0, "", "remote", "", 0);
+
   /** Returns the state of a built-in app that nobody has started or stopped. */
   static DesiredApp builtIn(boolean isConfigured) {
     return new DesiredApp(isConfigured, 0, "", "", "", 0);
   }
 
   public boolean isBuiltIn() {
-    return sha256.isEmpty();
+    return sha256.isEmpty() && !equals(REMOTE);
   }
 
   static String key(String app) {

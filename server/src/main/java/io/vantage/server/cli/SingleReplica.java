@@ -3,6 +3,7 @@ package io.vantage.server.cli;
 import io.vantage.server.Node;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
+import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.Scratch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,31 +18,54 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A single-replica cluster that runs briefly in this process, for example to read its API. */
-public final class SingleReplica {
-  private SingleReplica() {}
+public final class SingleReplica implements AutoCloseable {
+  public final Node node;
+  private final Scratch scratch;
+
+  private SingleReplica(Node node, Scratch scratch) {
+    this.node = node;
+    this.scratch = scratch;
+  }
 
   /**
-   * Starts a replica in a temporary directory, calls {@code questions}, and removes both.
+   * Starts a replica on free ports, in a temporary directory.
    *
    * @throws CompletionException if it is not ready within 30 s
    */
-  public static <T> T ask(Function<Node, T> questions) throws IOException {
-    try (Scratch scratch = Scratch.onDisk("vantage-lone")) {
-      NodeSettings settings =
-          settings(
-              scratch.path(),
-              Map.of(
-                  "openflow.port", "0",
-                  "http.port", "0",
-                  "logging.level", "error",
-                  "logging.directory", "."));
-      LoggingSetup.apply(settings.replica(), settings.logging(), false);
-      try (Node node = new Node(settings)) {
-        node.start();
-        node.ready().orTimeout(30, TimeUnit.SECONDS).join();
-        return questions.apply(node);
-      }
+  public static SingleReplica start(List<String> apps) throws IOException {
+    Scratch scratch = Scratch.inMemory("vantage-lone");
+    NodeSettings settings =
+        settings(
+            scratch.path(),
+            Map.of(
+                "openflow.port", "0",
+                "http.port", "0",
+                "apps", apps,
+                "logging.level", "error",
+                "logging.directory", "."));
+    LoggingSetup.apply(settings.replica(), settings.logging(), false);
+    SingleReplica replica = new SingleReplica(new Node(settings), scratch);
+    try {
+      replica.node.start();
+      replica.node.ready().orTimeout(30, TimeUnit.SECONDS).join();
+      return replica;
+    } catch (RuntimeException e) {
+      replica.close();
+      throw e;
     }
+  }
+
+  /** Starts a replica with the default apps, calls {@code questions}, and removes it. */
+  public static <T> T ask(Function<Node, T> questions) throws IOException {
+    try (SingleReplica replica = start(LocalCluster.DEFAULT_APPS)) {
+      return questions.apply(replica.node);
+    }
+  }
+
+  @Override
+  public void close() {
+    node.close();
+    scratch.close();
   }
 
   /**

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -132,9 +133,14 @@ public final class Types {
    * empty result if the JSON is invalid.
    */
   public <T> Function<JsonNode, Optional<T>> reader(Class<T> type) {
+    var checking = checkingReader(type);
+    return json -> checking.apply(json, new ArrayList<>());
+  }
+
+  /** Returns such a function that also adds what is invalid to an empty list. */
+  public <T> BiFunction<JsonNode, List<FieldError>, Optional<T>> checkingReader(Class<T> type) {
     Shape shape = new Shapes(this, new HashMap<>(), Optional.empty()).sent().of(type);
-    return json -> {
-      List<FieldError> errors = new ArrayList<>();
+    return (json, errors) -> {
       Object read = shape.reader().read(json, Place.body(errors));
       return errors.isEmpty() ? Optional.of(type.cast(read)) : Optional.empty();
     };

@@ -66,7 +66,7 @@ public final class Api {
 
   /** A request as the HTTP server has received it. */
   record Request(Context context) implements Operation.Request {
-    private static final JsonMapper JSON =
+    static final JsonMapper JSON =
         JsonMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -58,7 +59,9 @@ record AppsResource(AppControl apps) {
       @Description("Name of the app.") String name,
       @Description("The requested state.") Wanted wanted,
       @Description("Number of the latest request to start or stop it.") long attempt,
-      @Description("Requested version; empty for a built-in app.") String version,
+      @Description(
+              "Requested version; empty for a built-in app, remote for one in another process.")
+          String version,
       @Description("SHA-256 of the requested jar; empty for a built-in app.") String sha256,
       @Description("Whether the app is built in.") boolean broughtAlong,
       @Description(
@@ -75,9 +78,11 @@ record AppsResource(AppControl apps) {
     Map<String, AppControl.AppsOnReplica> status =
         ApiContext.await(apps.status(), STATUS_DEADLINE, "the other replicas do not answer");
     List<String> inOrder = List.copyOf(apps.statistics().keySet());
+    Map<String, DesiredApp> all = new TreeMap<>(apps.list());
+    apps.remote.names().forEach(name -> all.putIfAbsent(name, DesiredApp.REMOTE));
     return List.copyOf(
         Maps.transformEntries(
-                apps.list(),
+                all,
                 (name, app) -> {
                   int place = inOrder.indexOf(name) + 1;
                   return new AppAnswer(
@@ -131,6 +136,9 @@ record AppsResource(AppControl apps) {
   }
 
   private DesiredApp find(String app) {
+    if (apps.remote.names().contains(app)) {
+      throw Problem.conflict("app " + app + " runs in another process; control it there");
+    }
     return Problem.find("no app", app, apps.list().entrySet(), Map.Entry::getKey).getValue();
   }
 

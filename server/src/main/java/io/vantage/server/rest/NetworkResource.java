@@ -13,6 +13,7 @@ import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
+import io.vantage.model.Stage;
 import io.vantage.model.SwitchDescription;
 import io.vantage.network.DeviceMove;
 import io.vantage.network.NetworkCommand;
@@ -72,6 +73,8 @@ record NetworkResource(ApiContext backend) {
       @Description("OpenFlow version of the connection, for example 1.3.")
           Optional<OpenFlowVersion> openflow,
       @Description("Number of flow tables.") OptionalInt tables,
+      @Description("The table for rules that forward; all policies apply before it.")
+          OptionalInt forwardingTable,
       @JsonUnwrapped Optional<SwitchDescription> description,
       @JsonUnwrapped Optional<AccessAnswer> access) {
     static DeviceAnswer of(Device device, Optional<AccessAnswer> access) {
@@ -80,6 +83,7 @@ record NetworkResource(ApiContext backend) {
           device.connected() && access.flatMap(AccessAnswer::problem).isEmpty(),
           Optional.of(device.version()),
           OptionalInt.of(device.tables()),
+          OptionalInt.of(device.table(Stage.FORWARDING)),
           Optional.of(device.description()),
           access);
     }
@@ -158,6 +162,7 @@ record NetworkResource(ApiContext backend) {
             device,
             false,
             Optional.empty(),
+            OptionalInt.empty(),
             OptionalInt.empty(),
             Optional.empty(),
             Optional.empty())

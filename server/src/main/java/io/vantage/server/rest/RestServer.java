@@ -86,6 +86,7 @@ public final class RestServer implements AutoCloseable {
 
   private void register(RoutesConfig routes, ApiContext backend) {
     WebPage.register(routes);
+    PacketSocket.register(routes, backend);
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
     Api api = new Api(routes, document, Optional.of(backend));
     List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));

@@ -1,12 +1,15 @@
 package io.vantage.testbed.emulation;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Ints;
 import io.netty.channel.EventLoop;
+import io.vantage.apps.verification.TestTraffic;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
@@ -17,10 +20,15 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +41,8 @@ public final class EmulatedHost {
   private static final int ECHO_REQUEST = 8;
   private static final int ECHO_REPLY = 0;
   private static final int ECHO_BYTES = 64;
+  private static final int KEPT_FRAMES = 1_000;
+  private static final AtomicLong MARKS = new AtomicLong(1L << 62);
 
   /** Offset of the sequence number in an IPv4 packet with an echo message. */
   private static final int ECHO_SEQUENCE = 26;
@@ -48,6 +58,10 @@ public final class EmulatedHost {
   /** The latest pings without an answer, by sequence number. */
   private final Map<Integer, CompletableFuture<Void>> pings = new HashMap<>();
 
+  /** Packets that others have sent here, by the mark that follows them in their frame. */
+  private final Map<Long, CompletableFuture<Void>> expected = new ConcurrentHashMap<>();
+
+  private final Queue<byte[]> received = EvictingQueue.create(KEPT_FRAMES);
   private int sequence;
 
   /**
@@ -71,7 +85,17 @@ public final class EmulatedHost {
    */
   public CompletableFuture<Void> ping(InetAddress to, Duration deadline) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
-    loop.execute(() -> startPing(to, answer, 0));
+    loop.execute(
+        () ->
+            resolve(
+                to,
+                answer,
+                0,
+                known -> {
+                  sequence = sequence + 1 & 0xffff;
+                  pings.put(sequence, answer);
+                  send(echo(ECHO_REQUEST, known, to, sequence));
+                }));
     return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -92,23 +116,47 @@ public final class EmulatedHost {
     return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void send(byte[] frame) {
+  /**
+   * Sends one packet to a host, after an ARP request if need be.
+   *
+   * @return completes when it arrives, or with a {@link TimeoutException} after the deadline
+   */
+  CompletableFuture<Void> reach(EmulatedHost to, TestTraffic traffic, Duration deadline) {
+    CompletableFuture<Void> arrival = new CompletableFuture<>();
+    long mark = MARKS.incrementAndGet();
+    to.expected.put(mark, arrival);
+    Consumer<MacAddress> sending =
+        known -> {
+          byte[] frame = traffic.frame(mac, known, address, to.address);
+          send(ByteBuffer.allocate(frame.length + Long.BYTES).put(frame).putLong(mark).array());
+        };
+    loop.execute(() -> resolve(to.address, arrival, 0, sending));
+    return arrival
+        .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((done, late) -> to.expected.remove(mark));
+  }
+
+  /** Returns the latest frames that have reached this host, except those of the controller. */
+  List<byte[]> received() {
+    return CompletableFuture.supplyAsync(() -> List.copyOf(received), loop).join();
+  }
+
+  void send(byte[] frame) {
     uplink.accept(Frame.of(frame));
   }
 
-  /** Sends the echo request once the address is known, for which it asks less and less often. */
-  private void startPing(InetAddress to, CompletableFuture<Void> answer, int attempt) {
-    if (answer.isDone()) {
+  /** Goes on once an address is known, for which it asks less and less often until the end. */
+  private void resolve(
+      InetAddress to, CompletableFuture<?> end, int attempt, Consumer<MacAddress> then) {
+    if (end.isDone()) {
       return;
     }
     if (neighbours.containsKey(to)) {
-      sequence = sequence + 1 & 0xffff;
-      pings.put(sequence, answer);
-      send(echo(ECHO_REQUEST, neighbours.get(to), to, sequence));
+      then.accept(neighbours.get(to));
       return;
     }
     inquire(to, ARP_RETRY.multipliedBy(1L << Math.min(attempt, 3)))
-        .whenCompleteAsync((known, late) -> startPing(to, answer, attempt + 1), loop);
+        .whenCompleteAsync((known, late) -> resolve(to, end, attempt + 1, then), loop);
   }
 
   /** Returns an ICMP echo message (RFC 792), like those of ping. */
@@ -123,6 +171,14 @@ public final class EmulatedHost {
 
   /** Handles a frame that reaches the host. Must be called on the event loop. */
   void receive(Frame frame) {
+    byte[] bytes = frame.bytes();
+    if (EthernetHeader.isComplete(bytes)
+        && !EthernetHeader.isDiscovery(bytes)
+        && EthernetHeader.src(bytes) != Frames.CONTROLLER.value()) {
+      received.add(bytes);
+      Optional.ofNullable(expected.get(ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES)))
+          .ifPresent(arrival -> arrival.complete(null));
+    }
     EthernetFrame.parse(frame.bytes())
         .filter(got -> got.vlan() == 0 && (got.dst().equals(mac) || got.dst().isBroadcast()))
         .ifPresent(got -> receive(got, frame.bytes()));

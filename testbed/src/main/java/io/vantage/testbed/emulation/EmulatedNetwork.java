@@ -159,6 +159,12 @@ public final class EmulatedNetwork implements LabNetwork {
         });
   }
 
+  /** Cuts or mends a link: both its ports go down or come up. */
+  void setUp(TopologySpec.SwitchLink link, boolean up) {
+    Stream.of(link.a(), link.b())
+        .forEach(end -> switches.get(end.datapathId()).setUp(end.port(), up));
+  }
+
   public List<EmulatedHost> hosts() {
     return List.copyOf(hosts);
   }

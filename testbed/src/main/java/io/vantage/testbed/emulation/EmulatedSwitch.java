@@ -121,6 +121,17 @@ final class EmulatedSwitch implements Datapath.Outlet {
     loop.execute(() -> addresses.forEach(address -> new ControllerSession(address).open()));
   }
 
+  /** Brings a port up or down, and tells the controllers. */
+  void setUp(int port, boolean up) {
+    loop.execute(
+        () -> {
+          Port now = datapath.setUp(port, up);
+          controllers
+              .listening()
+              .forEach(session -> session.send(out -> Setup.writeChanged(VERSION, now, out)));
+        });
+  }
+
   /** Returns the parts of the reply to a multipart request; runs on the event loop. */
   private List<ByteBuf> answer(ByteBuf request, ByteBufAllocator alloc) {
     return switch (MultipartType.of(request)) {

@@ -83,8 +83,20 @@ public final class Datapath {
     new Pipeline(new Passage(frame), port, frame.bytes()).run();
   }
 
+  /** Brings a port up or down, and returns it. */
+  public Port setUp(int number, boolean up) {
+    Socket old = sockets.get(number);
+    Port port = new Port(device, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
+    sockets.put(number, new Socket(port, old.received, old.sent));
+    return port;
+  }
+
+  private boolean isUp(int port) {
+    return sockets.containsKey(port) && sockets.get(port).port.up();
+  }
+
   private void send(int port, Frame frame) {
-    if (sockets.containsKey(port)) {
+    if (isUp(port)) {
       sockets.get(port).sent.accept(frame.bytes().length);
       outlet.transmit(port, frame);
     }
@@ -107,7 +119,7 @@ public final class Datapath {
 
     @Override
     public List<Group.Bucket> buckets(int group, byte[] frame) {
-      return groups.choose(group, frame, sockets::containsKey);
+      return groups.choose(group, frame, Datapath.this::isUp);
     }
 
     @Override

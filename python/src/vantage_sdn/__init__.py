@@ -1,0 +1,33 @@
+"""Python apps for the Vantage SDN controller.
+
+Start with `App`. `Client` is enough for scripts that handle neither packets nor events, and `vantage_sdn.testing` runs
+an app on simulated switches.
+"""
+
+from .aio import AsyncClient, AsyncMap
+from .app import App
+from .client import Client, SharedMap
+from .model import Actions, Flow, Hop, Host, Link, Match, Port, PortCounters, Switch
+from .packet import Packet
+from .rest import NotFound, Unavailable, VantageError
+
+__all__ = [
+    "Actions",
+    "App",
+    "AsyncClient",
+    "AsyncMap",
+    "Client",
+    "Flow",
+    "Hop",
+    "Host",
+    "Link",
+    "Match",
+    "NotFound",
+    "Packet",
+    "Port",
+    "PortCounters",
+    "SharedMap",
+    "Switch",
+    "Unavailable",
+    "VantageError",
+]

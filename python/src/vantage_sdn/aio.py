@@ -1,0 +1,63 @@
+"""The calls that wait for Vantage, as coroutines."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+from collections.abc import Callable, Coroutine
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from .client import Client, SharedMap
+
+if TYPE_CHECKING:
+    from typing_extensions import Concatenate, ParamSpec
+
+    P = ParamSpec("P")
+T = TypeVar("T")
+
+
+def _awaitable(method: Callable[Concatenate[Any, P], T]) -> Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]:
+    @functools.wraps(method)
+    async def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return await asyncio.to_thread(getattr(self.blocking, method.__name__), *args, **kwargs)
+
+    return call
+
+
+class AsyncMap:
+    """A `SharedMap` whose methods do not block the event loop."""
+
+    def __init__(self, blocking: SharedMap) -> None:
+        self.blocking = blocking
+
+    put = _awaitable(SharedMap.__setitem__)
+    remove = _awaitable(SharedMap.__delitem__)
+    copy = _awaitable(SharedMap.copy)
+    apply = _awaitable(SharedMap.apply)
+
+    async def get(self, key: str, default: Any = None) -> Any:
+        """Returns a value, or the default."""
+        return await asyncio.to_thread(lambda: self.blocking.get(key, default))
+
+
+class AsyncClient:
+    """A `Client` whose methods do not block the event loop. An `App` has one: `await app.aio.hosts()`."""
+
+    def __init__(self, blocking: Client) -> None:
+        self.blocking = blocking
+
+    request = _awaitable(Client.request)
+    switches = _awaitable(Client.switches)
+    ports = _awaitable(Client.ports)
+    links = _awaitable(Client.links)
+    hosts = _awaitable(Client.hosts)
+    path = _awaitable(Client.path)
+    counters = _awaitable(Client.counters)
+    flows = _awaitable(Client.flows)
+    add_flow = _awaitable(Client.add_flow)
+    remove_flow = _awaitable(Client.remove_flow)
+    clear_flows = _awaitable(Client.clear_flows)
+
+    def map(self, name: str) -> AsyncMap:
+        """Returns the same entries as `Client.map`."""
+        return AsyncMap(self.blocking.map(name))

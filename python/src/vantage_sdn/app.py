@@ -1,0 +1,301 @@
+"""An app: handlers, and the loop that calls them."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import functools
+import inspect
+import logging
+import signal
+import sys
+import threading
+import time
+from collections.abc import Awaitable, Callable, Iterable, Sequence
+from typing import Any, Literal, TypeVar, overload
+
+from .aio import AsyncClient
+from .client import Client
+from .connection import Connection, Refused, log
+from .model import Actions, Host, Json, Link, Match, Port, Switch, match_json, switch_json
+from .packet import Packet, packet_out
+from .rest import Unavailable, VantageError, pauses
+from .topology import KINDS, Topology
+
+OnPacket = TypeVar("OnPacket", bound=Callable[[Packet], Any])
+OnSwitch = TypeVar("OnSwitch", bound=Callable[[Switch], Any])
+OnPort = TypeVar("OnPort", bound=Callable[[Port], Any])
+OnLink = TypeVar("OnLink", bound=Callable[[Link], Any])
+OnHost = TypeVar("OnHost", bound=Callable[[Host], Any])
+Handler = TypeVar("Handler", bound=Callable[[Any], Any])
+Task = TypeVar("Task", bound=Callable[[], Any])
+
+_QUIET_SECONDS = 10.0
+
+
+class App(Client):
+    """A network application. Register handlers with the decorators, then call `run`.
+
+    Handlers run on one thread, one at a time. An `async def` handler lets others run while it awaits; `aio` has the
+    calls for it. An exception in a handler is logged, and the app goes on. If its replica fails, the app moves to
+    another one.
+
+    Args:
+        name: lower-case letters, digits and dashes. An app ends when another one with its name starts.
+        url: as for `Client`.
+        order: `"early"` gets packets before the built-in apps; `"late"` after those like `dhcp`, before `forwarding`.
+        deadline: seconds after which a packet goes on to the next app if this one has not answered.
+        keep_flows: keeps the app's rules when it ends and when it starts. By default they are removed then.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        url: str | Sequence[str] | None = None,
+        *,
+        order: Literal["early", "late"] = "early",
+        deadline: float = 1.0,
+        keep_flows: bool = False,
+    ) -> None:
+        super().__init__(name, url)
+        self.aio = AsyncClient(self)
+        """The calls that wait for Vantage, as coroutines."""
+        self._options = {"app": name, "order": order, "deadlineMs": round(deadline * 1000)}
+        self._keep_flows = keep_flows
+        self._filters: list[Json] = []
+        self._packet_handlers: list[Callable[[Packet], Any]] = []
+        self._handlers: dict[str, list[Callable[[Any], Any]]] = {kind: [] for kind in KINDS}
+        self._timers: list[tuple[float, Callable[[], Any]]] = []
+        self._tasks: set[asyncio.Future[Any]] = set()
+        self._connection: Connection | None = None
+        self._topology: dict[str, Topology] = {}
+        self._logged: dict[str, float] = {}
+        self._on_failure: Callable[[Exception], None] = lambda error: None
+        self._ready = threading.Event()
+
+    # ---- handlers
+
+    @overload
+    def on_packet_in(self, handler: OnPacket, /) -> OnPacket: ...
+
+    @overload
+    def on_packet_in(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnPacket], OnPacket]: ...
+
+    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
+        """Calls a function with each `Packet` that reaches the controller: one that no rule forwards.
+
+        `@app.on_packet_in("arp", switches=[1])` gets only some. Handlers are tried in order until one claims the packet.
+        """
+
+        def register(handler: OnPacket) -> OnPacket:
+            self._require_stopped()
+            wanted = "" if match is handler else match_json(match)
+            self._filters.append({"match": wanted, "devices": [switch_json(each) for each in switches]})
+            self._packet_handlers.append(handler)
+            return handler
+
+        return register(match) if callable(match) else register
+
+    def on_switch(self, handler: OnSwitch) -> OnSwitch:
+        """Calls a function with each `Switch` that is connected at the start, connects, or disconnects."""
+        return self._on("device", handler)
+
+    def on_port(self, handler: OnPort) -> OnPort:
+        """Calls a function with each `Port` that is up at the start, comes up, or goes down."""
+        return self._on("port", handler)
+
+    def on_link(self, handler: OnLink) -> OnLink:
+        """Calls a function with each `Link` that exists at the start, is found, or is lost."""
+        return self._on("link", handler)
+
+    def on_host(self, handler: OnHost) -> OnHost:
+        """Calls a function with each `Host` that is known at the start, appears, changes, or is gone."""
+        return self._on("host", handler)
+
+    def every(self, seconds: float) -> Callable[[Task], Task]:
+        """Calls a function again and again, each time this long after it has returned."""
+        if callable(seconds) or seconds <= 0:
+            raise ValueError("every needs a positive number of seconds, as in @app.every(10)")
+
+        def register(task: Task) -> Task:
+            self._require_stopped()
+            self._timers.append((seconds, task))
+            return task
+
+        return register
+
+    def _on(self, kind: str, handler: Handler) -> Handler:
+        self._require_stopped()
+        self._handlers[kind].append(handler)
+        return handler
+
+    def _require_stopped(self) -> None:
+        if self._topology:
+            raise RuntimeError(f"app {self.name} is running; register handlers before you start it")
+
+    # ---- what needs the connection
+
+    def packet_out(self, switch: int | Switch, actions: Actions, data: bytes, in_port: int | None = None) -> None:
+        """Sends an Ethernet frame from a switch, and returns at once."""
+        self._send(packet_out(switch_json(switch), in_port or "controller", actions, data))
+
+    def clear_flows(self) -> None:
+        """Removes all rules that were added under this name, ephemeral ones too."""
+        super().clear_flows()
+        if self._connection:
+            for switch in self.switches():
+                self._send({"type": "clear-flows", "device": switch_json(switch)})
+
+    def _send(self, message: Json) -> None:
+        if connection := self._connection:
+            connection.socket.send(message)
+        elif self._ready.is_set():
+            raise Unavailable(f"app {self.name} is reconnecting")
+        else:
+            super()._send(message)
+
+    # ---- running
+
+    def run(self) -> None:
+        """Runs the app until Ctrl-C. Exits with a message if Vantage refuses it."""
+        logging.basicConfig(level=logging.INFO, format="%(message)s")
+        if threading.current_thread() is threading.main_thread():
+            signal.signal(signal.SIGTERM, signal.default_int_handler)
+        try:
+            asyncio.run(self.serve())
+        except KeyboardInterrupt:
+            pass
+        except Refused as error:
+            sys.exit(f"{self.name}: {error}")
+
+    async def serve(self) -> None:
+        """Runs the app in the current event loop until it is cancelled; raises `VantageError` if it is refused."""
+        self._require_stopped()
+        self._topology = {kind: Topology(kind, functools.partial(self._tell, kind)) for kind in KINDS}
+        try:
+            await self._reconnect_forever()
+        finally:
+            for task in self._tasks:
+                task.cancel()
+            self._topology = {}
+            self._ready.clear()
+
+    async def _reconnect_forever(self) -> None:
+        waits, complained = pauses(), False
+        while True:
+            for url in self._replicas.urls:
+                connection = Connection(url, self._packet_in, lambda text: self._failed("Vantage", VantageError(text)))
+                try:
+                    await self._use(connection)
+                except (OSError, EOFError, asyncio.TimeoutError, Unavailable) as error:
+                    self._replicas.avoid(url)
+                    if self._connection:
+                        log.warning("lost replica %s (%s); reconnecting", connection.replica, error)
+                        waits, complained = pauses(), False
+                        break
+                finally:
+                    self._connection = None
+                    connection.close()
+            else:
+                if not complained:
+                    log.warning("waiting for Vantage at %s; start it with 'vantage run'", ", ".join(self._replicas.urls))
+                    complained = True
+            await asyncio.sleep(next(waits))
+
+    async def _use(self, connection: Connection) -> None:
+        kinds = [kind for kind in KINDS if kind == "device" or self._handlers[kind]]
+        await connection.open({"type": "subscribe", **self._options, "filters": self._filters}, kinds)
+        self._replicas.prefer(connection.url)
+        self._connection = connection
+        is_first = not self._ready.is_set()
+        if is_first and not self._keep_flows:
+            self.clear_flows()
+        self._read_topology()
+        self._spawn(asyncio.to_thread(self._replicas.discover))
+        if is_first:
+            for seconds, task in self._timers:
+                self._spawn(self._repeat(seconds, task))
+        log.info("ready: app %s runs at replica %s, %s", self.name, connection.replica, connection.url)
+        self._ready.set()
+        try:
+            await connection.run(self._event)
+        except asyncio.CancelledError:
+            if not self._keep_flows:
+                with contextlib.suppress(VantageError):
+                    self.clear_flows()
+            raise
+
+    def _read_topology(self) -> None:
+        self._tables.clear()
+        for kind in KINDS:
+            if kind == "device" or self._handlers[kind]:
+                self._topology[kind].replace(self._list(kind + "s"))
+
+    def _event(self, event: Json) -> None:
+        kind = event["type"].removesuffix("-changed")
+        if kind in KINDS:
+            self._topology[kind].change(event[kind], event["change"] == "put")
+        elif kind == "gap":
+            self._read_topology()
+
+    # ---- calling handlers
+
+    def _tell(self, kind: str, item: Any) -> None:
+        if isinstance(item, Switch):
+            self._tables[switch_json(item)] = item.forwarding_table
+        for handler in self._handlers[kind]:
+            if rest := self._call(handler, item):
+                self._spawn(rest)
+
+    def _packet_in(self, message: Json) -> None:
+        assert self._connection
+        packet = Packet(message, self._connection.socket.send, self._send)
+        self._offer(packet, iter(message["filters"]))
+
+    def _offer(self, packet: Packet, positions: Iterable[int]) -> None:
+        for position in positions:
+            if packet.settled:
+                return
+            if rest := self._call(self._packet_handlers[position], packet):
+                self._spawn(rest).add_done_callback(lambda done: self._offer(packet, positions))
+                return
+        if not packet.settled:
+            packet.pass_on()
+
+    async def _repeat(self, seconds: float, task: Callable[[], Any]) -> None:
+        while True:
+            await asyncio.sleep(seconds)
+            if rest := self._call(task):
+                await rest
+
+    def _call(self, handler: Callable[..., Any], *arguments: Any) -> Awaitable[None] | None:
+        """Calls a handler; returns what remains to be awaited. Neither raises."""
+        try:
+            result = handler(*arguments)
+        except Exception as error:
+            self._failed(getattr(handler, "__name__", "a handler"), error)
+            return None
+        return self._finish(handler, result) if result is not None and inspect.isawaitable(result) else None
+
+    async def _finish(self, handler: Callable[..., Any], result: Awaitable[Any]) -> None:
+        try:
+            await result
+        except Exception as error:
+            self._failed(getattr(handler, "__name__", "a handler"), error)
+
+    def _spawn(self, work: Awaitable[Any]) -> asyncio.Future[Any]:
+        task = asyncio.ensure_future(work)
+        self._tasks.add(task)  # the loop alone would not keep it alive
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    def _failed(self, who: str, error: Exception) -> None:
+        """Logs a failure, unless one of its kind has been logged just now: packets come by the thousand."""
+        self._on_failure(error)
+        kind, now = f"{who} {type(error)}", time.monotonic()
+        if now >= self._logged.get(kind, now):
+            self._logged[kind] = now + _QUIET_SECONDS
+            if error.__traceback__:
+                log.error("%s has failed; the app goes on", who, exc_info=error)
+            else:
+                log.error("%s refuses %s", who, error)

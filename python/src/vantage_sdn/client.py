@@ -1,0 +1,221 @@
+"""Reads and changes the network through the REST API."""
+
+from __future__ import annotations
+
+import json
+import random
+import time
+from collections.abc import Callable, Iterator, MutableMapping, Sequence
+from typing import Any
+
+from .model import (
+    Actions,
+    Flow,
+    Hop,
+    Host,
+    Json,
+    Link,
+    Match,
+    Port,
+    PortCounters,
+    Switch,
+    actions_json,
+    match_json,
+    switch_json,
+)
+from .rest import NotFound, Replicas, Unavailable, VantageError, pauses
+
+_UPDATE_SECONDS = 30.0
+
+
+class Client:
+    """The network as Vantage knows it. Thread-safe; calls block until a replica has answered.
+
+    If a replica fails, calls go on at another one; after ten seconds without any, they raise `Unavailable`. What
+    Vantage refuses raises `VantageError`, or `NotFound`.
+
+    Args:
+        name: the owner of this client's rules and shared maps.
+        url: one or more replicas; by default `$VANTAGE_URL`, or else this machine. One is enough to find the others.
+    """
+
+    def __init__(self, name: str = "python", url: str | Sequence[str] | None = None) -> None:
+        self.name = name
+        self._replicas = Replicas(url)
+        self._tables: dict[str, int] = {}
+
+    def request(self, /, method: str, path: str, body: Any = None, **query: Any) -> Any:
+        """Calls any operation of the REST API, such as `request("PUT", "devices/1/meters/3", {...})`."""
+        return self._replicas.request(method, path, body, query, repeat=method != "POST")
+
+    def _list(self, what: str, switch: int | Switch | None = None, **query: Any) -> list[Json]:
+        device = None if switch is None else switch_json(switch)
+        items: list[Json] = self.request("GET", what, device=device, **query)[what]
+        return items
+
+    def switches(self) -> list[Switch]:
+        """Returns the connected switches."""
+        return [Switch.from_json(each) for each in self._list("devices") if each["connected"]]
+
+    def ports(self, switch: int | Switch | None = None) -> list[Port]:
+        """Returns the ports of all switches or one."""
+        return [Port.from_json(each) for each in self._list("ports", switch)]
+
+    def links(self) -> list[Link]:
+        """Returns the links between switches, each in both directions."""
+        return [Link.from_json(each) for each in self._list("links")]
+
+    def hosts(self) -> list[Host]:
+        """Returns the known hosts."""
+        return [Host.from_json(each) for each in self._list("hosts")]
+
+    def path(self, src: str | int | Host | Switch, dst: str | int | Host | Switch) -> list[Hop]:
+        """Returns a path with the fewest links between hosts (MAC or IP address) or switches.
+
+        It is empty if an end is unknown or there is no path.
+        """
+        a, b = (e.mac if isinstance(e, Host) else e if isinstance(e, str) else switch_json(e) for e in (src, dst))
+        try:
+            return Hop.along(self.request("GET", "paths", **{"from": a, "to": b}))
+        except NotFound:
+            return []
+
+    def counters(self, switch: int | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
+        """Reads the port counters of all switches or one; with `seconds`, it takes that long and measures rates."""
+        return [PortCounters.from_json(each) for each in self._list("counters", switch, seconds=seconds)]
+
+    def flows(self, switch: int | Switch | None = None) -> list[Flow]:
+        """Returns the rules of all switches or one, whoever has added them."""
+        return [Flow.from_json(each) for each in self._list("flows", switch, all=True)]
+
+    def add_flow(
+        self,
+        switch: int | Switch,
+        match: Match,
+        actions: Actions,
+        *,
+        priority: int = 100,
+        idle_timeout: int = 0,
+        hard_timeout: int = 0,
+        table: int | None = None,
+        goto_table: int | None = None,
+        meter: int | None = None,
+        ephemeral: bool = False,
+    ) -> None:
+        """Adds a rule, or replaces the one with the same table, priority and match.
+
+        Returns when the switch has it. Vantage stores the rule, and installs it again whenever the switch has lost it.
+
+        Args:
+            priority: the rules of the built-in app `forwarding` have 10.
+            idle_timeout: seconds without a packet after which the rule ends; 0 for never, as for `hard_timeout`.
+            table: by default `Switch.forwarding_table`.
+            ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
+                once. The rule is not stored: it ends when the switch reconnects or gets another master.
+        """
+        rule = self._key(switch, match, priority, table)
+        rule["actions"] = actions_json(actions)
+        if priority == 0 and not match:
+            if len(rule["actions"]) == 1 and "controller" in rule["actions"][0].lower():
+                return  # which it is already
+            raise ValueError("the table-miss rule belongs to Vantage; give a rule for all packets priority 1")
+        optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout)
+        rule.update(each for each in (*optional, ("gotoTable", goto_table), ("meter", meter)) if each[1])
+        if ephemeral:
+            self._send({"type": "add-flow", **rule})
+        else:
+            self._replicas.request("POST", "flows", {**rule, "owner": self.name}, {"wait": "ADDED"})
+
+    def remove_flow(self, switch: int | Switch, match: Match, *, priority: int = 100, table: int | None = None) -> None:
+        """Removes a stored rule, if it exists."""
+        key = self._key(switch, match, priority, table)
+        try:
+            self.request("DELETE", "flows", key)
+        except NotFound:
+            pass
+
+    def clear_flows(self) -> None:
+        """Removes all rules that were added under this name."""
+        self.request("DELETE", "flows", owner=self.name)
+
+    def map(self, name: str) -> SharedMap:
+        """Returns a dictionary that the cluster stores under this client's name."""
+        return SharedMap(self._replicas, f"apps/{self.name}/maps/{name}/entries")
+
+    def _key(self, switch: int | Switch, match: Match, priority: int, table: int | None) -> Json:
+        device = switch_json(switch)
+        if table is None:
+            if device not in self._tables:
+                self._tables[device] = self.request("GET", f"devices/{device}").get("forwardingTable", 0)
+            table = self._tables[device]
+        return {"device": device, "table": table, "priority": priority, "match": match_json(match)}
+
+    def _send(self, message: Json) -> None:
+        raise VantageError("packet-outs and ephemeral rules need a running App; send them from one of its handlers")
+
+
+class SharedMap(MutableMapping[str, Any]):
+    """A dictionary that outlives the app and any replica. Keys are strings; values are anything that JSON can hold.
+
+    Every access is a request. Changing a value that you have read changes nothing here: assign it, or use `apply`.
+    """
+
+    def __init__(self, replicas: Replicas, path: str) -> None:
+        self._replicas = replicas
+        self._path = path
+
+    def _entries(self, key: str | None = None) -> list[Json]:
+        entries: list[Json] = self._replicas.request("GET", self._path, query={"key": key})["entries"]
+        return entries
+
+    def __getitem__(self, key: str) -> Any:
+        for entry in self._entries(_checked(key)):
+            return json.loads(entry["value"])
+        raise KeyError(key)
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self._replicas.request("POST", self._path, {"key": _checked(key), "value": json.dumps(value)})
+
+    def __delitem__(self, key: str) -> None:
+        if not self._entries(_checked(key)):
+            raise KeyError(key)
+        self._replicas.request("DELETE", self._path, query={"key": key})
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.copy())
+
+    def __len__(self) -> int:
+        return len(self._entries())
+
+    def __repr__(self) -> str:
+        return repr(self.copy())
+
+    def copy(self) -> dict[str, Any]:
+        """Returns all entries, with one request."""
+        return {entry["key"]: json.loads(entry["value"]) for entry in self._entries()}
+
+    def apply(self, key: str, function: Callable[[Any], Any], default: Any = None) -> Any:
+        """Atomically replaces a value, or `default` if there is none, by `function(value)`, and returns the result.
+
+        The function is called again if somebody else was faster. After `Unavailable`, it has been applied at most once.
+        """
+        end = time.monotonic() + _UPDATE_SECONDS
+        waits = pauses(0.002, 0.2)
+        while time.monotonic() < end:
+            (entry,) = self._entries(_checked(key)) or [{"value": json.dumps(default), "version": 0}]
+            value = function(json.loads(entry["value"]))
+            change = {"key": key, "value": json.dumps(value), "version": entry["version"]}
+            try:
+                self._replicas.request("POST", self._path, change, repeat=False)
+                return value
+            except VantageError as error:
+                if error.status != 412:
+                    raise
+            time.sleep(random.uniform(0, next(waits)))
+        raise Unavailable(f"others have kept changing {key!r} for {_UPDATE_SECONDS:.0f} s; it was not changed here")
+
+
+def _checked(key: str) -> str:
+    if not isinstance(key, str):
+        raise TypeError(f"the keys of a shared map are strings; got {key!r}")
+    return key

@@ -1,0 +1,113 @@
+"""An app's connection to one replica."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+from collections.abc import Callable
+
+from . import topology
+from .model import Json
+from .rest import PREFIX, VantageError, address
+from .websocket import WebSocket
+
+log = logging.getLogger("vantage_sdn")
+
+_CONNECT_SECONDS = 1.0
+_SUBSCRIBE_SECONDS = 5.0
+_HEARTBEAT_SECONDS = 0.5
+_MISSED_HEARTBEATS = 3
+
+
+class Refused(VantageError):
+    """The replica does not want this app; no other one would."""
+
+
+class Connection:
+    """The packets and events of one replica. Belongs to the event loop."""
+
+    def __init__(self, url: str, on_packet: Callable[[Json], None], on_error: Callable[[str], None]) -> None:
+        self.url = url
+        self.replica = ""
+        self._on_packet = on_packet
+        self._on_error = on_error
+        self._subscribed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._farewell = ""
+        self._early: list[Json] | None = []
+        self._events: asyncio.StreamReader | None = None
+        self._closing = contextlib.ExitStack()
+        self._host = url.split("//")[-1].rstrip("/")
+        self.socket = WebSocket(self._host, PREFIX + "packets", self._receive)
+
+    async def open(self, subscription: Json, kinds: list[str]) -> None:
+        """Subscribes to packets, and to events about these kinds of things. Both wait until `run`."""
+        host, port = address(self.url)
+        connecting = asyncio.get_running_loop().create_connection(lambda: self.socket, host, port)
+        await asyncio.wait_for(connecting, _CONNECT_SECONDS)
+        self._closing.callback(self.socket.close)
+        self.socket.send(subscription)
+        if kinds:
+            reader, writer = await asyncio.wait_for(asyncio.open_connection(host, port), _CONNECT_SECONDS)
+            self._closing.callback(writer.close)
+            await asyncio.wait_for(topology.subscribe(reader, writer, self._host, kinds), _SUBSCRIBE_SECONDS)
+            self._events = reader
+        await self._first_of(self._subscribed, timeout=_SUBSCRIBE_SECONDS)
+        if not self._subscribed.done():
+            raise ConnectionError("it does not answer")
+
+    async def run(self, on_event: Callable[[Json], None]) -> None:
+        """Passes on packets and events until the connection ends, which raises ConnectionError or `Refused`."""
+        early, self._early = self._early or [], None
+        for packet in early:
+            self._on_packet(packet)
+        tasks = [asyncio.ensure_future(self._watch())]
+        if self._events:
+            tasks.append(asyncio.ensure_future(self._follow(self._events, on_event)))
+        for task in tasks:
+            self._closing.callback(task.cancel)
+        await self._first_of(*tasks)
+
+    def close(self) -> None:
+        self._closing.close()
+
+    async def _first_of(self, *futures: asyncio.Future[None], timeout: float | None = None) -> None:
+        closed = self.socket.closed
+        await asyncio.wait([closed, *futures], timeout=timeout, return_when=asyncio.FIRST_COMPLETED)  # type: ignore
+        errors = [each.exception() for each in futures if each.done()]
+        if closed.done():
+            raise Refused(self._farewell) if closed.result() else ConnectionError("it has closed the connection")
+        for error in filter(None, errors):
+            raise error
+
+    async def _watch(self) -> None:
+        """Counts turns of the loop, not seconds: while a handler blocks, nothing is read."""
+        missed = 0
+        while missed < _MISSED_HEARTBEATS:
+            reads = self.socket.reads
+            await asyncio.sleep(_HEARTBEAT_SECONDS)
+            missed = missed + 1 if self.socket.reads == reads else 0
+        raise ConnectionError("it has fallen silent")
+
+    @staticmethod
+    async def _follow(stream: asyncio.StreamReader, on_event: Callable[[Json], None]) -> None:
+        async for event in topology.events(stream):
+            on_event(event)
+        raise ConnectionError("its events have ended")
+
+    def _receive(self, message: Json) -> None:
+        kind = message["type"]
+        if kind == "packet-in":
+            if self._early is None:
+                self._on_packet(message)
+            else:
+                self._early.append(message)
+        elif kind == "subscribed":
+            self.replica = message["replica"]
+            self._subscribed.set_result(None)
+        elif kind == "warning":
+            log.warning("%s", message["message"])
+        elif kind == "error":
+            self._on_error(message["message"])
+        elif kind == "end":
+            self._farewell = message["message"]

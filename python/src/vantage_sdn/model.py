@@ -1,0 +1,183 @@
+"""The values that describe a network, and their JSON forms. Switches are named by their datapath ID, an int."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any, Union
+
+Json = dict[str, Any]
+
+Match = Union[str, Mapping[str, Any]]
+"""Packets to match: `"tcp,tcp_dst=80"`, or `{"eth_type": 0x0800, "ip_dst": "10.0.0.0/24"}`. Empty matches all.
+
+Fields have the names of OpenFlow 1.3, as in Ryu. A value with a mask can also be a pair.
+"""
+
+Actions = Union[int, str, Iterable[Union[int, str]]]
+"""What to do with a packet: one action or a list, in order. A number is an output port; `[]` or `"drop"` drops.
+
+The others are `flood`, `in_port`, `controller`, `group:ID`, `set_field:FIELD=VALUE`, `push_vlan`, `pop_vlan`,
+`set_queue:ID` and `dec_ttl`.
+"""
+
+_RESERVED_PORTS = {"controller": 0xFFFFFFFD, "local": 0xFFFFFFFE}
+
+
+def switch_json(switch: int | Switch) -> str:
+    number = switch.id if isinstance(switch, Switch) else switch
+    if not isinstance(number, int):
+        raise TypeError(f"a switch is named by its datapath ID, such as 1 for s1; got {switch!r}")
+    return f"{number:016x}"
+
+
+def match_json(match: Match) -> str | Json:
+    if isinstance(match, str):
+        return match
+    return {key: "/".join(map(str, value)) if isinstance(value, tuple) else value for key, value in match.items()}
+
+
+def actions_json(actions: Actions) -> list[str]:
+    if isinstance(actions, (int, str)):
+        actions = (actions,)
+    elif actions is None:
+        raise TypeError('actions must be a port, a string such as "flood", or a list of them; got None')
+    return [f"output:{each}" if isinstance(each, int) else each for each in actions]
+
+
+def port_number(port: int | str) -> int:
+    return port if isinstance(port, int) else _RESERVED_PORTS.get(port, 0xFFFFFFFF)
+
+
+def _place(json: Json) -> tuple[int, int]:
+    return int(json["device"], 16), port_number(json["port"])
+
+
+@dataclass(frozen=True)
+class Switch:
+    """A switch. Every function that takes a datapath ID also takes this."""
+
+    id: int
+    connected: bool
+    openflow: str
+    """`"1.0"` or `"1.3"`."""
+    forwarding_table: int
+    """The default table for rules. Packets pass firewall, limits and other policies before it."""
+
+    @staticmethod
+    def from_json(json: Json, present: bool = True) -> Switch:
+        connected = present and json["connected"]
+        return Switch(int(json["id"], 16), connected, json.get("openflow", ""), json.get("forwardingTable", 0))
+
+
+@dataclass(frozen=True)
+class Port:
+    """A port of a switch. One that was removed is not up."""
+
+    switch: int
+    number: int
+    name: str
+    mac: str
+    up: bool
+
+    @staticmethod
+    def from_json(json: Json, present: bool = True) -> Port:
+        return Port(*_place(json), json["name"], json["mac"], present and json["up"])
+
+
+@dataclass(frozen=True)
+class Link:
+    """One direction of a link between two switches."""
+
+    src: int
+    src_port: int
+    dst: int
+    dst_port: int
+    up: bool = True
+
+    @staticmethod
+    def from_json(json: Json, present: bool = True) -> Link:
+        return Link(*_place(json["from"]), *_place(json["to"]), present)
+
+
+@dataclass(frozen=True)
+class Host:
+    """A host, known from the packets that it has sent to the controller."""
+
+    mac: str
+    vlan: int
+    """0 if untagged."""
+    addresses: tuple[str, ...]
+    switch: int
+    port: int
+    present: bool = True
+
+    @property
+    def ip(self) -> str | None:
+        """Its first IPv4 address, if one is known."""
+        return next((address for address in self.addresses if ":" not in address), None)
+
+    @staticmethod
+    def from_json(json: Json, present: bool = True) -> Host:
+        return Host(json["mac"], json["vlan"], tuple(json["addresses"]), *_place(json["location"]), present)
+
+
+@dataclass(frozen=True)
+class Hop:
+    """A switch on a path. A path that begins or ends at a switch, not at a host, has None for the port there."""
+
+    switch: int
+    in_port: int | None
+    out_port: int | None
+
+    @staticmethod
+    def along(path: Json) -> list[Hop]:
+        ends = [path["from"], *(link[end] for link in path["links"] for end in ("from", "to")), path["to"]]
+        return [Hop(int(a["device"], 16), a.get("port"), b.get("port")) for a, b in zip(ends[::2], ends[1::2])]
+
+
+@dataclass(frozen=True)
+class PortCounters:
+    """What a port has counted since its switch started; 0 for what the switch does not count."""
+
+    switch: int
+    port: int
+    rx_packets: int
+    rx_bytes: int
+    rx_errors: int
+    rx_dropped: int
+    tx_packets: int
+    tx_bytes: int
+    tx_errors: int
+    tx_dropped: int
+    rx_bits_per_second: float
+    """0 unless `counters` was given `seconds`, as is the next."""
+    tx_bits_per_second: float
+
+    @staticmethod
+    def from_json(json: Json) -> PortCounters:
+        counts = [way + what for way in ("received", "sent") for what in ("Packets", "Bytes", "Errors", "Dropped")]
+        values = [json.get(key, 0) for key in [*counts, "receivedBitsPerSecond", "sentBitsPerSecond"]]
+        return PortCounters(*_place(json), *values)
+
+
+@dataclass(frozen=True)
+class Flow:
+    """A flow rule, with its counters as its switch last reported them."""
+
+    switch: int
+    table: int
+    priority: int
+    match: Json
+    actions: list[str]
+    owner: str
+    """The app that has added it; empty for ephemeral rules and those of other controllers."""
+    state: str
+    """`ADDED`, `PENDING_ADD`, `PENDING_REMOVE` or `FAILED`."""
+    packets: int
+    bytes: int
+
+    @staticmethod
+    def from_json(json: Json) -> Flow:
+        values = [json[key] for key in ("table", "priority", "match", "actions", "owner", "state")]
+        return Flow(int(json["device"], 16), *values, *[json.get(key, 0) for key in ("packets", "bytes")])

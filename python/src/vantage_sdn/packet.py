@@ -1,0 +1,142 @@
+"""A packet that a switch has sent to the controller."""
+
+from __future__ import annotations
+
+import socket
+import struct
+from binascii import a2b_base64, b2a_base64
+from collections.abc import Callable
+from typing import Any, Generic, Optional, TypeVar
+
+from .model import Actions, Json, actions_json, port_number, switch_json
+
+T = TypeVar("T")
+_ARP = 0x0806
+
+
+class _Field(Generic[T]):
+    def __set_name__(self, owner: type, name: str) -> None:
+        self._name = name
+
+    def __get__(self, packet: Packet, owner: type | None = None) -> T:
+        value: Any = self if packet is None else packet.fields.get(self._name)
+        return value  # type: ignore[no-any-return]
+
+
+def packet_out(switch: str, in_port: int | str, actions: Actions, data: bytes) -> Json:
+    encoded = b2a_base64(data, newline=False).decode()
+    return {"type": "packet-out", "device": switch, "inPort": in_port, "actions": actions_json(actions), "data": encoded}
+
+
+class Packet:
+    """A packet-in. `output`, `flood`, `drop` and `reply` claim it; otherwise it goes on to the next app.
+
+    Header fields have the names that they have in matches, and are None if the packet lacks them.
+    """
+
+    __slots__ = ("switch", "in_port", "fields", "_json", "_answer", "_send")
+
+    eth_src = _Field[str]()
+    eth_dst = _Field[str]()
+    vlan_pcp = _Field[Optional[int]]()
+    ip_src = _Field[Optional[str]]()
+    ip_dst = _Field[Optional[str]]()
+    ip_proto = _Field[Optional[int]]()
+    ip_dscp = _Field[Optional[int]]()
+    tcp_src = _Field[Optional[int]]()
+    tcp_dst = _Field[Optional[int]]()
+    udp_src = _Field[Optional[int]]()
+    udp_dst = _Field[Optional[int]]()
+    icmpv4_type = _Field[Optional[int]]()
+    icmpv4_code = _Field[Optional[int]]()
+    icmpv6_type = _Field[Optional[int]]()
+    icmpv6_code = _Field[Optional[int]]()
+    arp_op = _Field[Optional[int]]()
+    arp_spa = _Field[Optional[str]]()
+    arp_tpa = _Field[Optional[str]]()
+    arp_sha = _Field[Optional[str]]()
+    arp_tha = _Field[Optional[str]]()
+
+    def __init__(self, json: Json, answer: Callable[[Json], None], send: Callable[[Json], None]) -> None:
+        self.switch = int(json["device"], 16)
+        """The datapath ID of the switch."""
+        self.in_port = port_number(json["inPort"])
+        self.fields: Json = json["fields"]
+        """All header fields and the port; as a match, it takes exactly such packets."""
+        self._json = json
+        self._answer: Callable[[Json], None] | None = answer
+        self._send = send
+
+    @property
+    def eth_type(self) -> int:
+        """The type of the payload, after a VLAN tag."""
+        return int(self.fields["eth_type"], 16)
+
+    @property
+    def vlan_vid(self) -> int | None:
+        """The VLAN ID; None if there is none."""
+        vlan = self.fields["vlan_vid"]
+        return vlan if isinstance(vlan, int) else None
+
+    @property
+    def is_multicast(self) -> bool:
+        """Whether it goes to a group address; a broadcast does."""
+        return bool(int(self.eth_dst[:2], 16) & 1)
+
+    @property
+    def data(self) -> bytes:
+        """The whole Ethernet frame."""
+        return a2b_base64(self._json["data"])
+
+    @property
+    def reason(self) -> str:
+        """`"no-match"` if no rule has forwarded it, `"action"` if a rule has sent it to the controller."""
+        return str(self._json["reason"])
+
+    @property
+    def settled(self) -> bool:
+        """Whether it has been claimed or passed on."""
+        return self._answer is None
+
+    def output(self, actions: Actions) -> None:
+        """Sends it out of a port, or applies other actions. Call it again, even much later, to send a copy."""
+        if self._answer is None:
+            self._send(packet_out(self._json["device"], self._json["inPort"], actions, self.data))
+        else:
+            self._settle({"type": "answer", "id": self._json["id"], "actions": actions_json(actions)})
+
+    def flood(self) -> None:
+        """Sends it out of all other ports, except those that would close a loop."""
+        self.output("flood")
+
+    def drop(self) -> None:
+        """Keeps it from all other apps."""
+        self._settle({"type": "answer", "id": self._json["id"], "actions": []})
+
+    def pass_on(self) -> None:
+        """Offers it to the next app now, not only when the handler returns."""
+        self._settle({"type": "answer", "id": self._json["id"]})
+
+    def reply(self, frame: bytes) -> None:
+        """Drops it, and sends an Ethernet frame out of the port where it came in."""
+        self._send(packet_out(switch_json(self.switch), "controller", self.in_port, frame))
+        self.drop()
+
+    def reply_arp(self, mac: str) -> None:
+        """Answers this ARP request: the address that it asks for is at this MAC address (RFC 826)."""
+        if self.arp_op != 1:
+            raise ValueError(f"only an ARP request can be answered so, not {self}")
+        ours, theirs = (bytes.fromhex(each.replace(":", "")) for each in (mac, self.fields["arp_sha"]))
+        wanted, asker = (socket.inet_aton(self.fields[each]) for each in ("arp_tpa", "arp_spa"))
+        tag = b"" if self.vlan_vid is None else self.data[12:16]
+        header = struct.pack("!HHHBBH", _ARP, 1, 0x0800, 6, 4, 2)
+        self.reply(theirs + ours + tag + header + ours + wanted + theirs + asker)
+
+    def _settle(self, message: Json) -> None:
+        answer, self._answer = self._answer, None
+        if answer:
+            answer(message)
+
+    def __repr__(self) -> str:
+        fields = ", ".join(f"{name}={value}" for name, value in self.fields.items() if value != "none")
+        return f"Packet(switch={self.switch}, {fields})"

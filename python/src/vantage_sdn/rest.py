@@ -1,0 +1,145 @@
+"""Requests to whichever replica answers."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import os
+import threading
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+from urllib.parse import urlencode, urlsplit
+
+PREFIX = "/api/v1/"
+_CONNECT_SECONDS = 1.0
+_ANSWER_SECONDS = 70.0  # longer than any deadline of the replicas, whose errors say more
+_RETRY_SECONDS = 10.0
+
+
+class VantageError(Exception):
+    """Vantage has refused something; the message says what and why."""
+
+    def __init__(self, message: str, status: int = 0) -> None:
+        super().__init__(message)
+        self.status = status
+        """The HTTP status; 0 if no replica has answered."""
+
+
+class NotFound(VantageError, LookupError):
+    """There is no such switch, host, path or rule."""
+
+
+class Unavailable(VantageError):
+    """No replica has answered in time, or there is no majority. A change may have happened all the same."""
+
+
+def pauses(first: float = 0.02, longest: float = 1.0) -> Iterator[float]:
+    """Yields the seconds to wait between attempts."""
+    while True:
+        yield first
+        first = min(longest, 2 * first)
+
+
+def address(url: str) -> tuple[str, int]:
+    parts = urlsplit(url if "//" in url else "http://" + url)
+    if parts.scheme != "http" or not parts.hostname:
+        raise ValueError(f"the URL of a replica must be like http://127.0.0.1:8181; got {url!r}")
+    return parts.hostname, parts.port or 8181
+
+
+class Replicas:
+    """The replicas of a cluster: those that were named, and those that they know. Thread-safe."""
+
+    def __init__(self, url: str | Sequence[str] | None) -> None:
+        url = url or os.environ.get("VANTAGE_URL") or "http://127.0.0.1:8181"
+        self.urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
+        """The one to ask first comes first. Never changed in place."""
+        for each in self.urls:
+            address(each)
+        self._reached = False
+        self._local = threading.local()
+
+    def prefer(self, url: str) -> None:
+        self.urls = [url, *(each for each in self.urls if each != url)]
+
+    def avoid(self, url: str) -> None:
+        self.urls = [*(each for each in self.urls if each != url), url]
+
+    def discover(self) -> None:
+        """Adds the other members of the cluster."""
+        with contextlib.suppress(VantageError):
+            found = [each["url"] for each in self.request("GET", "members")["members"] if each["url"]]
+            self.urls = list(dict.fromkeys([*self.urls, *found]))
+
+    def request(
+        self, method: str, path: str, body: Any = None, query: Mapping[str, Any] | None = None, repeat: bool = True
+    ) -> Any:
+        """Returns the answer's JSON. Unless `repeat` is false, a request is sent again if its answer is lost."""
+        given = {key: str(v).lower() if isinstance(v, bool) else v for key, v in (query or {}).items() if v is not None}
+        target = PREFIX + path.lstrip("/") + ("?" + urlencode(given) if given else "")
+        content = None if body is None else json.dumps(body).encode()
+        end = time.monotonic() + _RETRY_SECONDS
+        waits = pauses()
+        while True:
+            for url in self.urls:
+                try:
+                    return self._ask(url, method, target, content)
+                except ConnectionRefusedError:
+                    failure = Unavailable(f"no Vantage at {', '.join(self.urls)}; start it with 'vantage run'")
+                    self.avoid(url)
+                except (OSError, http.client.HTTPException) as error:
+                    failure = Unavailable(f"{url} did not answer {method} {path}: {error}")
+                    self.avoid(url)
+                    if not repeat:
+                        raise failure from None
+                except Unavailable as error:
+                    failure = error
+                    if error.status != 503:  # which alone says that nothing has happened
+                        raise
+            if not self._reached or time.monotonic() > end:
+                raise failure
+            time.sleep(next(waits))
+
+    def _ask(self, url: str, method: str, target: str, content: bytes | None) -> Any:
+        connection = self._connection(url)
+        try:
+            connection.request(method, target, content, {"Content-Type": "application/json"} if content else {})
+            response = connection.getresponse()
+            text = response.read()
+        except BaseException:
+            connection.close()
+            raise
+        try:
+            answer = json.loads(text or "null")
+        except ValueError:
+            raise VantageError(f"{url} does not answer like Vantage: {text[:80]!r}", response.status) from None
+        if not self._reached:
+            self._reached = True
+            threading.Thread(target=self.discover, name="vantage-members", daemon=True).start()
+        if response.status >= 400:
+            kind = {404: NotFound, 503: Unavailable, 504: Unavailable}.get(response.status, VantageError)
+            raise kind(answer.get("detail", response.reason), response.status)
+        return answer
+
+    def _connection(self, url: str) -> http.client.HTTPConnection:
+        """Returns this thread's connection to a replica; ConnectionRefusedError if there can be none."""
+        mine: dict[str, _Connection] = vars(self._local)
+        if url not in mine:
+            mine[url] = _Connection(*address(url), timeout=_CONNECT_SECONDS)
+        connection = mine[url]
+        if not connection.sock:
+            try:
+                connection.connect()
+            except OSError as error:
+                raise ConnectionRefusedError(url) from error
+            connection.sock.settimeout(_ANSWER_SECONDS)
+        return connection
+
+
+class _Connection(http.client.HTTPConnection):
+    """Ends quietly with its thread."""
+
+    def __del__(self) -> None:
+        self.close()

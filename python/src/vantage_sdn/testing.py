@@ -1,0 +1,187 @@
+"""Runs an app on simulated switches, in pytest or any other test. Needs `vantage`, but neither root nor Mininet.
+
+    with Network("ring,4", "my_app.py") as net:
+        assert net.ping("h1", "h3")
+"""
+
+from __future__ import annotations
+
+import asyncio
+import atexit
+import base64
+import concurrent.futures
+import contextlib
+import functools
+import json
+import os
+import runpy
+import select
+import shutil
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterable
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+from .app import App
+from .client import Client
+from .rest import Replicas, VantageError
+
+_DEADLINE_SECONDS = 60
+_START_SECONDS = 600  # in a checkout, the launcher may have to build first
+
+
+@functools.cache
+def _simulator() -> subprocess.Popen[str]:
+    """Starts the process that simulates all networks of this one, and ends with it."""
+    beside = Path(__file__).resolve().parents[2].with_name("vantage")
+    program = os.environ.get("VANTAGE") or shutil.which(str(beside)) or shutil.which("vantage")
+    if not program:
+        raise VantageError("the test kit needs the command 'vantage'; put it on the PATH, or name it in $VANTAGE")
+    process = subprocess.Popen([program, "simulate"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    atexit.register(process.communicate, timeout=_DEADLINE_SECONDS)
+    return process
+
+
+def _ask(command: str, seconds: float = 0, **arguments: Any) -> Any:
+    process = _simulator()
+    assert process.stdin and process.stdout
+    print(json.dumps({"command": command, "seconds": seconds, **arguments}), file=process.stdin, flush=True)
+    answered = select.select([process.stdout], [], [], seconds + _START_SECONDS)[0]
+    line = process.stdout.readline() if answered else ""
+    if not line:
+        process.kill()
+        _simulator.cache_clear()
+        raise VantageError("'vantage simulate' has ended or does not answer; its errors are above")
+    answer = json.loads(line)
+    if "error" in answer:
+        raise VantageError(answer["error"])
+    return answer["result"]
+
+
+def load(file: str | Path) -> App:
+    """Runs a script anew, with fresh variables, and returns the app whose `run` it calls, without running that."""
+    found: list[App] = []
+    with mock.patch.object(App, "run", lambda app: found.append(app)), mock.patch.object(sys, "argv", [str(file)]):
+        with mock.patch.object(sys, "path", [str(Path(file).resolve().parent), *sys.path]):
+            runpy.run_path(str(file), run_name="__main__")
+    if not found:
+        raise ValueError(f"{file} does not call app.run()")
+    return found[0]
+
+
+class Network(Client):
+    """A real controller with simulated OpenFlow 1.3 switches and hosts, for a `with` block. One at a time.
+
+    Host hK has the IP address 10.0.0.K and the MAC address K, as with `mn --mac`. An exception in a handler, or a
+    message that Vantage refuses, is raised by the next call here, or at the end of the block.
+
+    Args:
+        topology: `single,3`, `linear,4`, `ring,4`, `tree,2,2`, `fattree,4`, `torus,3,3`, `internet2` or a GraphML file.
+        apps: the apps to test, or their files as for `load`. They run when the block begins, and all links are known.
+        built_in: built-in apps to run beside them, such as `forwarding`.
+    """
+
+    def __init__(self, topology: str, *apps: App | str | Path, built_in: Iterable[str] = ()) -> None:
+        super().__init__("test")
+        self.url = ""
+        """The REST API and the web page."""
+        self._start: dict[str, Any] = {"topology": topology, "apps": list(built_in)}
+        self._apps = [app if isinstance(app, App) else load(app) for app in apps]
+        self._failures: list[Exception] = []
+        self._closing = contextlib.ExitStack()
+
+    def __enter__(self) -> Network:
+        with contextlib.ExitStack() as closing:
+            self.url = _ask("start", **self._start)
+            closing.callback(_ask, "stop")
+            self._replicas = Replicas(self.url)
+            for app in self._apps:
+                closing.callback(self._run(app))
+            self._closing = closing.pop_all()
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, *details: Any) -> None:
+        self._closing.close()
+        if kind is None:
+            self._check()
+
+    def _run(self, app: App) -> Callable[[], None]:
+        """Starts an app on its own thread; returns what stops it."""
+        app._replicas = Replicas(self.url)
+        app._on_failure = self._failures.append
+        started: concurrent.futures.Future[asyncio.Task[None]] = concurrent.futures.Future()
+
+        async def serve() -> None:
+            task = asyncio.ensure_future(app.serve())
+            started.set_result(task)
+            try:
+                await task
+            except asyncio.CancelledError:
+                pass
+            except Exception as error:
+                self._failures.append(error)
+
+        thread = threading.Thread(target=asyncio.run, args=[serve()], name=app.name, daemon=True)
+        thread.start()
+        task = started.result()
+
+        def stop() -> None:
+            with contextlib.suppress(RuntimeError):  # it has ended by itself
+                task.get_loop().call_soon_threadsafe(task.cancel)
+            thread.join(_DEADLINE_SECONDS)
+
+        try:
+            self.until(app._ready.is_set)
+        except BaseException:
+            stop()
+            raise
+        return stop
+
+    def _check(self) -> None:
+        if self._failures:
+            first = self._failures[0]
+            self._failures.clear()
+            raise first
+
+    def _do(self, command: str, **arguments: Any) -> Any:
+        result = _ask(command, **arguments)
+        self._check()
+        return result
+
+    def ping(self, src: str, dst: str, timeout: float = 2) -> bool:
+        """Returns whether one ping is answered within this many seconds."""
+        return bool(self._do("ping", src=src, dst=dst, seconds=timeout))
+
+    def ping_all(self) -> bool:
+        """Returns whether every host can ping every other."""
+        return bool(self._do("ping-all"))
+
+    def reaches(self, src: str, dst: str, traffic: str, timeout: float = 2) -> bool:
+        """Returns whether one packet arrives; `traffic` is like `tcp/80` or `udp/53`."""
+        return bool(self._do("reach", src=src, dst=dst, traffic=traffic, seconds=timeout))
+
+    def send(self, host: str, frame: bytes) -> None:
+        """Lets a host send an Ethernet frame."""
+        self._do("send", src=host, data=base64.b64encode(frame).decode())
+
+    def received(self, host: str) -> list[bytes]:
+        """Returns the last 1,000 frames that have reached a host, for whomever they were; not those of discovery."""
+        return [base64.b64decode(frame) for frame in self._do("received", dst=host)]
+
+    def link(self, a: str, b: str, up: bool) -> None:
+        """Cuts or mends the link between two switches, such as `s1` and `s2`; returns when the controller knows."""
+        self._do("link", src=a, dst=b, up=up)
+
+    def until(self, condition: Callable[[], Any], timeout: float = 30) -> None:
+        """Waits until a function returns something true; raises AssertionError after this many seconds."""
+        end = time.monotonic() + timeout
+        while not condition():
+            self._check()
+            if time.monotonic() > end:
+                raise AssertionError(f"the condition was not met within {timeout} s")
+            time.sleep(0.01)
+        self._check()

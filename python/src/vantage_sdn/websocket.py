@@ -1,0 +1,139 @@
+"""The client's end of a WebSocket (RFC 6455) that carries JSON. Python's standard library has none."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import collections
+import json
+import os
+import struct
+from collections.abc import Callable
+from typing import cast
+
+from .model import Json
+from .rest import VantageError
+
+_TEXT, _CLOSE, _PING, _PONG = 1, 8, 9, 10
+_FOR_GOOD = 4000
+_BATCH = 20  # of the largest messages, a replica takes so many at once
+_MAX_UNSENT_BYTES = 16 << 20
+_MAX_UNSENT_MESSAGES = 100_000
+_MAX_HEADER_BYTES = 16 << 10
+_encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+
+
+class WebSocket(asyncio.Protocol):
+    """One connection. `send` is thread-safe; all else belongs to the event loop."""
+
+    def __init__(self, host: str, path: str, receive: Callable[[Json], None]) -> None:
+        self._loop = asyncio.get_running_loop()
+        self.closed: asyncio.Future[bool] = self._loop.create_future()
+        """Tells whether the replica has asked not to reconnect."""
+        self.reads = 0
+        key = base64.b64encode(os.urandom(16)).decode()
+        self._request = (
+            f"GET {path} HTTP/1.1\r\nHost: {host}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+            f"Sec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n"
+        )
+        self._receive = receive
+        self._open = False
+        self._unread = b""
+        self._fragments: list[bytes] = []
+        self._outbox: collections.deque[str] = collections.deque()
+        self._flush_is_due = True  # once it is open
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self._transport = cast(asyncio.Transport, transport)
+        self._transport.write(self._request.encode())
+
+    def connection_lost(self, error: Exception | None) -> None:
+        self._end(False)
+
+    def _end(self, for_good: bool) -> None:
+        if not self.closed.done():
+            self.closed.set_result(for_good)
+        self._transport.abort()
+
+    def close(self) -> None:
+        if self._open and not self.closed.done():
+            self._flush()
+            self._write(_CLOSE, struct.pack("!H", 1000))
+        self._end(False)
+
+    def data_received(self, data: bytes) -> None:
+        self.reads += 1
+        self._unread += data
+        if self._open or self._upgrade():
+            self._flush_is_due = True  # the answers to all that has come leave together
+            try:
+                self._read_frames()
+            finally:
+                self._flush()
+
+    def _upgrade(self) -> bool:
+        header, complete, rest = self._unread.partition(b"\r\n\r\n")
+        if complete and header.startswith(b"HTTP/1.1 101"):
+            self._open, self._unread = True, rest
+        elif complete or len(header) > _MAX_HEADER_BYTES:
+            status = header.partition(b"\r\n")[0][:80].decode(errors="replace")
+            self.closed.set_exception(ConnectionError(f"it answers {status}"))
+            self._transport.abort()
+        return self._open
+
+    def _read_frames(self) -> None:
+        data, at = self._unread, 0
+        while len(data) >= at + 2 and not self.closed.done():
+            first, length, start = data[at], data[at + 1], at + 2
+            if length >= 126:
+                start += 2 if length == 126 else 8
+                length = int.from_bytes(data[at + 2 : start], "big")
+            if len(data) < start + length:
+                break
+            at = start + length
+            self._frame(first & 0x80 != 0, first & 0x0F, data[start:at])
+        self._unread = data[at:]
+
+    def _frame(self, is_last: bool, opcode: int, payload: bytes) -> None:
+        if opcode == _CLOSE:
+            self._end(int.from_bytes(payload[:2], "big") == _FOR_GOOD)
+        elif opcode == _PING:
+            self._write(_PONG, payload)
+        elif opcode != _PONG:
+            self._fragments.append(payload)
+            if is_last:
+                text = b"".join(self._fragments).decode()
+                self._fragments.clear()
+                self._receive(json.loads(text))
+
+    def send(self, message: Json) -> None:
+        """Sends a message soon, unless the connection has ended."""
+        if len(self._outbox) > _MAX_UNSENT_MESSAGES:
+            raise VantageError(f"{_MAX_UNSENT_MESSAGES} messages wait to be sent to Vantage; send more slowly")
+        if not self.closed.done():
+            self._outbox.append(_encode(message))  # here, so that the sender learns what JSON cannot hold
+            if not self._flush_is_due:
+                self._flush_is_due = True
+                self._loop.call_soon_threadsafe(self._flush)
+
+    def resume_writing(self) -> None:
+        self._flush()
+
+    def _flush(self) -> None:
+        self._flush_is_due = False
+        outbox = self._outbox
+        while outbox and not self.closed.done() and self._transport.get_write_buffer_size() < _MAX_UNSENT_BYTES:
+            batch = [outbox.popleft() for _ in range(min(len(outbox), _BATCH))]
+            self._write(_TEXT, f"[{','.join(batch)}]".encode())
+
+    def _write(self, opcode: int, payload: bytes) -> None:
+        length = len(payload)
+        if length < 126:
+            header = struct.pack("!BB", 0x80 | opcode, 0x80 | length)
+        elif length < 1 << 16:
+            header = struct.pack("!BBH", 0x80 | opcode, 0x80 | 126, length)
+        else:
+            header = struct.pack("!BBQ", 0x80 | opcode, 0x80 | 127, length)
+        mask = os.urandom(4)
+        masked = int.from_bytes(payload, "big") ^ int.from_bytes((mask * (length // 4 + 1))[:length], "big")
+        self._transport.write(header + mask + masked.to_bytes(length, "big"))

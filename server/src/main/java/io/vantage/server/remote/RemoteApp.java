@@ -1,0 +1,109 @@
+package io.vantage.server.remote;
+
+import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.model.PacketIn;
+import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.northbound.App;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.Switch;
+import io.vantage.server.remote.RemoteMessage.Lease;
+import io.vantage.server.remote.RemoteMessage.Offer;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Stands in for a remote app among the apps of a replica: takes the packets that the app wants to
+ * its home, and does with them what it answers. If the home is gone, they wait until their deadline
+ * for the app to subscribe elsewhere. Thread-safe; never blocks.
+ */
+final class RemoteApp implements App {
+  /** Bytes of packets that may wait for the app; further ones skip it. */
+  private static final int ROOM_BYTES = 4 << 20;
+
+  /** What a packet counts at least, so that no more than 1,024 wait. */
+  private static final int LEAST_BYTES = 4 << 10;
+
+  private static final Duration RETRY = Duration.ofMillis(25);
+
+  private final RemoteApps all;
+  private final Semaphore room = new Semaphore(ROOM_BYTES);
+  volatile Lease lease;
+  volatile AppContext context;
+  volatile boolean stopped;
+  private volatile Neighbours neighbours;
+
+  RemoteApp(RemoteApps all, Lease lease) {
+    this.all = all;
+    this.lease = lease;
+  }
+
+  @Override
+  public String name() {
+    return lease.app();
+  }
+
+  @Override
+  public boolean takesAllPackets() {
+    return lease.subscription().late();
+  }
+
+  @Override
+  public void start(AppContext given) {
+    context = given;
+    neighbours = new Neighbours(given);
+    given.onPacketIn(this::handle);
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+  }
+
+  private boolean handle(PacketIn packet, Switch from) {
+    Subscription wanted = lease.subscription();
+    if (!wanted.takes(packet.device(), new PacketFields(packet.inPort(), 0, packet.data()))) {
+      return false;
+    }
+    if (!room.tryAcquire(cost(packet))) {
+      all.apps.passOn(name(), packet, true);
+      return true;
+    }
+    offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(wanted.deadlineMillis()));
+    // If the app claims the packet, no other one learns of its sender.
+    if (context.isEdge(packet.receivedAt())) {
+      EthernetFrame.parse(packet.data())
+          .ifPresent(frame -> neighbours.meet(frame, packet.receivedAt()));
+    }
+    return true;
+  }
+
+  private static int cost(PacketIn packet) {
+    return Math.max(LEAST_BYTES, packet.data().length);
+  }
+
+  private void offer(PacketIn packet, long deadlineNanos) {
+    Offer offer = new Offer(name(), packet, Math.max(1, deadlineNanos - System.nanoTime()));
+    all.offer(lease.home(), offer)
+        .whenComplete(
+            (verdict, error) -> {
+              if (error == null) {
+                settle(packet, verdict);
+              } else if (stopped || deadlineNanos - System.nanoTime() < RETRY.toNanos()) {
+                settle(packet, Verdict.LATE);
+              } else {
+                all.after(RETRY, () -> offer(packet, deadlineNanos));
+              }
+            });
+  }
+
+  private void settle(PacketIn packet, Verdict verdict) {
+    room.release(cost(packet));
+    if (verdict.outcome() == Verdict.Outcome.CLAIMED) {
+      all.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()), () -> {});
+    } else {
+      all.apps.passOn(name(), packet, verdict.outcome() == Verdict.Outcome.LATE);
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.vantage.server.remote;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.Switch;
+import io.vantage.runtime.AppFailedException;
+import io.vantage.runtime.Apps;
+import io.vantage.server.remote.RemoteMessage.Announcement;
+import io.vantage.server.remote.RemoteMessage.Lease;
+import io.vantage.server.remote.RemoteMessage.Offer;
+import io.vantage.server.remote.RemoteMessage.Order;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The remote apps of the cluster, as this replica knows them.
+ *
+ * <p>Subscriptions are not replicated: they end with a connection, and must move while partitions
+ * have no leader. Each home announces its own twice a second, and the others forget what they have
+ * not heard for two seconds. Of two subscriptions with one name, the newer one ends the older.
+ *
+ * <p>Thread-safe; never blocks. One thread changes the subscriptions; it rests while there are
+ * none.
+ */
+public final class RemoteApps implements AutoCloseable {
+  private static final String SUBJECT = "remote-apps";
+  private static final int MAX_APPS = 16;
+  private static final Duration TICK = Duration.ofMillis(20);
+  private static final Duration BEAT = Duration.ofMillis(500);
+  private static final Duration LEASE = Duration.ofSeconds(2);
+  private static final byte[] DONE = {};
+
+  private record Heard(List<Lease> leases, long nanos) {}
+
+  final Apps apps;
+  final CommandRouter commands;
+  private final Cluster cluster;
+  private final Predicate<String> isTaken;
+  private final ScheduledExecutorService worker = Async.thread("remote-apps");
+  private final Map<String, Subscriber> subscribers = new ConcurrentHashMap<>();
+  private final Map<String, RemoteApp> running = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, Heard> heard = new HashMap<>();
+  private boolean ticking;
+  private long lastBeatNanos;
+
+  /**
+   * Immediately starts to serve other replicas.
+   *
+   * @param isTaken whether a built-in or installed app has this name
+   */
+  public RemoteApps(Cluster cluster, NetworkView view, Apps apps, Predicate<String> isTaken) {
+    this.cluster = cluster;
+    this.apps = apps;
+    this.isTaken = isTaken;
+    this.commands = new CommandRouter(this, cluster, view);
+    cluster.messaging().handle(SUBJECT, this::received);
+  }
+
+  /** Returns the names of the remote apps. */
+  public Set<String> names() {
+    return Set.copyOf(running.keySet());
+  }
+
+  /**
+   * Adds a subscription with this replica as its home. Packets may arrive before it completes.
+   *
+   * @return completes when the replicas that answer know it; fails with {@link
+   *     IllegalArgumentException} if the name is taken or there are too many remote apps
+   */
+  public CompletableFuture<Subscriber> subscribe(Subscription wanted, Subscriber.Outlet outlet) {
+    return CompletableFuture.supplyAsync(() -> add(wanted, outlet), worker)
+        .thenCompose(added -> announce().thenApply(done -> added));
+  }
+
+  private Subscriber add(Subscription wanted, Subscriber.Outlet outlet) {
+    String name = wanted.app();
+    RemoteApp before = running.get(name);
+    checkArgument(!isTaken.test(name), "%s is the name of a built-in or installed app", name);
+    checkArgument(
+        before != null || running.size() < MAX_APPS, "%s remote apps run already", MAX_APPS);
+    long generation =
+        Math.max(System.currentTimeMillis(), before == null ? 0 : before.lease.generation() + 1);
+    Subscriber added = new Subscriber(this, new Lease(wanted, cluster.local(), generation), outlet);
+    Optional.ofNullable(subscribers.put(name, added)).ifPresent(RemoteApps::replaced);
+    reconcile();
+    return added;
+  }
+
+  private static void replaced(Subscriber old) {
+    old.outlet.end("another app with the name " + old.lease.app() + " has started");
+    old.close();
+  }
+
+  void unsubscribe(Subscriber gone) {
+    after(
+        Duration.ZERO,
+        () -> {
+          if (subscribers.remove(gone.lease.app(), gone)) {
+            reconcile();
+            var unused = announce();
+          }
+        });
+  }
+
+  private List<Lease> own() {
+    return subscribers.values().stream().map(each -> each.lease).toList();
+  }
+
+  private CompletableFuture<Void> announce() {
+    Announcement own = new Announcement(own());
+    return Async.allOf(
+        cluster.others().stream()
+            .map(other -> request(other, own, BEAT).exceptionally(silent -> DONE))
+            .toList());
+  }
+
+  /** Runs a stand-in for the newest subscription of each name, and ends older ones of this home. */
+  private void reconcile() {
+    Map<String, Lease> newest = new HashMap<>();
+    Stream.concat(own().stream(), heard.values().stream().flatMap(each -> each.leases.stream()))
+        .forEach(lease -> newest.merge(lease.app(), lease, BinaryOperator.maxBy(Lease.AGE)));
+    newest.keySet().removeIf(isTaken);
+    subscribers.values().stream()
+        .filter(each -> !each.lease.equals(newest.get(each.lease.app())))
+        .forEach(RemoteApps::replaced);
+    for (RemoteApp app : running.values()) {
+      if (!newest.containsKey(app.name())) {
+        running.remove(app.name());
+        apps.stop(app);
+      }
+    }
+    newest.values().forEach(this::run);
+    if (!ticking && !(running.isEmpty() && heard.isEmpty())) {
+      ticking = true;
+      lastBeatNanos = System.nanoTime();
+      after(TICK, this::tick);
+    }
+  }
+
+  private void run(Lease lease) {
+    RemoteApp app = running.get(lease.app());
+    if (app != null && !app.stopped && app.takesAllPackets() == lease.subscription().late()) {
+      app.lease = lease;
+      return;
+    }
+    RemoteApp next = new RemoteApp(this, lease);
+    try {
+      apps.start(next, Apps.Isolation.OTHER_PROCESS);
+      running.put(lease.app(), next);
+    } catch (AppFailedException stopping) {
+      // So does this replica.
+    }
+  }
+
+  private void tick() {
+    long now = System.nanoTime();
+    subscribers.values().forEach(each -> each.expire(now));
+    if (now - lastBeatNanos >= BEAT.toNanos()) {
+      lastBeatNanos = now;
+      heard.values().removeIf(each -> now - each.nanos > LEASE.toNanos());
+      subscribers.values().forEach(Subscriber::beat);
+      reconcile();
+      if (!subscribers.isEmpty()) {
+        var unused = announce();
+      }
+    }
+    ticking = !(running.isEmpty() && heard.isEmpty());
+    if (ticking) {
+      after(TICK, this::tick);
+    }
+  }
+
+  /** Runs a task on the one thread, unless this is closed first. */
+  void after(Duration delay, Runnable task) {
+    Async.tryExecute(later -> worker.schedule(later, delay.toNanos(), TimeUnit.NANOSECONDS), task);
+  }
+
+  /** Returns a switch on behalf of an app, if this replica is its master. */
+  Optional<Switch> switchOf(String app, DatapathId device) {
+    return Optional.ofNullable(running.get(app)).flatMap(each -> each.context.switchOf(device));
+  }
+
+  /** Offers a packet to an app; fails if the app is not at this home, or that does not answer. */
+  CompletableFuture<Verdict> offer(ReplicaId home, Offer offer) {
+    if (!home.equals(cluster.local())) {
+      return request(home, offer, Duration.ofNanos(offer.patienceNanos()))
+          .thenApply(answer -> RemoteMessage.CODEC.decode(answer, Verdict.class));
+    }
+    Subscriber subscriber = subscribers.get(offer.app());
+    return subscriber == null
+        ? CompletableFuture.failedFuture(new IllegalStateException(offer.app() + " is not here"))
+        : subscriber.offer(offer.packet(), offer.patienceNanos());
+  }
+
+  CompletableFuture<byte[]> request(ReplicaId to, RemoteMessage message, Duration deadline) {
+    return cluster.messaging().request(to, SUBJECT, RemoteMessage.CODEC.encode(message), deadline);
+  }
+
+  private CompletableFuture<byte[]> received(ReplicaId from, byte[] bytes) {
+    RemoteMessage message = RemoteMessage.CODEC.decode(bytes, RemoteMessage.class);
+    if (message instanceof Offer offer) {
+      return offer(cluster.local(), offer).thenApply(RemoteMessage.CODEC::encode);
+    } else if (message instanceof Order order) {
+      return CompletableFuture.completedFuture(new byte[] {commands.execute(order)});
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          heard.put(from, new Heard(((Announcement) message).leases(), System.nanoTime()));
+          reconcile();
+          return DONE;
+        },
+        worker);
+  }
+
+  /** Stops without a word to the others, whose packets then wait for the apps to move. */
+  @Override
+  public void close() {
+    worker.shutdownNow();
+  }
+}

@@ -1,0 +1,36 @@
+package io.vantage.server.remote;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.Match;
+import io.vantage.model.packet.PacketFields;
+import java.util.List;
+
+/**
+ * The packet-ins that a remote app wants.
+ *
+ * @param filters it gets a packet that meets any of them
+ * @param late whether it comes after the built-in apps that answer only some packets, instead of
+ *     before all built-in apps
+ * @param deadlineMillis after this time without an answer, a packet goes on to the next app
+ */
+public record Subscription(String app, List<Filter> filters, boolean late, int deadlineMillis) {
+  /**
+   * A kind of packet-in.
+   *
+   * @param devices empty for all switches
+   */
+  public record Filter(List<DatapathId> devices, Match match) {
+    public boolean takes(DatapathId device, PacketFields packet) {
+      return (devices.isEmpty() || devices.contains(device)) && packet.meets(match);
+    }
+  }
+
+  boolean takes(DatapathId device, PacketFields packet) {
+    for (Filter filter : filters) {
+      if (filter.takes(device, packet)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

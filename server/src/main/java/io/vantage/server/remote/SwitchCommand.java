@@ -1,0 +1,65 @@
+package io.vantage.server.remote;
+
+import com.google.common.hash.Hashing;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
+import io.vantage.northbound.Switch;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** What a remote app sends straight to a switch, without a commit. */
+public sealed interface SwitchCommand {
+  DatapathId device();
+
+  /**
+   * Sends it; only the switch's master can.
+   *
+   * @return false if it is lost, as in {@link Switch}
+   */
+  boolean sendTo(Switch to, String app);
+
+  /** Returns the cookie of all ephemeral rules of an app; built-in apps never set its top bit. */
+  private static long cookie(String app) {
+    int hash = Hashing.murmur3_32_fixed().hashString(app, StandardCharsets.UTF_8).asInt();
+    return 1L << 47 | Integer.toUnsignedLong(hash);
+  }
+
+  /** A packet-out. If its only action is to flood, it follows the spanning tree. */
+  record SendPacket(PacketIn packet, List<Action> actions) implements SwitchCommand {
+    private static final List<Action> FLOOD = List.of(new Action.Output(PortNumbers.FLOOD));
+
+    @Override
+    public DatapathId device() {
+      return packet.device();
+    }
+
+    @Override
+    public boolean sendTo(Switch to, String app) {
+      return actions.equals(FLOOD) ? to.flood(packet) : to.packetOut(packet, actions);
+    }
+  }
+
+  /** Installs an ephemeral rule, whose cookie becomes that of the app. */
+  record InstallRule(FlowRule rule) implements SwitchCommand {
+    @Override
+    public DatapathId device() {
+      return rule.device();
+    }
+
+    @Override
+    public boolean sendTo(Switch to, String app) {
+      return to.installEphemeral(rule.withCookie(cookie(app)));
+    }
+  }
+
+  /** Removes the app's ephemeral rules. */
+  record ClearRules(DatapathId device) implements SwitchCommand {
+    @Override
+    public boolean sendTo(Switch to, String app) {
+      return to.removeEphemeral(cookie(app), -1);
+    }
+  }
+}

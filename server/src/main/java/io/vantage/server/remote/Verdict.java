@@ -1,0 +1,27 @@
+package io.vantage.server.remote;
+
+import io.vantage.model.Action;
+import java.util.List;
+
+/**
+ * What becomes of a packet-in that was offered to a remote app.
+ *
+ * @param actions for a claimed packet; none drops it
+ */
+public record Verdict(Outcome outcome, List<Action> actions) {
+  /** The packet goes on to the next app. */
+  public static final Verdict PASS = new Verdict(Outcome.PASSED, List.of());
+
+  static final Verdict LATE = new Verdict(Outcome.LATE, List.of());
+
+  /** How an offer has ended. */
+  public enum Outcome {
+    CLAIMED,
+    PASSED,
+    LATE
+  }
+
+  public static Verdict claim(List<Action> actions) {
+    return new Verdict(Outcome.CLAIMED, actions);
+  }
+}

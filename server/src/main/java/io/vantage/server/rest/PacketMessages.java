@@ -1,0 +1,121 @@
+package io.vantage.server.rest;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.InvalidFieldException;
+import io.vantage.model.Match;
+import io.vantage.model.PacketIn;
+import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.server.openapi.Bounds;
+import io.vantage.server.openapi.Default;
+import io.vantage.server.remote.Subscription;
+import io.vantage.server.remote.SwitchCommand;
+import io.vantage.server.remote.Verdict;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** The messages of {@link PacketSocket}, without their {@code type}; see docs/packets.md. */
+final class PacketMessages {
+  /** Leaves room for the actions in an OpenFlow message. */
+  private static final int MAX_FRAME_BYTES = 32_768;
+
+  private PacketMessages() {}
+
+  /** Where a remote app stands among the others. */
+  enum Turn {
+    EARLY,
+    LATE
+  }
+
+  record FilterSent(
+      @Default("[]") @Bounds(max = 256) List<DatapathId> devices, @Default("{}") Match match) {}
+
+  record SubscribeSent(
+      @Bounds(min = 1, max = Json.MAX_OWNER) String app,
+      @Default("[{}]") @Bounds(max = 16) List<FilterSent> filters,
+      @Default("\"early\"") Turn order,
+      @Default("1000") @Bounds(min = 1, max = 60_000) int deadlineMs,
+      @Default("true") boolean decode) {
+    SubscribeSent {
+      if (!app.matches("[a-z][a-z0-9-]*") || List.of("core", "rest").contains(app)) {
+        throw new InvalidFieldException(
+            "app",
+            "must consist of lower-case letters, digits and dashes, begin with a letter, and be"
+                + " neither core nor rest; got "
+                + app);
+      }
+    }
+
+    Subscription subscription() {
+      List<Subscription.Filter> all =
+          filters.stream().map(each -> new Subscription.Filter(each.devices, each.match)).toList();
+      return new Subscription(app, all, order == Turn.LATE, deadlineMs);
+    }
+  }
+
+  record AnswerSent(long id, Optional<List<Action>> actions) {
+    Verdict verdict() {
+      return actions.map(Verdict::claim).orElse(Verdict.PASS);
+    }
+  }
+
+  record PacketOutSent(
+      DatapathId device,
+      @Default("\"controller\"") Json.PortNumber inPort,
+      List<Action> actions,
+      String data) {
+    SwitchCommand command() {
+      byte[] frame = Base64.getDecoder().decode(data);
+      checkArgument(
+          EthernetHeader.isComplete(frame) && frame.length <= MAX_FRAME_BYTES,
+          "data: must be an Ethernet frame of 14 to %s bytes in Base64, got %s bytes",
+          MAX_FRAME_BYTES,
+          frame.length);
+      return new SwitchCommand.SendPacket(
+          new PacketIn(device, inPort.number(), PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame),
+          actions);
+    }
+  }
+
+  record ClearFlowsSent(DatapathId device) {}
+
+  /**
+   * @param filters positions of the filters that the packet meets
+   * @param fields its headers, in the form of a match
+   */
+  record PacketInAnswer(
+      String type,
+      long id,
+      DatapathId device,
+      Json.PortNumber inPort,
+      String reason,
+      int table,
+      List<Integer> filters,
+      byte[] data,
+      Optional<Match> fields) {
+    static PacketInAnswer of(long id, PacketIn packet, Subscription wanted, boolean decode) {
+      PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
+      List<Integer> met = new ArrayList<>();
+      for (int i = 0; i < wanted.filters().size(); i++) {
+        if (wanted.filters().get(i).takes(packet.device(), fields)) {
+          met.add(i);
+        }
+      }
+      return new PacketInAnswer(
+          "packet-in",
+          id,
+          packet.device(),
+          new Json.PortNumber(packet.inPort()),
+          packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action",
+          packet.table(),
+          met,
+          packet.data(),
+          decode ? Optional.of(fields.exactMatch()) : Optional.empty());
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.vantage.server.rest;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableMap;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
+import io.javalin.websocket.WsContext;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Nearest;
+import io.vantage.model.PacketIn;
+import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.Operation;
+import io.vantage.server.remote.Subscriber;
+import io.vantage.server.remote.Subscription;
+import io.vantage.server.remote.SwitchCommand;
+import io.vantage.server.remote.Verdict;
+import io.vantage.server.rest.FlowsResource.FlowSent;
+import io.vantage.server.rest.PacketMessages.AnswerSent;
+import io.vantage.server.rest.PacketMessages.ClearFlowsSent;
+import io.vantage.server.rest.PacketMessages.PacketInAnswer;
+import io.vantage.server.rest.PacketMessages.PacketOutSent;
+import io.vantage.server.rest.PacketMessages.SubscribeSent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import org.eclipse.jetty.websocket.api.Callback;
+import org.eclipse.jetty.websocket.api.Session;
+
+/**
+ * The WebSocket of one remote app. The server passes it one message at a time; any thread may send,
+ * and none waits for the socket.
+ */
+final class PacketSocket implements Subscriber.Outlet {
+  private static final String PATH = Operation.PREFIX + "packets";
+  private static final String ATTRIBUTE = PacketSocket.class.getName();
+  private static final int MAX_MESSAGE_BYTES = 1 << 20;
+  private static final int MAX_UNSENT_BYTES = 8 << 20;
+  private static final int LONGEST_QUOTE = 300;
+
+  /** Without a subscription, or while heartbeats cannot be written. */
+  private static final Duration IDLE = Duration.ofSeconds(30);
+
+  private static final Duration SUBSCRIBING = Duration.ofSeconds(15);
+
+  /** Close code (RFC 6455, section 7.4.2) that tells the app not to reconnect. */
+  private static final int FOR_GOOD = 4000;
+
+  private static final Map<String, BiConsumer<PacketSocket, JsonNode>> HANDLERS =
+      ImmutableMap.of(
+          "subscribe", handler(SubscribeSent.class, PacketSocket::subscribe),
+          "answer", handler(AnswerSent.class, PacketSocket::answer),
+          "packet-out", handler(PacketOutSent.class, (to, sent) -> to.command(sent.command())),
+          "add-flow", handler(FlowSent.class, PacketSocket::addFlow),
+          "clear-flows",
+              handler(
+                  ClearFlowsSent.class,
+                  (to, sent) -> to.command(new SwitchCommand.ClearRules(sent.device()))));
+
+  private final ApiContext backend;
+  private final Session session;
+  private final Semaphore room = new Semaphore(MAX_UNSENT_BYTES);
+  private volatile Subscription subscription;
+  private volatile boolean decode;
+  private volatile Optional<Subscriber> subscriber = Optional.empty();
+  private volatile boolean closed;
+
+  private PacketSocket(ApiContext backend, Session session) {
+    this.backend = backend;
+    this.session = session;
+    session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
+    session.setIdleTimeout(IDLE);
+  }
+
+  static void register(RoutesConfig routes, ApiContext backend) {
+    routes.get(
+        PATH,
+        context -> {
+          throw new Problem(426, "Upgrade required", "connect with a WebSocket", List.of());
+        });
+    routes.wsBeforeUpgrade(PATH, PacketSocket::requireSameOrigin);
+    routes.ws(
+        PATH,
+        socket -> {
+          socket.onConnect(ws -> ws.attribute(ATTRIBUTE, new PacketSocket(backend, ws.session)));
+          socket.onMessage(ws -> of(ws).read(ws.message()));
+          socket.onBinaryMessage(ws -> of(ws).tell("error", "messages must be text, in JSON"));
+          socket.onError(ws -> {}); // the connection closes next
+          socket.onClose(ws -> of(ws).closed());
+        });
+  }
+
+  /** Browsers let every page open WebSockets to every server. */
+  private static void requireSameOrigin(Context context) {
+    String origin = context.header("Origin");
+    if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {
+      throw new ForbiddenResponse("pages of other origins may not connect");
+    }
+  }
+
+  private static PacketSocket of(WsContext context) {
+    return context.attribute(ATTRIBUTE);
+  }
+
+  private static <T> BiConsumer<PacketSocket, JsonNode> handler(
+      Class<T> type, BiConsumer<PacketSocket, T> code) {
+    var reader = Json.TYPES.checkingReader(type);
+    return (socket, json) -> {
+      List<FieldError> errors = new ArrayList<>();
+      Optional<T> read = reader.apply(json, errors);
+      Problem.check(errors);
+      code.accept(socket, read.orElseThrow());
+    };
+  }
+
+  // ---- from the app
+
+  private void read(String text) {
+    try {
+      JsonNode json = Api.Request.JSON.readTree(text);
+      (json.isArray() ? json : List.of(json)).forEach(this::handle);
+    } catch (JsonProcessingException e) {
+      tell("error", "the message is not JSON: " + e.getOriginalMessage());
+    }
+  }
+
+  private void handle(JsonNode message) {
+    String type = message.path("type").asText();
+    try {
+      if (!HANDLERS.containsKey(type)) {
+        throw Problem.badRequest("type", "unknown" + Nearest.hint(quote(type), HANDLERS.keySet()));
+      }
+      checkArgument(
+          type.equals("subscribe") == subscriber.isEmpty(),
+          "the first message, and only that, must have the type subscribe");
+      HANDLERS.get(type).accept(this, ((ObjectNode) message).without("type"));
+    } catch (Problem | IllegalArgumentException e) {
+      String why = quote(e.getMessage()).replaceFirst("^body: ", "");
+      if (subscriber.isEmpty()) {
+        end(why);
+        return;
+      }
+      tell("error", "%s: %s; in %s".formatted(quote(type), why, quote(message)));
+      if (type.equals("answer")) {
+        subscriber.get().answer(message.path("id").asLong(), Verdict.PASS);
+      }
+    }
+  }
+
+  private static String quote(Object text) {
+    return Ascii.truncate(Objects.toString(text), LONGEST_QUOTE, " ...");
+  }
+
+  private void subscribe(SubscribeSent sent) {
+    subscription = sent.subscription();
+    decode = sent.decode();
+    var added = backend.apps().remote.subscribe(subscription, this).thenAccept(this::subscribed);
+    ApiContext.await(added, SUBSCRIBING, "this replica is busy");
+    send(Map.of("type", "subscribed", "replica", backend.cluster().local()));
+  }
+
+  private void subscribed(Subscriber now) {
+    subscriber = Optional.of(now);
+    if (closed) { // asked last, so that either this or closed() ends it
+      now.close();
+    }
+  }
+
+  private void answer(AnswerSent sent) {
+    subscriber.orElseThrow().answer(sent.id(), sent.verdict());
+  }
+
+  private void addFlow(FlowSent sent) {
+    DatapathId device = sent.device().orElseThrow(() -> Problem.badRequest("device", "is missing"));
+    checkArgument(sent.cookie().value() == 0, "cookie: an ephemeral rule has that of its app");
+    command(new SwitchCommand.InstallRule(sent.on(device)));
+  }
+
+  private void command(SwitchCommand command) {
+    backend.requireKnown(command.device());
+    subscriber.orElseThrow().send(command);
+  }
+
+  private void closed() {
+    closed = true;
+    subscriber.ifPresent(Subscriber::close);
+  }
+
+  // ---- to the app
+
+  @Override
+  public boolean packet(long id, PacketIn packet) {
+    return send(PacketInAnswer.of(id, packet, subscription, decode));
+  }
+
+  @Override
+  public void heartbeat() {
+    send(Map.of("type", "heartbeat"));
+  }
+
+  @Override
+  public void warn(String message) {
+    tell("warning", message);
+  }
+
+  @Override
+  public void end(String reason) {
+    tell("end", reason);
+    session.close(FOR_GOOD, "", Callback.NOOP);
+  }
+
+  private void tell(String type, String message) {
+    send(Map.of("type", type, "message", message));
+  }
+
+  private boolean send(Object message) {
+    String text = new String(Json.write(message), StandardCharsets.UTF_8);
+    if (!room.tryAcquire(text.length())) {
+      return false;
+    }
+    Runnable done = () -> room.release(text.length());
+    session.sendText(text, Callback.from(done, failure -> done.run()));
+    return true;
+  }
+}

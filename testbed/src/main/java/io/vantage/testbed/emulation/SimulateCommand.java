@@ -1,0 +1,180 @@
+package io.vantage.testbed.emulation;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Throwables;
+import com.google.common.primitives.Ints;
+import io.vantage.apps.verification.TestTraffic;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
+import io.vantage.network.Topology;
+import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.SingleReplica;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.topology.Topologies;
+import io.vantage.testbed.topology.TopologySpec;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+
+/** {@code vantage simulate}: the other end of {@code vantage_sdn.testing}. */
+@Command(
+    name = "simulate",
+    hidden = true,
+    mixinStandardHelpOptions = true,
+    description = "Runs simulated networks for the Python test kit, which sends it lines of JSON.")
+public final class SimulateCommand extends LocalCommand {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final Duration DEADLINE = Duration.ofSeconds(50);
+
+  private Optional<Lab> lab = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException {
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    try {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        out().println(JSON.writeValueAsString(answer(line)));
+      }
+    } finally {
+      stop();
+    }
+    return ExitCode.OK;
+  }
+
+  private Map<String, Object> answer(String line) {
+    try {
+      JsonNode request = JSON.readTree(line);
+      return Map.of(
+          "result",
+          switch (request.path("command").asText()) {
+            case "start" -> start(request);
+            case "stop" -> stop();
+            default ->
+                lab.orElseThrow(() -> new IllegalStateException("no network is running"))
+                    .execute(request);
+          });
+    } catch (IOException | RuntimeException e) {
+      return Map.of("error", String.valueOf(Throwables.getRootCause(e).getMessage()));
+    }
+  }
+
+  private String start(JsonNode request) throws IOException {
+    checkArgument(lab.isEmpty(), "only one network can run at a time");
+    TopologySpec topology = Topologies.of(request.path("topology").asText());
+    SingleReplica replica =
+        SingleReplica.start(request.path("apps").valueStream().map(JsonNode::asText).toList());
+    var address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), replica.node.openflowPort());
+    Lab started = new Lab(topology, replica, new EmulatedNetwork(topology, List.of(address)));
+    lab = Optional.of(started);
+    try {
+      ClusterProcesses.await("the discovery of the network", DEADLINE, started::isDiscovered);
+    } catch (RuntimeException e) {
+      stop();
+      throw e;
+    }
+    return "http://127.0.0.1:" + replica.node.httpPort();
+  }
+
+  private boolean stop() {
+    lab.ifPresent(
+        running -> {
+          running.network.close();
+          running.replica.close();
+        });
+    lab = Optional.empty();
+    return true;
+  }
+
+  private record Lab(TopologySpec topology, SingleReplica replica, EmulatedNetwork network) {
+    Topology known() {
+      return replica.node.topology();
+    }
+
+    boolean isDiscovered() {
+      return known().connected().size() == topology.switches().size()
+          && known().links().size() == 2 * topology.links().size()
+          && replica.node.hasSettledPorts();
+    }
+
+    Object execute(JsonNode request) throws IOException {
+      String src = request.path("src").asText();
+      String dst = request.path("dst").asText();
+      Duration limit = Duration.ofMillis(Math.round(1e3 * request.path("seconds").asDouble()));
+      return switch (request.path("command").asText()) {
+        case "ping" -> succeeds(host(src).ping(host(dst).address(), limit));
+        case "ping-all" -> network.pingAll().lossPercent() == 0;
+        case "reach" -> {
+          TestTraffic traffic = TestTraffic.parse(src, dst, request.path("traffic").asText());
+          yield succeeds(host(src).reach(host(dst), traffic, limit));
+        }
+        case "send" -> {
+          host(src).send(request.path("data").binaryValue());
+          yield true;
+        }
+        case "received" -> host(dst).received();
+        case "link" -> link(src, dst, request.path("up").asBoolean());
+        default -> throw new IllegalArgumentException("unknown command");
+      };
+    }
+
+    private static boolean succeeds(CompletableFuture<?> attempt) {
+      return attempt.handle((done, failure) -> failure == null).join();
+    }
+
+    private EmulatedHost host(String name) {
+      Integer number = name.startsWith("h") ? Ints.tryParse(name.substring(1)) : null;
+      int hosts = network.hosts().size();
+      checkArgument(
+          number != null && number >= 1 && number <= hosts,
+          "there is no host '%s'; the hosts are h1 to h%s",
+          name,
+          hosts);
+      return network.hosts().get(number - 1);
+    }
+
+    private boolean link(String a, String b, boolean up) {
+      List<Long> ends =
+          topology.switches().stream()
+              .filter(each -> each.name().equals(a) || each.name().equals(b))
+              .map(TopologySpec.SwitchNode::datapathId)
+              .toList();
+      TopologySpec.SwitchLink wire =
+          topology.links().stream()
+              .filter(
+                  each -> ends.containsAll(List.of(each.a().datapathId(), each.b().datapathId())))
+              .findFirst()
+              .orElseThrow(() -> new IllegalArgumentException("no link joins " + a + " and " + b));
+      network.setUp(wire, up);
+      Link link = new Link(point(wire.a()), point(wire.b()));
+      ClusterProcesses.await(
+          "the change of the link",
+          DEADLINE,
+          () ->
+              Set.of(link, link.reversed()).stream()
+                      .allMatch(each -> known().links().contains(each) == up)
+                  && replica.node.hasSettledPorts());
+      return true;
+    }
+
+    private static ConnectPoint point(TopologySpec.End end) {
+      return new ConnectPoint(new DatapathId(end.datapathId()), end.port());
+    }
+  }
+}
