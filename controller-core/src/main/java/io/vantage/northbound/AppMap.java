@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A map that all instances of an app share. Changes are committed like those of the network, and
@@ -36,9 +37,27 @@ public interface AppMap<V> {
 
   /**
    * Puts a value if the entry still has this version, or does not exist if the version is 0.
-   * Completes with whether the value was put.
+   * Completes with whether the value was put; if not, this replica then shows the newer version.
    */
   CompletableFuture<Boolean> putIf(String key, V value, long version);
+
+  /**
+   * Changes an entry atomically: of simultaneous updates, on whichever replicas, each sees the
+   * result of the one before (they are linearizable). Updates of one key by this instance take
+   * effect in the order of the calls. To count: {@code visits.update(host, n ->
+   * Optional.of(n.orElse(0) + 1))}.
+   *
+   * <p>Fails with what the function throws; with {@link io.vantage.cluster.OverloadedException} if
+   * 1,024 updates are waiting, or if other replicas have always come first for 10 s. Nothing has
+   * changed then. After a {@link java.util.concurrent.TimeoutException}, the update has taken
+   * effect once or not at all.
+   *
+   * @param change gets the value, or empty if there is none; returns the new one, or empty to
+   *     remove the entry. It runs on another thread, may see an outdated value, and then runs
+   *     again: it must have no side effects
+   * @return the value that was committed
+   */
+  CompletableFuture<Optional<V>> update(String key, UnaryOperator<Optional<V>> change);
 
   /** Removes an entry if it exists. */
   CompletableFuture<Void> remove(String key);

@@ -21,6 +21,7 @@ import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateKey;
+import io.vantage.network.StateMap;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
@@ -41,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * An app's access to its replica, with everything that the app has registered. Reads go to the
@@ -48,6 +50,7 @@ import java.util.function.Function;
  */
 final class RuntimeContext implements AppContext, AutoCloseable {
   final List<PacketHandler> handlers = new CopyOnWriteArrayList<>();
+  final MapUpdates updates;
   private final AppRuntime app;
   private final Dispatcher dispatcher;
   private final NetworkView view;
@@ -62,6 +65,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
     this.app = app;
     this.dispatcher = dispatcher;
     this.view = dispatcher.view;
+    this.updates = new MapUpdates(app.name, dispatcher.time);
   }
 
   /** Ends handlers and subscriptions; a subscription that comes later ends at once. */
@@ -69,6 +73,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   public void close() {
     closed = true;
     handlers.clear();
+    updates.close();
     subscriptions.forEach(NetworkView.Subscription::close);
     subscriptions.clear();
   }
@@ -225,8 +230,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
-    return new ReplicatedMap<>(
-        this, dispatcher.network, app.name, StateKey.ofMap(name), write, read);
+    return new ReplicatedMap<>(this, new StateMap(dispatcher.network, app.name, name), write, read);
   }
 
   @Override
@@ -288,14 +292,18 @@ final class RuntimeContext implements AppContext, AutoCloseable {
     return warned(commit(command));
   }
 
+  private CompletableFuture<Receipt> commit(NetworkCommand command) {
+    return unlessStopped(() -> dispatcher.network.submit(command));
+  }
+
   /**
    * A change may follow on an answer that comes after the app's end, when its rules and state are
    * gone.
    */
-  CompletableFuture<Receipt> commit(NetworkCommand command) {
+  <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> change) {
     return app.thread.isClosed()
         ? CompletableFuture.failedFuture(new IllegalStateException("the app has been stopped"))
-        : dispatcher.network.submit(command);
+        : change.get();
   }
 
   /** Wraps an answer for the app. */

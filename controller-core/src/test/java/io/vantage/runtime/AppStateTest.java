@@ -80,6 +80,7 @@ class AppStateTest {
     dispatcher.apps().stop("mine");
 
     assertThat(map("sizes").put("late", 1)).isCompletedExceptionally();
+    assertThat(map("sizes").update("late", size -> Optional.of(1))).isCompletedExceptionally();
     assertThat(context.counter("visits").add(1)).isCompletedExceptionally();
     assertThat(map("sizes").all()).isEmpty();
   }
@@ -125,6 +126,28 @@ class AppStateTest {
     assertThat(map.putIf("a", 6, map.versioned("a").orElseThrow().version() - 1).join())
         .as("no version is given twice, also after a removal")
         .isFalse();
+  }
+
+  @Test
+  void shouldLetAnInstalledAppWaitForAnUpdateOnItsOwnThread() {
+    List<Optional<String>> results = new CopyOnWriteArrayList<>();
+    App waiting =
+        new App() {
+          @Override
+          public String name() {
+            return "waiting";
+          }
+
+          @Override
+          public void start(AppContext given) {
+            AppMap<String> words = given.map("words", word -> word, word -> word);
+            results.add(words.update("a", none -> Optional.of("first")).join());
+          }
+        };
+
+    dispatcher.apps().start(waiting, Apps.Isolation.OWN_THREAD);
+
+    assertThat(results).containsExactly(Optional.of("first"));
   }
 
   /** What follows on an earlier change may come after the app's rules have been cleared. */

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /** A map of leases as replicas see it: one truth, which each of them hears of late. One thread. */
 final class SharedMap {
@@ -67,6 +68,12 @@ final class SharedMap {
       truth.put(key, new Versioned<>(value, ++version));
       catchUp();
       return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Lease>> update(
+        String key, UnaryOperator<Optional<Lease>> change) {
+      throw new UnsupportedOperationException("leases are put on conditions only");
     }
 
     @Override
