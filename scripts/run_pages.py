@@ -93,7 +93,8 @@ def until_it_moves(text: str) -> str:
 
 def environment(folder: Path) -> dict[str, str]:
     """Of a user who is new here: data of replicas that this one has started before are left alone."""
-    return {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}", "HOME": str(folder)}
+    own = {"PATH": f"{folder}:{os.environ['PATH']}", "HOME": str(folder), "PYTHONPATH": str(folder / "python" / "src")}
+    return {**os.environ, **own}
 
 
 class Terminal:
@@ -159,12 +160,16 @@ class Terminal:
             time.sleep(0.05)
         return answer
 
+    def is_mininet(self) -> bool:
+        """Whether the program has shown Mininet's prompt."""
+        return PROMPT in self.said.read_text(errors="replace")
+
     def close(self) -> None:
         """Ends what runs and waits for it to tidy up."""
         if self.second:
             self.second.close()
         if self.process and self.process.poll() is None:
-            if PROMPT in self.said.read_text(errors="replace"):  # Plain Mininet leaves its network at a signal.
+            if self.is_mininet():  # Plain Mininet leaves its network at a signal.
                 self.process.communicate(b"exit\n", timeout=60)
             else:
                 os.killpg(self.process.pid, signal.SIGTERM)
@@ -230,7 +235,8 @@ def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
                 terminal.open(block)
                 prompt = terminal
             elif block.how == "beside":
-                prompt = terminal.beside(block)
+                second = terminal.beside(block)
+                prompt = second if second.is_mininet() else prompt
             elif block.how == "alone":
                 terminal.close()
                 shell.run(block)
@@ -240,6 +246,8 @@ def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
                 (prompt.type if block.how == "mininet" else shell.run)(block)
     finally:
         shell.close()
+        if terminal.second:
+            terminal.second.close()
 
 
 def run(pages: list[Path]) -> list[str]:
