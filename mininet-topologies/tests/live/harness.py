@@ -90,6 +90,12 @@ def run_mark() -> dict[str, str]:
     return {openvswitch.RUN_MARKER: json.loads(first)["run"]}
 
 
+def replica_process(name: str) -> int:
+    """Returns the process ID of a replica of `controllers`."""
+    (file,) = Path(tempfile.gettempdir()).glob(f"controllers-*/{name}/pid")
+    return int(file.read_text(encoding="utf-8").split()[0])
+
+
 def host_process(name: str) -> str:
     """Returns the ID of the shell that keeps a host's network namespace."""
     for process in filter(str.isdigit, os.listdir("/proc")):

@@ -186,7 +186,7 @@ class App(Client):
             for url in self._replicas.urls:
                 connection = Connection(url, self._packet_in, lambda text: self._failed("Vantage", VantageError(text)))
                 try:
-                    await self._use(connection)
+                    await self._use(connection, after_outage=complained)
                 except (OSError, EOFError, asyncio.TimeoutError, Unavailable) as error:
                     self._replicas.avoid(url)
                     if self._connection:
@@ -198,11 +198,13 @@ class App(Client):
                     connection.close()
             else:
                 if not complained:
-                    log.warning("waiting for Vantage at %s; start it with 'vantage run'", ", ".join(self._replicas.urls))
+                    log.warning(
+                        "waiting for Vantage at %s; start it with 'vantage run'", ", ".join(self._replicas.urls)
+                    )
                     complained = True
             await asyncio.sleep(next(waits))
 
-    async def _use(self, connection: Connection) -> None:
+    async def _use(self, connection: Connection, after_outage: bool) -> None:
         kinds = [kind for kind in KINDS if kind == "device" or self._handlers[kind]]
         await connection.open({"type": "subscribe", **self._options, "filters": self._filters}, kinds)
         self._replicas.prefer(connection.url)
@@ -210,7 +212,7 @@ class App(Client):
         is_first = not self._ready.is_set()
         if is_first and not self._keep_flows:
             self.clear_flows()
-        self._read_topology()
+        self._read_topology(again=after_outage)  # a new controller has none of the app's rules
         self._spawn(asyncio.to_thread(self._replicas.discover))
         if is_first:
             for seconds, task in self._timers:
@@ -223,13 +225,14 @@ class App(Client):
             if not self._keep_flows:
                 with contextlib.suppress(VantageError):
                     self.clear_flows()
+            await connection.socket.finish()
             raise
 
-    def _read_topology(self) -> None:
+    def _read_topology(self, again: bool = False) -> None:
         self._tables.clear()
         for kind in KINDS:
             if kind == "device" or self._handlers[kind]:
-                self._topology[kind].replace(self._list(kind + "s"))
+                self._topology[kind].replace(self._list(kind + "s"), again)
 
     def _event(self, event: Json) -> None:
         kind = event["type"].removesuffix("-changed")

@@ -25,7 +25,13 @@ class _Field(Generic[T]):
 
 def packet_out(switch: str, in_port: int | str, actions: Actions, data: bytes) -> Json:
     encoded = b2a_base64(data, newline=False).decode()
-    return {"type": "packet-out", "device": switch, "inPort": in_port, "actions": actions_json(actions), "data": encoded}
+    return {
+        "type": "packet-out",
+        "device": switch,
+        "inPort": in_port,
+        "actions": actions_json(actions),
+        "data": encoded,
+    }
 
 
 class Packet:

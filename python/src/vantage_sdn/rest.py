@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import os
+import selectors
 import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -15,6 +16,7 @@ from urllib.parse import urlencode, urlsplit
 PREFIX = "/api/v1/"
 _CONNECT_SECONDS = 1.0
 _ANSWER_SECONDS = 70.0  # longer than any deadline of the replicas, whose errors say more
+_SILENT_SECONDS = 2.0
 _RETRY_SECONDS = 10.0
 
 
@@ -106,6 +108,7 @@ class Replicas:
         connection = self._connection(url)
         try:
             connection.request(method, target, content, {"Content-Type": "application/json"} if content else {})
+            _await_answer(url, connection)
             response = connection.getresponse()
             text = response.read()
         except BaseException:
@@ -136,6 +139,19 @@ class Replicas:
                 raise ConnectionRefusedError(url) from error
             connection.sock.settimeout(_ANSWER_SECONDS)
         return connection
+
+
+def _await_answer(url: str, connection: http.client.HTTPConnection) -> None:
+    """An answer may take long, but a replica that hangs or is cut off must not: it raises OSError."""
+    with selectors.DefaultSelector() as selector:
+        selector.register(connection.sock, selectors.EVENT_READ)
+        end = time.monotonic() + _ANSWER_SECONDS
+        while not selector.select(_SILENT_SECONDS):
+            if time.monotonic() > end:
+                raise TimeoutError(f"no answer within {_ANSWER_SECONDS:.0f} s")
+            with contextlib.closing(_Connection(*address(url), timeout=2 * _SILENT_SECONDS)) as probe:
+                probe.request("GET", "/health")
+                probe.getresponse().close()
 
 
 class _Connection(http.client.HTTPConnection):

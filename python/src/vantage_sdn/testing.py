@@ -1,7 +1,7 @@
 """Runs an app on simulated switches, in pytest or any other test. Needs `vantage`, but neither root nor Mininet.
 
-    with Network("ring,4", "my_app.py") as net:
-        assert net.ping("h1", "h3")
+with Network("ring,4", "my_app.py") as net:
+    assert net.ping("h1", "h3")
 """
 
 from __future__ import annotations
@@ -95,13 +95,15 @@ class Network(Client):
         self._closing = contextlib.ExitStack()
 
     def __enter__(self) -> Network:
-        with contextlib.ExitStack() as closing:
-            self.url = _ask("start", **self._start)
-            closing.callback(_ask, "stop")
-            self._replicas = Replicas(self.url)
+        self.url = _ask("start", **self._start)
+        self._closing.callback(_ask, "stop")
+        self._replicas = Replicas(self.url)
+        try:
             for app in self._apps:
-                closing.callback(self._run(app))
-            self._closing = closing.pop_all()
+                self.start(app)
+        except BaseException:
+            self._closing.close()
+            raise
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *details: Any) -> None:
@@ -109,8 +111,8 @@ class Network(Client):
         if kind is None:
             self._check()
 
-    def _run(self, app: App) -> Callable[[], None]:
-        """Starts an app on its own thread; returns what stops it."""
+    def start(self, app: App) -> Callable[[], None]:
+        """Starts one more app, on its own thread. Returns a function that stops it before the end of the block."""
         app._replicas = Replicas(self.url)
         app._on_failure = self._failures.append
         started: concurrent.futures.Future[asyncio.Task[None]] = concurrent.futures.Future()
@@ -134,11 +136,8 @@ class Network(Client):
                 task.get_loop().call_soon_threadsafe(task.cancel)
             thread.join(_DEADLINE_SECONDS)
 
-        try:
-            self.until(app._ready.is_set)
-        except BaseException:
-            stop()
-            raise
+        self._closing.callback(stop)
+        self.until(app._ready.is_set)
         return stop
 
     def _check(self) -> None:

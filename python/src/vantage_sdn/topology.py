@@ -33,23 +33,24 @@ class Topology:
         self._tell = tell
         self._known: dict[Any, Json] = {}
 
-    def change(self, item: Json, present: bool) -> None:
-        """Tells of an item, unless that is no news."""
+    def change(self, item: Json, present: bool, again: bool = False) -> None:
+        """Tells of an item, unless that is no news; with `again`, as if it had been unknown."""
         now = self._kind.parse(item, present)
         key = self._kind.key(now)
         before = self._known.pop(key, None)
         if present:
             self._known[key] = item
-        if now != (self._kind.parse(before, True) if before else self._kind.parse(item, False)):
+        absent = self._kind.parse(item, False)
+        if now != (self._kind.parse(before, True) if before else absent) or (again and now != absent):
             self._tell(now)
 
-    def replace(self, items: list[Json]) -> None:
+    def replace(self, items: list[Json], again: bool) -> None:
         """Tells how all items differ from those that are known."""
         keys = {self._kind.key(self._kind.parse(item, True)) for item in items}
         for gone in [item for key, item in self._known.items() if key not in keys]:
             self.change(gone, False)
         for item in items:
-            self.change(item, True)
+            self.change(item, True, again)
 
 
 async def subscribe(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, host: str, kinds: list[str]) -> None:

@@ -55,10 +55,15 @@ class WebSocket(asyncio.Protocol):
             self.closed.set_result(for_good)
         self._transport.abort()
 
-    def close(self) -> None:
-        if self._open and not self.closed.done():
+    async def finish(self) -> None:
+        """Sends what is left, and gives the replica a moment to read it."""
+        if not self.closed.done():
             self._flush()
             self._write(_CLOSE, struct.pack("!H", 1000))
+            self._receive = lambda message: None
+            await asyncio.wait([self.closed], timeout=1)
+
+    def close(self) -> None:
         self._end(False)
 
     def data_received(self, data: bytes) -> None:

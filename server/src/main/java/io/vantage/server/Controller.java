@@ -30,6 +30,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.config.NodeSettings;
+import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.rest.RecentEvents;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -197,6 +198,10 @@ public final class Controller implements AutoCloseable {
   /** Returns the part that handles switches. */
   public Southbound southbound() {
     return southbound;
+  }
+
+  public RemoteApps remoteApps() {
+    return apps.remote;
   }
 
   public Seer seer() {

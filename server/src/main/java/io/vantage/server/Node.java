@@ -210,7 +210,7 @@ public final class Node implements AutoCloseable {
   /** Stops all parts, outermost first; takes a few seconds at most. */
   @Override
   public void close() {
-    Controller.closing("remote apps", controller.apps.remote::close);
+    Controller.closing("remote apps", controller.remoteApps()::close);
     Controller.closing("the REST API", () -> rest.ifPresent(RestServer::close));
     // First, so that connections closed below do not count as lost switches.
     Controller.closing("the southbound", controller.southbound()::close);

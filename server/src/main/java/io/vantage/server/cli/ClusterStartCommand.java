@@ -45,7 +45,8 @@ final class ClusterStartCommand extends LocalCommand {
       names = "--apps",
       split = ",",
       paramLabel = "APP",
-      description = "Comma-separated list of apps to run (default: forwarding,intents).")
+      description =
+          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents).")
   private List<String> apps = LocalCluster.DEFAULT_APPS;
 
   @Option(names = "--log-format", paramLabel = "FORMAT", description = "text (default) or json.")

@@ -6,6 +6,7 @@ import io.vantage.server.Node;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -42,7 +43,7 @@ final class RunCommand extends LocalCommand {
       split = ",",
       paramLabel = "APP",
       description =
-          "Comma-separated list of apps to run (default: forwarding,intents); 'vantage apps' lists"
+          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents); 'vantage apps' lists"
               + " all available ones.")
   private List<String> apps = LocalCluster.DEFAULT_APPS;
 
@@ -113,7 +114,7 @@ final class RunCommand extends LocalCommand {
             "openflow.port", port,
             "http.bind", THIS_MACHINE,
             "http.port", http,
-            "apps", apps.stream().map(String::strip).toList(),
+            "apps", LocalClusterPlan.names(apps),
             "logging.level", verbose ? "debug" : "info",
             "logging.directory", LocalCluster.logs().map(Path::toString).orElse(""));
     return checked(() -> SingleReplica.settings(directory, own));

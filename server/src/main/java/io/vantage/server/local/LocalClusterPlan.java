@@ -25,7 +25,12 @@ public record LocalClusterPlan(
         LocalCluster.MAX_REPLICAS,
         replicas);
     checkArgument(partitions >= 1, "--partitions must be at least 1, got %s", partitions);
-    apps = List.copyOf(apps);
+    apps = names(apps);
+  }
+
+  /** Returns the names in a list from the command line, where an empty word stands for none. */
+  public static List<String> names(List<String> words) {
+    return words.stream().map(String::strip).filter(word -> !word.isEmpty()).toList();
   }
 
   /**

@@ -152,6 +152,11 @@ class OpenApiTest {
       putSettingsOfApp     | 200 | PUT    /api/v1/apps/mine/settings | {"priority":20}
       putSettingsOfApp     | 400 | PUT    /api/v1/apps/mine/settings | {"priority":0}
       changeSettingsOfApp  | 200 | POST   /api/v1/apps/mine/settings | {"priority":21}
+      putEntry             | 200 | POST   /api/v1/apps/mine/maps/m/entries | {"key":"a","value":"b","version":0}
+      putEntry             | 412 | POST   /api/v1/apps/mine/maps/m/entries | {"key":"a","value":"c","version":0}
+      listEntries          | 200 | GET    /api/v1/apps/mine/maps/m/entries?key=a
+      removeEntry          | 200 | DELETE /api/v1/apps/mine/maps/m/entries?key=a
+      removeEntry          | 409 | DELETE /api/v1/apps/intents/maps/m/entries?key=a
       removeApp            | 200 | DELETE /api/v1/apps/mine
       removeApp            | 409 | DELETE /api/v1/apps/forwarding
       testPolicy           | 200 | POST   /api/v1/policy/tests | {"tests":["h1 to h2: denied"]}

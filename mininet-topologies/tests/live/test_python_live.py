@@ -1,0 +1,87 @@
+"""The Python package: its own tests, and its examples on Open vSwitch with three replicas. Needs root."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import unittest
+
+from harness import LAUNCHER, MODULE, LiveTest, Program, ScenarioProgram, controllers, eventually, replica_process
+
+PYTHON = MODULE.parent / "python"
+sys.path.insert(0, str(PYTHON / "src"))
+
+from vantage_sdn import Client
+
+
+class PackageTest(unittest.TestCase):
+    """What a contributor types in python/."""
+
+    def check(self, *module: str) -> None:
+        run = subprocess.run([sys.executable, "-m", *module], cwd=PYTHON, capture_output=True, text=True, timeout=900)
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+
+    def test_should_pass_its_tests(self) -> None:
+        self.check("pytest", "-q", "-p", "no:cacheprovider")
+
+    def test_should_be_typed(self) -> None:
+        self.check("mypy", f"--cache-dir={os.devnull}")
+
+
+class ExamplesTest(LiveTest):
+    """A ring in which nothing but the example forwards."""
+
+    def start(self, example: str) -> Program:
+        app = Program([sys.executable, str(PYTHON / "examples" / example)], PYTHONPATH=str(PYTHON / "src"))
+        self.addCleanup(lambda: (app.process.kill(), app.wait()))
+        app.expect("ready")
+        return app
+
+    def stop(self, app: Program) -> None:
+        app.interrupt()
+        self.assertEqual(app.wait(), 0, app.said)
+        self.assertNotIn("Traceback", app.said)
+        eventually(lambda: not self.forwarding_rules(), "the app's rules are gone")
+
+    def forwarding_rules(self) -> list[str]:
+        rules = self.net.do("ofctl", args=["dump-flows", "s1", "table=5"])["out"].splitlines()
+        return [rule for rule in rules if "dl_dst" in rule]
+
+    def ping_all(self) -> None:
+        answer = self.net.do("pingall", attempts=10)
+        self.assertEqual(answer["received"], 12, json.dumps(answer))
+        self.assertTrue(self.forwarding_rules())
+
+    def link(self, up: bool) -> None:
+        self.net.do("link", a="s1", b="s2", up=up)
+        eventually(lambda: len(self.vantage.links()) == (8 if up else 6), "the link has changed")
+
+    def test_should_forward_with_each_example(self) -> None:
+        self.enterContext(controllers(LAUNCHER, "--timeout", "240", "--apps", ""))
+        self.net = ScenarioProgram("ring,4")
+        self.addCleanup(self.net.end)
+        self.vantage = Client()
+        self.link(up=True)
+        monitor = self.start("monitor.py")
+        for example in ("spanning_tree.py", "shortest_path.py"):
+            with self.subTest(example):
+                app = self.start(example)
+                self.ping_all()
+                self.link(up=False)
+                self.ping_all()
+                self.link(up=True)
+                self.stop(app)
+        with self.subTest("monitor.py"):
+            eventually(lambda: "s4 port 1: received" in monitor.line(), "counters")
+        with self.subTest("learning_switch.py, whose replica is killed"):
+            app = self.start("learning_switch.py")
+            app.expect("at replica r1")
+            self.ping_all()
+            os.kill(replica_process("r1"), signal.SIGKILL)
+            eventually(lambda: app.said.count("ready") == 2, "the app has moved")
+            self.net.do("ofctl", args=["del-flows", "s1", "table=5,dl_dst=00:00:00:00:00:03"])
+            self.ping_all()
+            self.stop(app)

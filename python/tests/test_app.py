@@ -1,0 +1,187 @@
+"""Apps against a real replica with simulated switches."""
+
+import asyncio
+import struct
+import threading
+
+import pytest
+
+from vantage_sdn import App, Hop, NotFound, VantageError
+from vantage_sdn.testing import Network
+
+H1, H2 = "00:00:00:00:00:01", "00:00:00:00:00:02"
+
+
+def frame(payload=b"hello".ljust(46), tag=b""):
+    return bytes.fromhex("000000000002000000000001") + tag + b"\x88\xb5" + payload
+
+
+def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
+    app, seen = App("observer"), []
+    app.on_packet_in(seen.append)
+    with Network("single,2", app, built_in=["forwarding"]) as net:
+        assert net.reaches("h1", "h2", "tcp/80", timeout=20)
+        net.send("h1", frame(tag=struct.pack("!HH", 0x8100, 7)))
+        net.until(lambda: seen[-1].eth_type == 0x88B5)
+    arp, tcp = seen[0], next(packet for packet in seen if packet.tcp_dst)
+    assert (arp.switch, arp.in_port, arp.eth_src, arp.arp_op, arp.arp_tpa) == (1, 1, H1, 1, "10.0.0.2")
+    assert arp.is_multicast and arp.ip_src is None and arp.vlan_vid is None and arp.reason == "no-match"
+    assert (tcp.eth_type, tcp.ip_src, tcp.ip_proto, tcp.tcp_dst, tcp.udp_dst) == (0x0800, "10.0.0.1", 6, 80, None)
+    assert seen[-1].vlan_vid == 7
+
+
+def test_tries_the_handlers_whose_filters_match_until_one_claims():
+    app, calls = App("filters"), []
+    app.on_packet_in("tcp,tcp_dst=22")(lambda packet: packet.drop())
+    app.on_packet_in({"eth_type": 0x0800, "ip_dst": ("10.0.0.0", "255.0.0.0")}, switches=[1])(calls.append)
+    app.on_packet_in(lambda packet: packet.flood())
+    with Network("linear,2", app) as net:
+        assert net.reaches("h1", "h2", "tcp/80", timeout=20)
+        assert not net.reaches("h1", "h2", "tcp/22", timeout=0.3)
+    assert [(packet.switch, packet.tcp_dst) for packet in calls] == [(1, 80)]
+
+
+def test_sends_replies_copies_and_large_frames():
+    app, large = App("sender"), frame(bytes(range(256)) * 100)
+
+    @app.on_packet_in("arp")
+    def answer(packet):
+        packet.reply_arp(H2)
+
+    @app.on_packet_in
+    def copy(packet):
+        packet.output(2)
+        packet.output(["set_field:eth_src=00:00:00:00:00:09", 3])
+
+    with Network("single,3", app) as net:
+        assert net.reaches("h1", "h2", "udp/53", timeout=20)
+        net.until(lambda: [each[11] for each in net.received("h3")] == [9])
+        net.send("h1", large)
+        net.until(lambda: large in net.received("h2"))
+        for _ in range(50):
+            app.packet_out(1, 1, large)
+        net.until(lambda: large in net.received("h1"))
+
+
+def test_lets_a_packet_go_on_at_its_deadline():
+    app, release = App("stuck", deadline=0.1), threading.Event()
+
+    @app.on_packet_in
+    def hang(packet):
+        release.wait(60)
+        packet.drop()
+
+    with Network("single,2", app, built_in=["forwarding"]) as net:
+        assert net.ping("h1", "h2", timeout=20)
+        assert net.request("GET", "apps/stuck")["replicas"]["r1"]["late"] > 0
+        release.set()
+
+
+def test_runs_coroutines_side_by_side():
+    app, ticks = App("waiting", deadline=30), []
+
+    @app.every(0.01)
+    async def tick():
+        ticks.append(await app.aio.map("ticks").apply("count", lambda count: count + 1, 0))
+
+    @app.on_packet_in
+    async def wait_for_a_tick(packet):
+        before = len(ticks)
+        while len(ticks) == before:
+            await asyncio.sleep(0.001)
+
+    @app.on_packet_in
+    async def forward(packet):
+        hops = await app.aio.path(packet.switch, packet.eth_dst)
+        packet.output(hops[0].out_port if hops else "flood")
+
+    with Network("linear,2", app) as net:
+        assert net.ping("h1", "h2", timeout=20)
+    assert ticks[:2] == [1, 2]
+
+
+def test_tells_of_what_exists_and_of_changes():
+    app, told = App("events"), []
+    for register in (app.on_switch, app.on_port, app.on_link, app.on_host):
+        register(told.append)
+    app.on_packet_in(lambda packet: packet.flood())
+
+    def of(kind):
+        return [each for each in told if type(each).__name__ == kind]
+
+    with Network("linear,2", app) as net:
+        assert [(each.id, each.connected) for each in of("Switch")] == [(1, True), (2, True)]
+        assert (len(of("Port")), len(of("Link"))) == (4, 2)
+        assert net.ping("h1", "h2", timeout=20)
+        net.until(lambda: {(host.ip, host.switch) for host in of("Host")} >= {("10.0.0.1", 1), ("10.0.0.2", 2)})
+        assert app.path("10.0.0.1", H2) == [Hop(1, 1, 2), Hop(2, 2, 1)]
+        assert app.counters(1)[0].rx_packets > 0
+        net.link("s1", "s2", up=False)
+        net.until(lambda: [each.up for each in of("Link")] == [True, True, False, False] and len(of("Port")) == 6)
+        assert app.path(1, 2) == []
+
+
+def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
+    app, keeper = App("rules"), App("keeper", keep_flows=True)
+
+    with Network("single,2", keeper) as net:
+        stop = net.start(app)
+
+        def owners():
+            return sorted(flow.owner for flow in net.flows() if flow.owner != "core" and flow.state == "ADDED")
+
+        app.add_flow(1, "in_port=1", 2)
+        app.add_flow(1, "in_port=2", 1, ephemeral=True)
+        keeper.add_flow(1, "udp", "drop", priority=7)
+        assert net.ping("h1", "h2", timeout=20)
+        app.add_flow(1, {}, "controller", priority=0)
+        with pytest.raises(ValueError, match="table-miss"):
+            app.add_flow(1, "", "drop", priority=0)
+        with pytest.raises(VantageError, match="tcp_dst=80 needs"):
+            app.add_flow(1, {"tcp_dst": 80}, 1)
+        with pytest.raises(VantageError, match="OFPBAC_BAD_OUT_PORT"):
+            app.add_flow(1, "arp", "normal")
+        with pytest.raises(NotFound, match="no switch"):
+            app.add_flow(9, "arp", 1)
+        stop()
+        net.until(lambda: owners() == ["keeper"] and not net.reaches("h2", "h1", "tcp/80", timeout=0.2))
+        keeper.remove_flow(1, "udp", priority=7)
+        net.until(lambda: not owners())
+
+
+def test_shares_a_map_and_loses_no_update():
+    with Network("single,1") as net:
+        shared = net.map("things")
+        shared["a/b?c=ü"] = {"list": [1, None]}
+        assert shared == {"a/b?c=ü": {"list": [1, None]}} and "x" not in shared
+        del shared["a/b?c=ü"]
+
+        def count():
+            for _ in range(10):
+                shared.apply("count", lambda old: old + 1, 0)
+
+        threads = [threading.Thread(target=count) for _ in range(4)]
+        for step in (threading.Thread.start, threading.Thread.join):
+            for thread in threads:
+                step(thread)
+        assert shared.copy() == {"count": 40}
+        with pytest.raises(VantageError, match="read-only"):
+            net.request("POST", "apps/intents/maps/intents/entries", {"key": "a", "value": "b"})
+
+
+def test_fails_a_test_with_the_mistakes_of_the_app():
+    app = App("faulty")
+    app.on_packet_in("arp")(lambda packet: 1 / 0)
+    app.on_packet_in("eth_type=0x88b5")(lambda packet: packet.output("flod"))
+    with Network("single,2", app) as net:
+        with pytest.raises(VantageError, match="action 'flod'"):
+            net.send("h1", frame())
+            net.until(lambda: False)
+        with pytest.raises(ZeroDivisionError):
+            net.ping("h1", "h2", timeout=0.1)
+            net.until(lambda: False)
+        with pytest.raises(VantageError, match="another app with the name faulty"):
+            net.start(App("faulty"))
+            net.until(lambda: False)
+        with pytest.raises(VantageError, match="built-in or installed"):
+            net.start(App("dhcp"))

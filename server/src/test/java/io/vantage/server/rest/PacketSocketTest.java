@@ -1,0 +1,122 @@
+package io.vantage.server.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The protocol, with Java's own client. The tests of the Python package send packets over it. */
+class PacketSocketTest {
+  private static final TestApi API = new TestApi();
+
+  @AfterAll
+  static void stopApi() {
+    API.close();
+  }
+
+  private static final class Client implements WebSocket.Listener {
+    private final BlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Integer> closed = new CompletableFuture<>();
+    private final StringBuilder parts = new StringBuilder();
+    private final WebSocket socket;
+
+    Client(String origin) {
+      URI uri = URI.create(API.url().replace("http", "ws") + "/api/v1/packets");
+      var builder = HttpClient.newHttpClient().newWebSocketBuilder().header("Origin", origin);
+      socket = builder.buildAsync(uri, this).join();
+    }
+
+    @Override
+    public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+      parts.append(text);
+      if (last) {
+        JsonNode message =
+            Json.read(parts.toString().getBytes(StandardCharsets.UTF_8), JsonNode.class);
+        parts.setLength(0);
+        if (!message.path("type").asText().equals("heartbeat")) {
+          received.add(message);
+        }
+      }
+      from.request(1);
+      return null;
+    }
+
+    @Override
+    public CompletionStage<?> onClose(WebSocket from, int code, String reason) {
+      closed.complete(code);
+      return null;
+    }
+
+    String ask(String message) throws InterruptedException {
+      socket.sendText(message.replace('\'', '"'), true).join();
+      return String.valueOf(received.poll(30, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void shouldListAnAppWhileItIsConnected() throws Exception {
+    Client client = new Client(API.url());
+    assertThat(client.ask("{'type':'subscribe','app':'listed'}")).contains("subscribed", "r1");
+
+    JsonNode app = API.get("/api/v1/apps/listed");
+    assertThat(app.path("version").asText()).isEqualTo("remote");
+    assertThat(app.at("/replicas/r1/state").asText()).isEqualTo("running");
+    assertThat(API.send("DELETE", "/api/v1/apps/listed", "").status()).isEqualTo(409);
+
+    client.socket.abort();
+    await().until(() -> API.send("GET", "/api/v1/apps/listed", "").status() == 404);
+  }
+
+  @Test
+  void shouldRefusePagesOfOtherOrigins() {
+    assertThatThrownBy(() -> new Client("http://example.org")).hasMessageContaining("Handshake");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'type':'answer','id':1}                                    | the first message
+          {'type':'subscribe','app':'forwarding'}                     | a built-in or installed app
+          {'type':'subscribe','app':'core'}                           | neither core nor rest
+          {'type':'subscribe','app':'a','deadlineMs':0}               | deadlineMs: must be
+          {'type':'subscribe','app':'a','filters':[{'match':'tpc'}]}  | filters[0].match
+          """)
+  void shouldEndAnInvalidSubscriptionForGood(String message, String reason) throws Exception {
+    Client client = new Client(API.url());
+    assertThat(client.ask(message)).contains("\"end\"", reason);
+    assertThat(client.closed.get(30, TimeUnit.SECONDS)).isEqualTo(4000);
+  }
+
+  @Test
+  void shouldExplainInvalidMessagesAndGoOn() throws Exception {
+    Client client = new Client(API.url());
+    client.ask("{'type':'subscribe','app':'sloppy'}");
+
+    assertThat(client.ask("{")).contains("not JSON");
+    assertThat(client.ask("[7]")).contains("type: unknown");
+    assertThat(client.ask("{'type':'anser'}")).contains("did you mean answer");
+    assertThat(client.ask("{'type':'answer','id':1,'actions':'up'}")).contains("action 'up'");
+    assertThat(client.ask("{'type':'clear-flows','device':'9'}")).contains("no switch");
+    assertThat(client.ask("{'type':'add-flow','actions':[]}")).contains("device: is missing");
+    assertThat(client.ask("{'type':'packet-out','device':'1','actions':[],'data':'AA=='}"))
+        .contains("got 1 bytes");
+    assertThat(client.ask("{'type':'clear-flows','device':'1'}")).contains("warning", "lost");
+  }
+}
