@@ -77,6 +77,15 @@ def test_lets_a_packet_go_on_at_its_deadline():
         release.set()
 
 
+def test_sends_an_answer_while_its_handler_goes_on():
+    app, release = App("lingering", deadline=60), threading.Event()
+    app.on_packet_in("eth_type=0x88b5")(lambda packet: (packet.output(2), release.wait(60)))
+    with Network("single,2", app) as net:
+        net.send("h1", frame())
+        net.until(lambda: frame() in net.received("h2"))
+        release.set()
+
+
 def test_runs_coroutines_side_by_side():
     app, ticks = App("waiting", deadline=30), []
 
@@ -121,7 +130,7 @@ def test_tells_of_what_exists_and_of_changes():
         assert app.path(1, 2) == []
 
 
-def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
+def test_keeps_rules_while_it_runs_and_explains_wrong_ones(caplog):
     app, keeper = App("rules"), App("keeper", keep_flows=True)
 
     with Network("single,2", keeper) as net:
@@ -132,7 +141,9 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
 
         app.add_flow(1, "in_port=1", 2)
         app.add_flow(1, "in_port=2", 1, ephemeral=True)
+        app.add_flow(1, "udp", 1, priority=7)
         keeper.add_flow(1, "udp", "drop", priority=7)
+        assert "replaces a rule of rules" in caplog.text
         assert net.ping("h1", "h2", timeout=20)
         app.add_flow(1, {}, "controller", priority=0)
         with pytest.raises(ValueError, match="table-miss"):
@@ -171,13 +182,13 @@ def test_shares_a_map_and_loses_no_update():
 
 def test_fails_a_test_with_the_mistakes_of_the_app():
     app = App("faulty")
-    app.on_packet_in("arp")(lambda packet: 1 / 0)
+    app.on_packet_in("arp")(lambda packet: pytest.fail("no"))
     app.on_packet_in("eth_type=0x88b5")(lambda packet: packet.output("flod"))
     with Network("single,2", app) as net:
         with pytest.raises(VantageError, match="action 'flod'"):
             net.send("h1", frame())
             net.until(lambda: False)
-        with pytest.raises(ZeroDivisionError):
+        with pytest.raises(pytest.fail.Exception):
             net.ping("h1", "h2", timeout=0.1)
             net.until(lambda: False)
         with pytest.raises(VantageError, match="another app with the name faulty"):

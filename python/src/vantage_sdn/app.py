@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import functools
 import inspect
+import itertools
 import logging
 import signal
 import sys
@@ -16,10 +16,10 @@ from typing import Any, Literal, TypeVar, overload
 
 from .aio import AsyncClient
 from .client import Client
-from .connection import Connection, Refused, log
+from .connection import Connection, Refused
 from .model import Actions, Host, Json, Link, Match, Port, Switch, match_json, switch_json
 from .packet import Packet, packet_out
-from .rest import Unavailable, VantageError, pauses
+from .rest import Unavailable, VantageError, log, pauses
 from .topology import KINDS, Topology
 
 OnPacket = TypeVar("OnPacket", bound=Callable[[Packet], Any])
@@ -31,6 +31,7 @@ Handler = TypeVar("Handler", bound=Callable[[Any], Any])
 Task = TypeVar("Task", bound=Callable[[], Any])
 
 _QUIET_SECONDS = 10.0
+_ENDS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
 
 
 class App(Client):
@@ -62,6 +63,7 @@ class App(Client):
         """The calls that wait for Vantage, as coroutines."""
         self._options = {"app": name, "order": order, "deadlineMs": round(deadline * 1000)}
         self._keep_flows = keep_flows
+        self._has_earlier_rules = not keep_flows
         self._filters: list[Json] = []
         self._packet_handlers: list[Callable[[Packet], Any]] = []
         self._handlers: dict[str, list[Callable[[Any], Any]]] = {kind: [] for kind in KINDS}
@@ -70,7 +72,7 @@ class App(Client):
         self._connection: Connection | None = None
         self._topology: dict[str, Topology] = {}
         self._logged: dict[str, float] = {}
-        self._on_failure: Callable[[Exception], None] = lambda error: None
+        self._on_failure: Callable[[BaseException], None] = lambda error: None
         self._ready = threading.Event()
 
     # ---- handlers
@@ -142,6 +144,18 @@ class App(Client):
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name, ephemeral ones too."""
         super().clear_flows()
+        self._clear_ephemeral()
+
+    def _store(self, rule: Json) -> None:
+        self._clear_earlier_run()  # first, if a script adds rules before it calls run
+        super()._store(rule)
+
+    def _clear_earlier_run(self) -> None:
+        if self._has_earlier_rules:
+            super().clear_flows()
+            self._has_earlier_rules = False
+
+    def _clear_ephemeral(self) -> None:
         if self._connection:
             for switch in self.switches():
                 self._send({"type": "clear-flows", "device": switch_json(switch)})
@@ -160,7 +174,9 @@ class App(Client):
         """Runs the app until Ctrl-C. Exits with a message if Vantage refuses it."""
         logging.basicConfig(level=logging.INFO, format="%(message)s")
         if threading.current_thread() is threading.main_thread():
-            signal.signal(signal.SIGTERM, signal.default_int_handler)
+            for number in (signal.SIGTERM, getattr(signal, "SIGHUP", signal.SIGTERM)):
+                if signal.getsignal(number) == signal.SIG_DFL:
+                    signal.signal(number, signal.default_int_handler)
         try:
             asyncio.run(self.serve())
         except KeyboardInterrupt:
@@ -181,38 +197,46 @@ class App(Client):
             self._ready.clear()
 
     async def _reconnect_forever(self) -> None:
-        waits, complained = pauses(), False
+        subscription = {
+            "type": "subscribe",
+            **self._options,
+            "filters": self._filters,
+            "started": time.time_ns() // 10**6,
+        }
+        attempts, waits = itertools.count(), pauses()
+        lost, complained = "", False
         while True:
+            problem = "start it with 'vantage run'"
             for url in self._replicas.urls:
                 connection = Connection(url, self._packet_in, lambda text: self._failed("Vantage", VantageError(text)))
                 try:
-                    await self._use(connection, after_outage=complained)
+                    await connection.open({**subscription, "attempt": next(attempts)}, self._kinds())
+                    # Unless the app has only moved, this may be a new controller without its rules.
+                    await self._use(connection, may_be_new=complained or connection.replica == lost)
                 except (OSError, EOFError, asyncio.TimeoutError, Unavailable) as error:
                     self._replicas.avoid(url)
                     if self._connection:
                         log.warning("lost replica %s (%s); reconnecting", connection.replica, error)
-                        waits, complained = pauses(), False
+                        waits, lost, complained = pauses(), connection.replica, False
                         break
+                    problem = f"{url}: {error}" if type(error) is ConnectionError else problem
                 finally:
                     self._connection = None
                     connection.close()
             else:
                 if not complained:
-                    log.warning(
-                        "waiting for Vantage at %s; start it with 'vantage run'", ", ".join(self._replicas.urls)
-                    )
+                    log.warning("waiting for Vantage at %s; %s", self._replicas.named, problem)
                     complained = True
             await asyncio.sleep(next(waits))
 
-    async def _use(self, connection: Connection, after_outage: bool) -> None:
-        kinds = [kind for kind in KINDS if kind == "device" or self._handlers[kind]]
-        await connection.open({"type": "subscribe", **self._options, "filters": self._filters}, kinds)
+    async def _use(self, connection: Connection, may_be_new: bool) -> None:
         self._replicas.prefer(connection.url)
         self._connection = connection
         is_first = not self._ready.is_set()
         if is_first and not self._keep_flows:
-            self.clear_flows()
-        self._read_topology(again=after_outage)  # a new controller has none of the app's rules
+            self._clear_earlier_run()
+            self._clear_ephemeral()
+        self._read_topology(again=may_be_new)
         self._spawn(asyncio.to_thread(self._replicas.discover))
         if is_first:
             for seconds, task in self._timers:
@@ -222,17 +246,21 @@ class App(Client):
         try:
             await connection.run(self._event)
         except asyncio.CancelledError:
-            if not self._keep_flows:
-                with contextlib.suppress(VantageError):
+            try:
+                if not self._keep_flows:
                     self.clear_flows()
+            except VantageError as error:
+                log.warning("the rules of app %s stay until it starts again: %s", self.name, error)
             await connection.socket.finish()
             raise
 
+    def _kinds(self) -> list[str]:
+        return [kind for kind in KINDS if kind == "device" or self._handlers[kind]]
+
     def _read_topology(self, again: bool = False) -> None:
         self._tables.clear()
-        for kind in KINDS:
-            if kind == "device" or self._handlers[kind]:
-                self._topology[kind].replace(self._list(kind + "s"), again)
+        for kind in self._kinds():
+            self._topology[kind].replace(self._list(kind + "s"), again)
 
     def _event(self, event: Json) -> None:
         kind = event["type"].removesuffix("-changed")
@@ -275,7 +303,9 @@ class App(Client):
         """Calls a handler; returns what remains to be awaited. Neither raises."""
         try:
             result = handler(*arguments)
-        except Exception as error:
+        except _ENDS:
+            raise
+        except BaseException as error:  # such as that of pytest.fail
             self._failed(getattr(handler, "__name__", "a handler"), error)
             return None
         return self._finish(handler, result) if result is not None and inspect.isawaitable(result) else None
@@ -283,7 +313,9 @@ class App(Client):
     async def _finish(self, handler: Callable[..., Any], result: Awaitable[Any]) -> None:
         try:
             await result
-        except Exception as error:
+        except _ENDS:
+            raise
+        except BaseException as error:  # such as that of pytest.fail
             self._failed(getattr(handler, "__name__", "a handler"), error)
 
     def _spawn(self, work: Awaitable[Any]) -> asyncio.Future[Any]:
@@ -292,7 +324,7 @@ class App(Client):
         task.add_done_callback(self._tasks.discard)
         return task
 
-    def _failed(self, who: str, error: Exception) -> None:
+    def _failed(self, who: str, error: BaseException) -> None:
         """Logs a failure, unless one of its kind has been logged just now: packets come by the thousand."""
         self._on_failure(error)
         kind, now = f"{who} {type(error)}", time.monotonic()

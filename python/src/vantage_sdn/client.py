@@ -7,6 +7,7 @@ import random
 import time
 from collections.abc import Callable, Iterator, MutableMapping, Sequence
 from typing import Any
+from urllib.parse import quote
 
 from .model import (
     Actions,
@@ -23,7 +24,7 @@ from .model import (
     match_json,
     switch_json,
 )
-from .rest import NotFound, Replicas, Unavailable, VantageError, pauses
+from .rest import NotFound, Replicas, Unavailable, VantageError, log, pauses
 
 _UPDATE_SECONDS = 30.0
 
@@ -124,10 +125,10 @@ class Client:
         if ephemeral:
             self._send({"type": "add-flow", **rule})
         else:
-            self._replicas.request("POST", "flows", {**rule, "owner": self.name}, {"wait": "ADDED"})
+            self._store(rule)
 
     def remove_flow(self, switch: int | Switch, match: Match, *, priority: int = 100, table: int | None = None) -> None:
-        """Removes a stored rule, if it exists."""
+        """Removes a rule, if it exists. Only `clear_flows` removes ephemeral ones."""
         key = self._key(switch, match, priority, table)
         try:
             self.request("DELETE", "flows", key)
@@ -140,7 +141,7 @@ class Client:
 
     def map(self, name: str) -> SharedMap:
         """Returns a dictionary that the cluster stores under this client's name."""
-        return SharedMap(self._replicas, f"apps/{self.name}/maps/{name}/entries")
+        return SharedMap(self._replicas, f"apps/{quote(self.name, '')}/maps/{quote(name, '')}/entries")
 
     def _key(self, switch: int | Switch, match: Match, priority: int, table: int | None) -> Json:
         device = switch_json(switch)
@@ -149,6 +150,11 @@ class Client:
                 self._tables[device] = self.request("GET", f"devices/{device}").get("forwardingTable", 0)
             table = self._tables[device]
         return {"device": device, "table": table, "priority": priority, "match": match_json(match)}
+
+    def _store(self, rule: Json) -> None:
+        answer = self._replicas.request("POST", "flows", {**rule, "owner": self.name}, {"wait": "ADDED"})
+        for warning in answer["warnings"]:
+            log.warning("rule %s on switch %d: %s", rule["match"], int(rule["device"], 16), warning)
 
     def _send(self, message: Json) -> None:
         raise VantageError("packet-outs and ephemeral rules need a running App; send them from one of its handlers")

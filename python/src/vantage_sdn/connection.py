@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import logging
+
 from collections.abc import Callable
 
 from . import topology
 from .model import Json
-from .rest import PREFIX, VantageError, address
+from .rest import PREFIX, VantageError, address, log
 from .websocket import WebSocket
 
-log = logging.getLogger("vantage_sdn")
 
 _CONNECT_SECONDS = 1.0
 _SUBSCRIBE_SECONDS = 5.0
@@ -33,7 +32,7 @@ class Connection:
         self._on_packet = on_packet
         self._on_error = on_error
         self._subscribed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._farewell = ""
+        self._farewell = "it has closed the connection"
         self._early: list[Json] | None = []
         self._events: asyncio.StreamReader | None = None
         self._closing = contextlib.ExitStack()
@@ -76,7 +75,7 @@ class Connection:
         await asyncio.wait([closed, *futures], timeout=timeout, return_when=asyncio.FIRST_COMPLETED)  # type: ignore
         errors = [each.exception() for each in futures if each.done()]
         if closed.done():
-            raise Refused(self._farewell) if closed.result() else ConnectionError("it has closed the connection")
+            raise Refused(self._farewell) if closed.result() else ConnectionError(self._farewell)
         for error in filter(None, errors):
             raise error
 

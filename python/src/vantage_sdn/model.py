@@ -34,7 +34,10 @@ def switch_json(switch: int | Switch) -> str:
 def match_json(match: Match) -> str | Json:
     if isinstance(match, str):
         return match
-    return {key: "/".join(map(str, value)) if isinstance(value, tuple) else value for key, value in match.items()}
+    fields = {key: "/".join(map(str, value)) if isinstance(value, tuple) else value for key, value in match.items()}
+    if isinstance(vlan := fields.get("vlan_vid"), int) and (vlan == 0 or vlan >> 12 == 1):
+        fields["vlan_vid"] = vlan & 0xFFF or "none"  # Ryu has OFPVID_PRESENT there
+    return fields
 
 
 def actions_json(actions: Actions) -> list[str]:

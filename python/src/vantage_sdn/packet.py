@@ -68,7 +68,7 @@ class Packet:
         """The datapath ID of the switch."""
         self.in_port = port_number(json["inPort"])
         self.fields: Json = json["fields"]
-        """All header fields and the port; as a match, it takes exactly such packets."""
+        """All header fields and the port, in the form of a match."""
         self._json = json
         self._answer: Callable[[Json], None] | None = answer
         self._send = send

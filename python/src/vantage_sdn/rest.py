@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
+import logging
 import os
 import selectors
 import threading
@@ -13,7 +14,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 
+log = logging.getLogger("vantage_sdn")
+
 PREFIX = "/api/v1/"
+_LOCAL = [f"http://127.0.0.{number}:8181" for number in (1, 2, 3)]  # as 'vantage cluster start' has them
 _CONNECT_SECONDS = 1.0
 _ANSWER_SECONDS = 70.0  # longer than any deadline of the replicas, whose errors say more
 _SILENT_SECONDS = 2.0
@@ -55,11 +59,12 @@ class Replicas:
     """The replicas of a cluster: those that were named, and those that they know. Thread-safe."""
 
     def __init__(self, url: str | Sequence[str] | None) -> None:
-        url = url or os.environ.get("VANTAGE_URL") or "http://127.0.0.1:8181"
+        url = url or os.environ.get("VANTAGE_URL") or _LOCAL
         self.urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
         """The one to ask first comes first. Never changed in place."""
         for each in self.urls:
             address(each)
+        self.named = _LOCAL[0] if url is _LOCAL else ", ".join(self.urls)
         self._reached = False
         self._local = threading.local()
 
@@ -72,8 +77,10 @@ class Replicas:
     def discover(self) -> None:
         """Adds the other members of the cluster."""
         with contextlib.suppress(VantageError):
-            found = [each["url"] for each in self.request("GET", "members")["members"] if each["url"]]
-            self.urls = list(dict.fromkeys([*self.urls, *found]))
+            members = {each["id"]: each["url"] for each in self.request("GET", "members")["members"] if each["url"]}
+            here = self.urls[0]
+            members[self.request("GET", "health")["replica"]] = here  # not twice, under two names
+            self.urls = list(dict.fromkeys([here, *members.values(), *self.urls]))
 
     def request(
         self, method: str, path: str, body: Any = None, query: Mapping[str, Any] | None = None, repeat: bool = True
@@ -89,7 +96,7 @@ class Replicas:
                 try:
                     return self._ask(url, method, target, content)
                 except ConnectionRefusedError:
-                    failure = Unavailable(f"no Vantage at {', '.join(self.urls)}; start it with 'vantage run'")
+                    failure = Unavailable(f"no Vantage at {self.named}; start it with 'vantage run'")
                     self.avoid(url)
                 except (OSError, http.client.HTTPException) as error:
                     failure = Unavailable(f"{url} did not answer {method} {path}: {error}")

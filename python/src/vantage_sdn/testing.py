@@ -91,7 +91,7 @@ class Network(Client):
         """The REST API and the web page."""
         self._start: dict[str, Any] = {"topology": topology, "apps": list(built_in)}
         self._apps = [app if isinstance(app, App) else load(app) for app in apps]
-        self._failures: list[Exception] = []
+        self._failures: list[BaseException] = []
         self._closing = contextlib.ExitStack()
 
     def __enter__(self) -> Network:
@@ -106,7 +106,7 @@ class Network(Client):
             raise
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, *details: Any) -> None:
+    def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         self._closing.close()
         if kind is None:
             self._check()

@@ -8,6 +8,7 @@ import collections
 import json
 import os
 import struct
+import threading
 from collections.abc import Callable
 from typing import cast
 
@@ -31,6 +32,7 @@ class WebSocket(asyncio.Protocol):
         self.closed: asyncio.Future[bool] = self._loop.create_future()
         """Tells whether the replica has asked not to reconnect."""
         self.reads = 0
+        self._thread = threading.get_ident()
         key = base64.b64encode(os.urandom(16)).decode()
         self._request = (
             f"GET {path} HTTP/1.1\r\nHost: {host}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -70,11 +72,11 @@ class WebSocket(asyncio.Protocol):
         self.reads += 1
         self._unread += data
         if self._open or self._upgrade():
-            self._flush_is_due = True  # the answers to all that has come leave together
+            self._flush_is_due = True
             try:
                 self._read_frames()
             finally:
-                self._flush()
+                self._flush_as_due()
 
     def _upgrade(self) -> bool:
         header, complete, rest = self._unread.partition(b"\r\n\r\n")
@@ -112,20 +114,25 @@ class WebSocket(asyncio.Protocol):
                 self._receive(json.loads(text))
 
     def send(self, message: Json) -> None:
-        """Sends a message soon, unless the connection has ended."""
+        """Sends a message, unless the connection has ended. A rule may wait for the packet that follows it."""
         if len(self._outbox) > _MAX_UNSENT_MESSAGES:
             raise VantageError(f"{_MAX_UNSENT_MESSAGES} messages wait to be sent to Vantage; send more slowly")
         if not self.closed.done():
             self._outbox.append(_encode(message))  # here, so that the sender learns what JSON cannot hold
-            if not self._flush_is_due:
+            if self._open and message["type"] != "add-flow" and threading.get_ident() == self._thread:
+                self._flush()  # the handler may go on for long
+            elif not self._flush_is_due:
                 self._flush_is_due = True
-                self._loop.call_soon_threadsafe(self._flush)
+                self._loop.call_soon_threadsafe(self._flush_as_due)
 
     def resume_writing(self) -> None:
         self._flush()
 
-    def _flush(self) -> None:
+    def _flush_as_due(self) -> None:
         self._flush_is_due = False
+        self._flush()
+
+    def _flush(self) -> None:
         outbox = self._outbox
         while outbox and not self.closed.done() and self._transport.get_write_buffer_size() < _MAX_UNSENT_BYTES:
             batch = [outbox.popleft() for _ in range(min(len(outbox), _BATCH))]

@@ -6,6 +6,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
 import io.vantage.server.remote.RemoteMessage.Order;
+import io.vantage.server.remote.SwitchCommand.ClearRules;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ final class CommandRouter {
 
   private static final byte SENT = 0;
   private static final byte LOST = 1;
-  private static final byte NOT_MASTER = 2;
+  private static final byte TRY_AGAIN = 2;
 
   private final RemoteApps all;
   private final Cluster cluster;
@@ -39,53 +40,56 @@ final class CommandRouter {
     this.view = view;
   }
 
-  /**
-   * @param lost called if the command may not have reached the switch
-   */
-  void send(String app, SwitchCommand command, Runnable lost) {
-    route(new Order(app, command), FIRST_PAUSE, lost);
+  /** Sends a command; the app is told if it may not have reached the switch. */
+  void send(String app, SwitchCommand command) {
+    route(new Order(app, command), FIRST_PAUSE);
   }
 
   /** Sends a command if this replica is the master; returns the outcome. */
   byte execute(Order order) {
     Optional<Switch> to = all.switchOf(order.app(), order.command().device());
+    if (to.isEmpty()) {
+      return TRY_AGAIN;
+    }
     try {
-      return to.isEmpty()
-          ? NOT_MASTER
-          : order.command().sendTo(to.get(), order.app()) ? SENT : LOST;
+      boolean sent = order.command().sendTo(to.get(), order.app());
+      // An OpenFlow 1.0 switch is cleared for one app at a time.
+      return sent ? SENT : order.command() instanceof ClearRules ? TRY_AGAIN : LOST;
     } catch (UnsupportedOperationException | IllegalArgumentException inexpressible) {
       return LOST;
     }
   }
 
-  private void route(Order order, Duration pause, Runnable lost) {
+  private void route(Order order, Duration pause) {
     byte outcome = execute(order);
-    if (outcome == SENT) {
-      return;
-    }
     int cost = cost(order.command());
-    if (outcome == LOST || pause.compareTo(LAST_PAUSE) > 0 || !room.tryAcquire(cost)) {
-      lost.run();
+    if (outcome != TRY_AGAIN || pause.compareTo(LAST_PAUSE) > 0 || !room.tryAcquire(cost)) {
+      end(order, outcome);
       return;
     }
+    Runnable again =
+        () -> {
+          room.release(cost);
+          route(order, pause.multipliedBy(2));
+        };
     var unused =
         forward(order)
             .thenAccept(
                 there -> {
-                  if (there == NOT_MASTER) {
-                    all.after(
-                        pause,
-                        () -> {
-                          room.release(cost);
-                          route(order, pause.multipliedBy(2), lost);
-                        });
-                    return;
-                  }
-                  room.release(cost);
-                  if (there == LOST) {
-                    lost.run();
+                  if (there == TRY_AGAIN) {
+                    all.after(pause, again);
+                  } else {
+                    room.release(cost);
+                    end(order, there);
                   }
                 });
+  }
+
+  /** A switch that cannot be reached loses its ephemeral rules anyway. */
+  private void end(Order order, byte outcome) {
+    if (outcome != SENT && !(order.command() instanceof ClearRules)) {
+      all.lost(order.app());
+    }
   }
 
   private static int cost(SwitchCommand command) {
@@ -99,12 +103,11 @@ final class CommandRouter {
             .flatMap(id -> cluster.partition(id).leadership().leader())
             .filter(id -> !id.equals(cluster.local()));
     if (leader.isEmpty()) {
-      return CompletableFuture.completedFuture(NOT_MASTER);
+      return CompletableFuture.completedFuture(TRY_AGAIN);
     }
     return all.request(leader.get(), order, DEADLINE)
         .thenApply(answer -> answer[0])
         .exceptionally(
-            error ->
-                Throwables.getRootCause(error) instanceof TimeoutException ? LOST : NOT_MASTER);
+            error -> Throwables.getRootCause(error) instanceof TimeoutException ? LOST : TRY_AGAIN);
   }
 }

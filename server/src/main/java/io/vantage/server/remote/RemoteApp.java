@@ -10,8 +10,12 @@ import io.vantage.northbound.Switch;
 import io.vantage.server.remote.RemoteMessage.Lease;
 import io.vantage.server.remote.RemoteMessage.Offer;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Stands in for a remote app among the apps of a replica: takes the packets that the app wants to
@@ -29,6 +33,11 @@ final class RemoteApp implements App {
 
   private final RemoteApps all;
   private final Semaphore room = new Semaphore(ROOM_BYTES);
+
+  /** Commands that have not reached their switches, and of which the app has not been told. */
+  final AtomicLong lost = new AtomicLong();
+
+  private final Set<CompletableFuture<Verdict>> unanswered = ConcurrentHashMap.newKeySet();
   volatile Lease lease;
   volatile AppContext context;
   volatile boolean stopped;
@@ -59,6 +68,20 @@ final class RemoteApp implements App {
   @Override
   public void stop() {
     stopped = true;
+    recall();
+  }
+
+  /** Follows the app to a new subscription. */
+  void renew(Lease next) {
+    if (!next.equals(lease)) {
+      lease = next;
+      recall();
+    }
+  }
+
+  /** A home that hangs would keep packets until their deadline. */
+  private void recall() {
+    unanswered.forEach(each -> each.cancel(false));
   }
 
   private boolean handle(PacketIn packet, Switch from) {
@@ -85,23 +108,25 @@ final class RemoteApp implements App {
 
   private void offer(PacketIn packet, long deadlineNanos) {
     Offer offer = new Offer(name(), packet, Math.max(1, deadlineNanos - System.nanoTime()));
-    all.offer(lease.home(), offer)
-        .whenComplete(
-            (verdict, error) -> {
-              if (error == null) {
-                settle(packet, verdict);
-              } else if (stopped || deadlineNanos - System.nanoTime() < RETRY.toNanos()) {
-                settle(packet, Verdict.LATE);
-              } else {
-                all.after(RETRY, () -> offer(packet, deadlineNanos));
-              }
-            });
+    CompletableFuture<Verdict> answer = all.offer(lease.home(), offer);
+    unanswered.add(answer);
+    answer.whenComplete(
+        (verdict, error) -> {
+          unanswered.remove(answer);
+          if (error == null) {
+            settle(packet, verdict);
+          } else if (stopped || deadlineNanos - System.nanoTime() < RETRY.toNanos()) {
+            settle(packet, Verdict.LATE);
+          } else {
+            all.after(RETRY, () -> offer(packet, deadlineNanos));
+          }
+        });
   }
 
   private void settle(PacketIn packet, Verdict verdict) {
     room.release(cost(packet));
     if (verdict.outcome() == Verdict.Outcome.CLAIMED) {
-      all.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()), () -> {});
+      all.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()));
     } else {
       all.apps.passOn(name(), packet, verdict.outcome() == Verdict.Outcome.LATE);
     }

@@ -12,6 +12,7 @@ import io.vantage.runtime.AppFailedException;
 import io.vantage.runtime.Apps;
 import io.vantage.server.remote.RemoteMessage.Announcement;
 import io.vantage.server.remote.RemoteMessage.Lease;
+import io.vantage.server.remote.RemoteMessage.Loss;
 import io.vantage.server.remote.RemoteMessage.Offer;
 import io.vantage.server.remote.RemoteMessage.Order;
 import java.time.Duration;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  *
  * <p>Subscriptions are not replicated: they end with a connection, and must move while partitions
  * have no leader. Each home announces its own twice a second, and the others forget what they have
- * not heard for two seconds. Of two subscriptions with one name, the newer one ends the older.
+ * not heard for four seconds. Of two subscriptions with one name, the newer one ends the older.
  *
  * <p>Thread-safe; never blocks. One thread changes the subscriptions; it rests while there are
  * none.
@@ -43,7 +44,13 @@ public final class RemoteApps implements AutoCloseable {
   private static final int MAX_APPS = 16;
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration BEAT = Duration.ofMillis(500);
-  private static final Duration LEASE = Duration.ofSeconds(2);
+  private static final Duration LEASE = Duration.ofSeconds(4);
+
+  /** After so long without a majority, the apps are sent to other replicas. */
+  private static final Duration ISOLATION = Duration.ofMillis(1500);
+
+  private static final String ISOLATED = "this replica cannot reach a majority of the cluster";
+  private static final String REPLACED = "another app with the name %s has started";
   private static final byte[] DONE = {};
 
   private record Heard(List<Lease> leases, long nanos) {}
@@ -58,6 +65,7 @@ public final class RemoteApps implements AutoCloseable {
   private final Map<ReplicaId, Heard> heard = new HashMap<>();
   private boolean ticking;
   private long lastBeatNanos;
+  private volatile long lastMajorityNanos;
 
   /**
    * Immediately starts to serve other replicas.
@@ -81,29 +89,39 @@ public final class RemoteApps implements AutoCloseable {
    * Adds a subscription with this replica as its home. Packets may arrive before it completes.
    *
    * @return completes when the replicas that answer know it; fails with {@link
-   *     IllegalArgumentException} if the name is taken or there are too many remote apps
+   *     IllegalArgumentException} if the name is taken or there are too many remote apps, and with
+   *     {@link IllegalStateException} if they are no majority
    */
   public CompletableFuture<Subscriber> subscribe(Subscription wanted, Subscriber.Outlet outlet) {
     return CompletableFuture.supplyAsync(() -> add(wanted, outlet), worker)
-        .thenCompose(added -> announce().thenApply(done -> added));
+        .thenCompose(added -> announce().thenApply(isKnown -> confirm(added, isKnown)));
+  }
+
+  private static Subscriber confirm(Subscriber added, boolean isKnown) {
+    if (!isKnown) {
+      added.close();
+      throw new IllegalStateException(ISOLATED);
+    }
+    return added;
   }
 
   private Subscriber add(Subscription wanted, Subscriber.Outlet outlet) {
     String name = wanted.app();
+    Lease lease = new Lease(wanted, cluster.local());
     RemoteApp before = running.get(name);
     checkArgument(!isTaken.test(name), "%s is the name of a built-in or installed app", name);
     checkArgument(
         before != null || running.size() < MAX_APPS, "%s remote apps run already", MAX_APPS);
-    long generation =
-        Math.max(System.currentTimeMillis(), before == null ? 0 : before.lease.generation() + 1);
-    Subscriber added = new Subscriber(this, new Lease(wanted, cluster.local(), generation), outlet);
+    checkArgument(before == null || Lease.AGE.compare(lease, before.lease) >= 0, REPLACED, name);
+    Subscriber added = new Subscriber(this, lease, outlet);
+    lastMajorityNanos = subscribers.isEmpty() ? System.nanoTime() : lastMajorityNanos;
     Optional.ofNullable(subscribers.put(name, added)).ifPresent(RemoteApps::replaced);
     reconcile();
     return added;
   }
 
   private static void replaced(Subscriber old) {
-    old.outlet.end("another app with the name " + old.lease.app() + " has started");
+    old.outlet.end(REPLACED.formatted(old.lease.app()));
     old.close();
   }
 
@@ -122,12 +140,21 @@ public final class RemoteApps implements AutoCloseable {
     return subscribers.values().stream().map(each -> each.lease).toList();
   }
 
-  private CompletableFuture<Void> announce() {
+  /** Tells the others of the subscriptions here; completes with whether a majority knows them. */
+  private CompletableFuture<Boolean> announce() {
     Announcement own = new Announcement(own());
-    return Async.allOf(
+    List<CompletableFuture<Boolean>> told =
         cluster.others().stream()
-            .map(other -> request(other, own, BEAT).exceptionally(silent -> DONE))
-            .toList());
+            .map(other -> request(other, own, BEAT).handle((done, error) -> error == null))
+            .toList();
+    return Async.allOf(told)
+        .thenApply(
+            done -> {
+              long knowing = 1 + told.stream().filter(CompletableFuture::join).count();
+              boolean isMajority = 2 * knowing > cluster.members().size();
+              lastMajorityNanos = isMajority ? System.nanoTime() : lastMajorityNanos;
+              return isMajority;
+            });
   }
 
   /** Runs a stand-in for the newest subscription of each name, and ends older ones of this home. */
@@ -156,7 +183,7 @@ public final class RemoteApps implements AutoCloseable {
   private void run(Lease lease) {
     RemoteApp app = running.get(lease.app());
     if (app != null && !app.stopped && app.takesAllPackets() == lease.subscription().late()) {
-      app.lease = lease;
+      app.renew(lease);
       return;
     }
     RemoteApp next = new RemoteApp(this, lease);
@@ -173,17 +200,38 @@ public final class RemoteApps implements AutoCloseable {
     subscribers.values().forEach(each -> each.expire(now));
     if (now - lastBeatNanos >= BEAT.toNanos()) {
       lastBeatNanos = now;
-      heard.values().removeIf(each -> now - each.nanos > LEASE.toNanos());
-      subscribers.values().forEach(Subscriber::beat);
-      reconcile();
-      if (!subscribers.isEmpty()) {
-        var unused = announce();
-      }
+      beat(now);
     }
     ticking = !(running.isEmpty() && heard.isEmpty());
     if (ticking) {
       after(TICK, this::tick);
     }
+  }
+
+  private void beat(long nowNanos) {
+    heard.values().removeIf(each -> nowNanos - each.nanos > LEASE.toNanos());
+    reconcile();
+    for (RemoteApp app : running.values()) {
+      long lost = app.lost.getAndSet(0);
+      if (lost > 0) {
+        var unused = request(app.lease.home(), new Loss(app.name(), lost), BEAT);
+      }
+    }
+    if (!subscribers.isEmpty()) {
+      subscribers.values().forEach(Subscriber::beat);
+      var unused = announce().thenAccept(isKnown -> leaveIfIsolated());
+    }
+  }
+
+  private void leaveIfIsolated() {
+    if (System.nanoTime() - lastMajorityNanos > ISOLATION.toNanos()) {
+      subscribers.values().forEach(each -> each.outlet.leave(ISOLATED));
+    }
+  }
+
+  /** Counts a command of an app that has not reached its switch. */
+  void lost(String app) {
+    Optional.ofNullable(running.get(app)).ifPresent(each -> each.lost.incrementAndGet());
   }
 
   /** Runs a task on the one thread, unless this is closed first. */
@@ -218,6 +266,9 @@ public final class RemoteApps implements AutoCloseable {
       return offer(cluster.local(), offer).thenApply(RemoteMessage.CODEC::encode);
     } else if (message instanceof Order order) {
       return CompletableFuture.completedFuture(new byte[] {commands.execute(order)});
+    } else if (message instanceof Loss loss) {
+      Optional.ofNullable(subscribers.get(loss.app())).ifPresent(app -> app.lost(loss.commands()));
+      return CompletableFuture.completedFuture(DONE);
     }
     return CompletableFuture.supplyAsync(
         () -> {

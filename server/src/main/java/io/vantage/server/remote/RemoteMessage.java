@@ -13,14 +13,12 @@ sealed interface RemoteMessage {
       RecordCodec.forMessages(
           RemoteMessage.class, SwitchCommand.class, Verdict.class, Action.class);
 
-  /**
-   * A subscription at its home.
-   *
-   * @param generation of two with the same name, the one with the higher generation counts
-   */
-  record Lease(Subscription subscription, ReplicaId home, long generation) {
+  /** A subscription at its home. Of two with the same name, the newer one counts. */
+  record Lease(Subscription subscription, ReplicaId home) {
     static final Comparator<Lease> AGE =
-        Comparator.comparingLong(Lease::generation).thenComparing(lease -> lease.home.name());
+        Comparator.comparingLong((Lease lease) -> lease.subscription.started())
+            .thenComparingLong(lease -> lease.subscription.attempt())
+            .thenComparing(lease -> lease.home.name());
 
     String app() {
       return subscription.app();
@@ -32,6 +30,9 @@ sealed interface RemoteMessage {
 
   /** From a switch's master to the app's home; the response is a {@link Verdict}. */
   record Offer(String app, PacketIn packet, long patienceNanos) implements RemoteMessage {}
+
+  /** To the app's home: so many of its commands have not reached their switches. */
+  record Loss(String app, long commands) implements RemoteMessage {}
 
   /** From the app's home to a switch's master; fails if the receiver is not the master. */
   record Order(String app, SwitchCommand command) implements RemoteMessage {}

@@ -24,6 +24,9 @@ public final class Subscriber {
 
     /** Closes the connection for a reason that reconnecting would not cure. */
     void end(String reason);
+
+    /** Closes the connection so that the app tries another replica. */
+    void leave(String reason);
   }
 
   private record Pending(CompletableFuture<Verdict> verdict, long deadlineNanos) {}
@@ -34,7 +37,6 @@ public final class Subscriber {
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicLong missed = new AtomicLong();
-  private final AtomicLong lost = new AtomicLong();
 
   /** Whether a deadline has passed since the last answer. Then it gets one packet at a time. */
   private volatile boolean stalled;
@@ -76,7 +78,7 @@ public final class Subscriber {
 
   /** Sends a command to a switch, through its master; the app is warned if it is lost. */
   public void send(SwitchCommand command) {
-    all.commands.send(lease.app(), command, lost::incrementAndGet);
+    all.commands.send(lease.app(), command);
   }
 
   /** Lets the packets go on whose deadline has passed. */
@@ -107,13 +109,13 @@ public final class Subscriber {
           "packets that went on to the next app because this one did not answer within %d ms: %d"
               .formatted(lease.subscription().deadlineMillis(), packets));
     }
-    long commands = lost.getAndSet(0);
-    if (commands > 0) {
-      outlet.warn(
-          "packet-outs and ephemeral rules lost because their switch is not connected, overloaded,"
-              + " or cannot express them: "
-              + commands);
-    }
+  }
+
+  void lost(long commands) {
+    outlet.warn(
+        "packets and ephemeral rules lost because their switch is not connected, is overloaded, or"
+            + " lacks one of their actions: "
+            + commands);
   }
 
   /** Ends the subscription. */

@@ -12,8 +12,16 @@ import java.util.List;
  * @param late whether it comes after the built-in apps that answer only some packets, instead of
  *     before all built-in apps
  * @param deadlineMillis after this time without an answer, a packet goes on to the next app
+ * @param started when the app's process has started, in milliseconds since 1970
+ * @param attempt how often that process has tried to subscribe before
  */
-public record Subscription(String app, List<Filter> filters, boolean late, int deadlineMillis) {
+public record Subscription(
+    String app,
+    List<Filter> filters,
+    boolean late,
+    int deadlineMillis,
+    long started,
+    long attempt) {
   /**
    * A kind of packet-in.
    *

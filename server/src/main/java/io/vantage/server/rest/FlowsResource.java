@@ -235,14 +235,29 @@ record FlowsResource(ApiContext backend) {
       throw Problem.badRequest("timeoutMs", "is allowed only with wait=ADDED");
     }
     List<FlowRule> rules = resolve(device, body.all(), FlowSent::on);
+    List<String> warnings = new ArrayList<>(takenOver(rules));
     List<Receipt> commits = backend.commitAll(NetworkCommands.addFlows(rules));
     if (wait.isPresent()) {
       Duration limit = timeoutMs.map(Duration::ofMillis).orElse(CONFIRMATION);
       List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
       new FlowConfirmation(backend.view(), keys).await(backend.network(), commits, limit);
     }
-    List<String> warnings = backend.warnings(commits, missing -> missing.warnings(rules));
+    warnings.addAll(backend.warnings(commits, missing -> missing.warnings(rules)));
     return answer(device, rules.size(), commits, wait, warnings);
+  }
+
+  /** Returns a warning for each other owner whose rules these replace. */
+  private List<String> takenOver(List<FlowRule> rules) {
+    return rules.stream()
+        .flatMap(
+            rule ->
+                backend.view().flow(rule.key()).stream()
+                    .filter(old -> old.state() != FlowState.PENDING_REMOVE)
+                    .map(old -> old.rule().owner())
+                    .filter(owner -> !owner.equals(rule.owner())))
+        .distinct()
+        .map(owner -> "replaces a rule of " + owner + " with the same table, priority and match")
+        .toList();
   }
 
   /**

@@ -40,7 +40,9 @@ final class PacketMessages {
       @Default("[{}]") @Bounds(max = 16) List<FilterSent> filters,
       @Default("\"early\"") Turn order,
       @Default("1000") @Bounds(min = 1, max = 60_000) int deadlineMs,
-      @Default("true") boolean decode) {
+      @Default("true") boolean decode,
+      Optional<Long> started,
+      @Default("0") long attempt) {
     SubscribeSent {
       if (!app.matches("[a-z][a-z0-9-]*") || List.of("core", "rest").contains(app)) {
         throw new InvalidFieldException(
@@ -54,7 +56,13 @@ final class PacketMessages {
     Subscription subscription() {
       List<Subscription.Filter> all =
           filters.stream().map(each -> new Subscription.Filter(each.devices, each.match)).toList();
-      return new Subscription(app, all, order == Turn.LATE, deadlineMs);
+      return new Subscription(
+          app,
+          all,
+          order == Turn.LATE,
+          deadlineMs,
+          started.orElseGet(System::currentTimeMillis),
+          attempt);
     }
   }
 

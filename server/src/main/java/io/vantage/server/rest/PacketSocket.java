@@ -6,10 +6,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
+import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.websocket.WsContext;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Nearest;
@@ -33,10 +35,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
+import org.eclipse.jetty.websocket.api.StatusCode;
 
 /**
  * The WebSocket of one remote app. The server passes it one message at a time; any thread may send,
@@ -46,7 +52,9 @@ final class PacketSocket implements Subscriber.Outlet {
   private static final String PATH = Operation.PREFIX + "packets";
   private static final String ATTRIBUTE = PacketSocket.class.getName();
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
-  private static final int MAX_UNSENT_BYTES = 8 << 20;
+  private static final int MAX_UNSENT_BYTES = 4 << 20;
+  private static final int MAX_SUBSCRIPTION_BYTES = 64 << 10;
+  private static final int MAX_SOCKETS = 32;
   private static final int LONGEST_QUOTE = 300;
 
   /** Without a subscription, or while heartbeats cannot be written. */
@@ -79,7 +87,7 @@ final class PacketSocket implements Subscriber.Outlet {
   private PacketSocket(ApiContext backend, Session session) {
     this.backend = backend;
     this.session = session;
-    session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
+    session.setMaxTextMessageSize(MAX_SUBSCRIPTION_BYTES);
     session.setIdleTimeout(IDLE);
   }
 
@@ -89,23 +97,33 @@ final class PacketSocket implements Subscriber.Outlet {
         context -> {
           throw new Problem(426, "Upgrade required", "connect with a WebSocket", List.of());
         });
-    routes.wsBeforeUpgrade(PATH, PacketSocket::requireSameOrigin);
+    AtomicInteger open = new AtomicInteger();
+    routes.wsBeforeUpgrade(PATH, context -> admit(context, open.get()));
     routes.ws(
         PATH,
         socket -> {
-          socket.onConnect(ws -> ws.attribute(ATTRIBUTE, new PacketSocket(backend, ws.session)));
+          socket.onConnect(
+              ws -> {
+                open.incrementAndGet();
+                ws.attribute(ATTRIBUTE, new PacketSocket(backend, ws.session));
+              });
           socket.onMessage(ws -> of(ws).read(ws.message()));
-          socket.onBinaryMessage(ws -> of(ws).tell("error", "messages must be text, in JSON"));
+          socket.onBinaryMessage(ws -> of(ws).refuse("messages must be text, in JSON"));
           socket.onError(ws -> {}); // the connection closes next
-          socket.onClose(ws -> of(ws).closed());
+          socket.onClose(
+              ws -> {
+                open.decrementAndGet();
+                of(ws).closed();
+              });
         });
   }
 
-  /** Browsers let every page open WebSockets to every server. */
-  private static void requireSameOrigin(Context context) {
-    String origin = context.header("Origin");
+  private static void admit(Context context, int open) {
+    String origin = context.header("Origin"); // browsers let every page connect to every server
     if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {
       throw new ForbiddenResponse("pages of other origins may not connect");
+    } else if (open >= MAX_SOCKETS) {
+      throw new ServiceUnavailableResponse(MAX_SOCKETS + " WebSockets are open already");
     }
   }
 
@@ -131,7 +149,7 @@ final class PacketSocket implements Subscriber.Outlet {
       JsonNode json = Api.Request.JSON.readTree(text);
       (json.isArray() ? json : List.of(json)).forEach(this::handle);
     } catch (JsonProcessingException e) {
-      tell("error", "the message is not JSON: " + e.getOriginalMessage());
+      refuse("the message is not JSON: " + quote(e.getOriginalMessage()));
     }
   }
 
@@ -158,6 +176,14 @@ final class PacketSocket implements Subscriber.Outlet {
     }
   }
 
+  private void refuse(String why) {
+    if (subscriber.isEmpty()) {
+      end(why);
+    } else {
+      tell("error", why);
+    }
+  }
+
   private static String quote(Object text) {
     return Ascii.truncate(Objects.toString(text), LONGEST_QUOTE, " ...");
   }
@@ -166,11 +192,18 @@ final class PacketSocket implements Subscriber.Outlet {
     subscription = sent.subscription();
     decode = sent.decode();
     var added = backend.apps().remote.subscribe(subscription, this).thenAccept(this::subscribed);
-    ApiContext.await(added, SUBSCRIBING, "this replica is busy");
+    try {
+      added.orTimeout(SUBSCRIBING.toSeconds(), TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      Throwables.throwIfInstanceOf(e.getCause(), IllegalArgumentException.class);
+      leave(Objects.toString(e.getCause().getMessage(), "this replica is busy"));
+      return;
+    }
     send(Map.of("type", "subscribed", "replica", backend.cluster().local()));
   }
 
   private void subscribed(Subscriber now) {
+    session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
     subscriber = Optional.of(now);
     if (closed) { // asked last, so that either this or closed() ends it
       now.close();
@@ -218,6 +251,12 @@ final class PacketSocket implements Subscriber.Outlet {
   public void end(String reason) {
     tell("end", reason);
     session.close(FOR_GOOD, "", Callback.NOOP);
+  }
+
+  @Override
+  public void leave(String reason) {
+    tell("end", reason);
+    session.close(StatusCode.TRY_AGAIN_LATER, "", Callback.NOOP);
   }
 
   private void tell(String type, String message) {

@@ -9,11 +9,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +64,11 @@ class PacketSocketTest {
       return null;
     }
 
+    @Override
+    public void onError(WebSocket from, Throwable error) {
+      closed.complete(1006);
+    }
+
     String ask(String message) throws InterruptedException {
       socket.sendText(message.replace('\'', '"'), true).join();
       return String.valueOf(received.poll(30, TimeUnit.SECONDS));
@@ -79,6 +87,29 @@ class PacketSocketTest {
 
     client.socket.abort();
     await().until(() -> API.send("GET", "/api/v1/apps/listed", "").status() == 404);
+  }
+
+  @Test
+  void shouldNotLetAnEarlierAttemptEndALaterOne() throws Exception {
+    String subscribe = "{'type':'subscribe','app':'moved','started':7,'attempt':%d}";
+    Client later = new Client(API.url());
+    assertThat(later.ask(subscribe.formatted(2))).contains("subscribed");
+    assertThat(new Client(API.url()).ask(subscribe.formatted(1))).contains("another app");
+    assertThat(later.ask("{}")).contains("type: unknown");
+    later.socket.abort();
+  }
+
+  @Test
+  void shouldBoundWhatClientsWithoutASubscriptionCanHold() throws Exception {
+    Client talkative = new Client(API.url());
+    talkative.socket.sendText("x".repeat(70_000), false);
+    assertThat(talkative.closed.get(30, TimeUnit.SECONDS)).isIn(1006, 1009);
+
+    List<Client> idle = new ArrayList<>();
+    assertThatThrownBy(() -> IntStream.range(0, 40).forEach(any -> idle.add(new Client(API.url()))))
+        .hasMessageContaining("Handshake");
+    idle.forEach(each -> each.socket.abort());
+    await().ignoreExceptions().untilAsserted(() -> new Client(API.url()).socket.abort());
   }
 
   @Test
@@ -117,6 +148,7 @@ class PacketSocketTest {
     assertThat(client.ask("{'type':'add-flow','actions':[]}")).contains("device: is missing");
     assertThat(client.ask("{'type':'packet-out','device':'1','actions':[],'data':'AA=='}"))
         .contains("got 1 bytes");
-    assertThat(client.ask("{'type':'clear-flows','device':'1'}")).contains("warning", "lost");
+    assertThat(client.ask("{'type':'add-flow','device':'1','actions':[]}"))
+        .contains("warning", "lost");
   }
 }

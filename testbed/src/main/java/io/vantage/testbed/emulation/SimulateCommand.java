@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.model.ConnectPoint;
@@ -70,7 +69,7 @@ public final class SimulateCommand extends LocalCommand {
                     .execute(request);
           });
     } catch (IOException | RuntimeException e) {
-      return Map.of("error", String.valueOf(Throwables.getRootCause(e).getMessage()));
+      return Map.of("error", String.valueOf(e.getMessage()));
     }
   }
 

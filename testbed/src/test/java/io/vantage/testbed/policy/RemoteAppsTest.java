@@ -153,6 +153,25 @@ class RemoteAppsTest {
         });
   }
 
+  @Test
+  void shouldSendAnAppAwayFromAnIsolatedReplicaAndOfferItsPacketsAgain() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(2));
+          world.deadlineMillis = 60_000;
+          Client cutOff = world.subscribe("a", 0, FIRST, false);
+          world.cluster.network().isolate(world.replica(0).id(), world.cluster.ids().subList(1, 3));
+          world.send(30);
+          assertThat(cutOff.told)
+              .containsExactly("this replica cannot reach a majority of the cluster");
+
+          world.subscribe("a", 1, FIRST, false);
+          world.simulation.sleep(Duration.ofSeconds(1));
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(30));
+        });
+  }
+
   private void run(long seed, Consumer<Network> story) throws Exception {
     try (Simulation simulation = new Simulation(seed)) {
       simulation.run(
@@ -210,6 +229,12 @@ class RemoteAppsTest {
     public void end(String reason) {
       told.add(reason);
     }
+
+    @Override
+    public void leave(String reason) {
+      told.add(reason);
+      subscriber.close();
+    }
   }
 
   private static final class Network {
@@ -220,6 +245,7 @@ class RemoteAppsTest {
     private final List<DatapathSwitch> switches = new ArrayList<>();
     private final List<Departure> departures = new ArrayList<>();
     private int injected;
+    private int deadlineMillis = 1000;
 
     Network(Simulation simulation, Path directory) {
       this.simulation = simulation;
@@ -279,7 +305,7 @@ class RemoteAppsTest {
     Client subscribe(String name, int home, int port, boolean late) {
       Client client = new Client(replica(home).switchLoop(), port);
       var all = List.of(new Subscription.Filter(List.of(), Match.ANY));
-      var wanted = new Subscription(name, all, late, 1000);
+      var wanted = new Subscription(name, all, late, deadlineMillis, simulation.now(), 0);
       var apps = replica(home).controller().remoteApps();
       at(home, () -> apps.subscribe(wanted, client).thenAccept(now -> client.subscriber = now));
       return client;
