@@ -63,12 +63,14 @@ public class ApiClient {
   private List<String> urls() {
     if (urls.isEmpty()) {
       urls =
-          url.map(text -> text.replaceAll("/+$", ""))
-              .map(text -> text.matches("https?://.*") ? text : "http://" + text)
-              .map(List::of)
-              .orElseGet(() -> readyFirst(RunningReplica.urls()));
+          url.map(ApiClient::base).map(List::of).orElseGet(() -> readyFirst(RunningReplica.urls()));
     }
     return urls;
+  }
+
+  /** Returns the URL that a user means, who may omit its scheme. */
+  static String base(String url) {
+    return (url.matches("https?://.*") ? url : "http://" + url).replaceAll("/+$", "");
   }
 
   /** Puts the first replica that is ready in front: one that has just started knows little yet. */
@@ -208,7 +210,7 @@ public class ApiClient {
     throw new CliException(ExitCode.UNREACHABLE, "no replica answers at " + where);
   }
 
-  private static HttpURLConnection connection(String url, Duration silence) throws IOException {
+  static HttpURLConnection connection(String url, Duration silence) throws IOException {
     HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     connection.setConnectTimeout(CONNECT_MILLIS);
     connection.setReadTimeout((int) silence.toMillis());

@@ -44,6 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "",
       "'vantage COMMAND --help' explains a command. 'vantage build' rebuilds what has changed, as"
           + " other commands do when necessary. 'vantage test' runs all tests of the project."
+          + " 'vantage package' makes a .deb and a tar archive. These three need the sources."
     })
 public final class Main implements Runnable {
   /** Commands by name: classes, or classes with a method of that name. */
@@ -66,6 +67,7 @@ public final class Main implements Runnable {
           .put("trace", TraceCommand.class)
           .put("events", EventsCommand.class)
           .put("doctor", Main.class)
+          .put("support", SupportCommand.class)
           .put("completion", Main.class)
           .buildOrThrow();
 
