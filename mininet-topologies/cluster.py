@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
 import os
@@ -92,7 +93,7 @@ class VantageCluster(Replicas):
     """`--controller vantage[,N][,at=PLACES][,apps=a+b][,dir=D]`: starts N replicas with the network, and stops them.
 
     With `at` (places joined by +, or auto), messages between replicas, and between switches and replicas, are
-    delayed by the distances of the network.
+    delayed by the distances of the network. Without arguments, it uses Vantage if that runs on this machine already.
     """
 
     network = "internet2"
@@ -101,7 +102,7 @@ class VantageCluster(Replicas):
     def __init__(
         self,
         name: str,
-        replicas: int = 3,
+        replicas: int | None = None,
         *extra: Any,
         at: str = "",
         apps: str = "",
@@ -115,6 +116,9 @@ class VantageCluster(Replicas):
                 f"--controller vantage: unknown argument {', '.join(words)};"
                 " known: N (number of replicas), at=auto or at=PLACE+PLACE+..., apps=a+b, dir=DIRECTORY"
             )
+        running = _running_replicas() if replicas is None and not (at or apps or dir) else []
+        self.is_borrowed = bool(running)
+        replicas = 3 if replicas is None else replicas
         if isinstance(replicas, bool) or not isinstance(replicas, int) or not 1 <= replicas <= MAX_REPLICAS:
             raise ClusterError(f"--controller vantage: replicas must be from 1 to {MAX_REPLICAS}, got {replicas!r}")
         self.apps = [a for a in str(apps).split("+") if a]
@@ -127,12 +131,16 @@ class VantageCluster(Replicas):
         self.launcher = os.environ.get("VANTAGE_LAUNCHER") or str(LAUNCHER)
         self.directory = os.path.abspath(os.path.expanduser(str(dir))) if dir else ""
         addresses = [Replica(f"r{i}", f"127.0.0.{i}") for i in range(1, replicas + 1)]
-        for replica in addresses:
-            _require_free(replica)
-        super().__init__(name, addresses, inNamespace=inNamespace)
+        if not running:
+            for replica in addresses:
+                _require_free(replica)
+        super().__init__(name, running or addresses, inNamespace=inNamespace)
 
     def start(self) -> None:
         """Starts the replicas and returns when all are ready; raises ClusterError otherwise."""
+        if self.is_borrowed:
+            info(f"\n*** Using the Vantage that already runs on {self.ip}, with its apps and rules; it will stay\n")
+            return
         if not os.access(self.launcher, os.X_OK):
             raise ClusterError(f"the launcher {self.launcher} is missing or not executable")
         temporary = not self.directory
@@ -239,8 +247,12 @@ def await_network(ip: str, switches: int, links: int) -> str | None:
 
 
 def _list(ip: str, kind: str) -> list[dict[str, Any]]:
-    with _DIRECTLY.open(f"http://{ip}:{API_PORT}/api/v1/{kind}", timeout=5) as answer:
-        return json.load(answer)[kind]
+    return _field(ip, kind, kind)
+
+
+def _field(ip: str, path: str, name: str) -> Any:
+    with _DIRECTLY.open(f"http://{ip}:{API_PORT}/api/v1/{path}", timeout=5) as answer:
+        return json.load(answer)[name]
 
 
 def _is_free(ip: str, port: int) -> bool:
@@ -251,10 +263,22 @@ def _is_free(ip: str, port: int) -> bool:
     return False
 
 
+def _running_replicas() -> list[Replica]:
+    """Returns the replicas on this machine: of the service, of `vantage run`, or of a cluster."""
+    found: dict[int, Replica] = {}
+    for i in range(1, MAX_REPLICAS + 1):
+        replica = Replica(f"r{i}", f"127.0.0.{i}")
+        with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
+            if not _is_free(replica.ip, replica.port):
+                found.setdefault(_field(replica.ip, "cluster", "process"), replica)  # One may listen everywhere.
+    return list(found.values())
+
+
 def _require_free(replica: Replica) -> None:
     if _is_free(replica.ip, replica.port):
         return
     raise ClusterError(
-        f"something listens on {replica.ip}:{replica.port} already: if it is Vantage, use it with '--controller remote',"
-        " or stop it: 'vantage run' with Ctrl-C, a cluster with 'vantage cluster stop'"
+        f"something listens on {replica.ip}:{replica.port} already: if it is Vantage, use it with a plain"
+        " '--controller vantage', or stop it: the service with 'sudo systemctl stop vantage', 'vantage run' with Ctrl-C,"
+        " a cluster with 'vantage cluster stop'"
     )

@@ -45,7 +45,11 @@ public final class PortUserFinder {
       throw new CliException(ExitCode.USAGE, option + " must be a port from 0 to 65535", e);
     } catch (IOException e) {
       requireOurs(address);
-      String holder = processAt(address, port).map(PortUserFinder::text).orElse(unknown(port));
+      String holder =
+          processAt(address, port)
+              .or(() -> serviceAt(address))
+              .map(PortUserFinder::text)
+              .orElse(unknown(port));
       String choice = option.isEmpty() ? "" : "; or choose another port with " + option;
       throw CliException.failed(
           "%s:%d cannot be used (%s). %s%s", address, port, e.getMessage(), holder, choice);
@@ -87,6 +91,26 @@ public final class PortUserFinder {
     }
   }
 
+  /** Asks the replica at this address, since only root sees the sockets of other users. */
+  private static Optional<ProcessHandle> serviceAt(String address) {
+    String host = EVERYWHERE.contains(address) ? "127.0.0.1" : address;
+    return RunningReplica.at(List.of("http://" + host + ":" + LocalReplica.HTTP_PORT)).stream()
+        .filter(replica -> stopOfService(replica.process()).isPresent())
+        .findFirst()
+        .flatMap(replica -> ProcessHandle.of(replica.process()));
+  }
+
+  /** Returns the command that stops a process if it is the service, which a kill only restarts. */
+  static Optional<String> stopOfService(long pid) {
+    try {
+      return Optional.of(Files.readString(Path.of("/proc", Long.toString(pid), "cgroup")))
+          .filter(groups -> groups.contains("/vantage.service\n"))
+          .map(groups -> "'" + asRoot("systemctl stop vantage") + "'");
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Compares addresses, because replicas on one machine use the same port at different ones. */
   private static boolean isAt(String address, String listening) {
     Matcher local = LOCAL.matcher(listening);
@@ -109,6 +133,10 @@ public final class PortUserFinder {
   private static String text(ProcessHandle process) {
     String command = command(process);
     long pid = process.pid();
+    Optional<String> stop = stopOfService(pid);
+    if (stop.isPresent()) {
+      return "Used by the Vantage service: use that, or stop it with " + stop.get();
+    }
     if (command.contains(Main.class.getName() + " run")) {
       return "Used by another 'vantage run': stop it with Ctrl-C or 'kill %d'".formatted(pid);
     }

@@ -86,9 +86,12 @@ public record RunningReplica(String id, String url, long process, Path data, Jso
   /** Returns the error for a command that would stop this replica but did not start it. */
   CliException notOurs() {
     return CliException.failed(
-        "%s (data in %s) was not started by 'vantage cluster'; stop it where it was started, or with"
-            + " 'kill %d'",
-        id, data, process);
+        "%s (data in %s) was not started by 'vantage cluster'; stop it %s",
+        id,
+        data,
+        PortUserFinder.stopOfService(process)
+            .map(stop -> "with " + stop)
+            .orElse("where it was started, or with 'kill %d'".formatted(process)));
   }
 
   /** Fails if there are replicas of another cluster, which would lose its switches to a new one. */
@@ -103,7 +106,9 @@ public record RunningReplica(String id, String url, long process, Path data, Jso
     String how = "'vantage cluster stop'";
     for (RunningReplica each : others) {
       if (each.cluster().isEmpty()) {
-        how = "Ctrl-C where it was started, or 'kill %d'".formatted(each.process());
+        how =
+            PortUserFinder.stopOfService(each.process())
+                .orElse("Ctrl-C where it was started, or 'kill %d'".formatted(each.process()));
       }
       Path place = each.cluster().map(LocalCluster::directory).orElse(each.data());
       names.computeIfAbsent(place, directory -> new ArrayList<>()).add(each.id());
