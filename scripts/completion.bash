@@ -183,6 +183,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} trace" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} events" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} doctor" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} support" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} completion" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} demo" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} docs" ];    then _picocli_vantage; return $?; fi
@@ -261,101 +262,103 @@ function _complete_vantage() {
   local cmds26=(trace)
   local cmds27=(events)
   local cmds28=(doctor)
-  local cmds29=(completion)
-  local cmds30=(demo)
-  local cmds31=(docs)
-  local cmds32=(bench)
-  local cmds33=(evaluate)
-  local cmds34=(experiment)
-  local cmds35=(hunt)
-  local cmds36=(places)
-  local cmds37=(wan)
-  local cmds38=(help)
-  local cmds39=(cluster start)
-  local cmds40=(cluster stop)
-  local cmds41=(cluster status)
-  local cmds42=(cluster kill)
-  local cmds43=(cluster restart)
-  local cmds44=(replica drain)
-  local cmds45=(replica undrain)
-  local cmds46=(leader transfer)
-  local cmds47=(seer explain)
-  local cmds48=(seer status)
-  local cmds49=(seer strategy)
-  local cmds50=(device forget)
-  local cmds51=(device move)
-  local cmds52=(flow add)
-  local cmds53=(flow remove)
-  local cmds54=(intent add)
-  local cmds55=(intent remove)
-  local cmds56=(intent show)
-  local cmds57=(app new)
-  local cmds58=(app install)
-  local cmds59=(app remove)
-  local cmds60=(app settings)
-  local cmds61=(app start)
-  local cmds62=(app stop)
-  local cmds63=(policy test)
-  local cmds64=(bench packet-in)
-  local cmds65=(bench failover)
-  local cmds66=(bench tasks)
-  local cmds67=(bench placement)
-  local cmds68=(bench relay)
-  local cmds69=(experiment run)
-  local cmds70=(wan run)
-  local cmds71=(wan bandwidth)
-  local cmds72=(wan cut)
-  local cmds73=(wan delay)
-  local cmds74=(wan heal)
-  local cmds75=(wan status)
+  local cmds29=(support)
+  local cmds30=(completion)
+  local cmds31=(demo)
+  local cmds32=(docs)
+  local cmds33=(bench)
+  local cmds34=(evaluate)
+  local cmds35=(experiment)
+  local cmds36=(hunt)
+  local cmds37=(places)
+  local cmds38=(wan)
+  local cmds39=(help)
+  local cmds40=(cluster start)
+  local cmds41=(cluster stop)
+  local cmds42=(cluster status)
+  local cmds43=(cluster kill)
+  local cmds44=(cluster restart)
+  local cmds45=(replica drain)
+  local cmds46=(replica undrain)
+  local cmds47=(leader transfer)
+  local cmds48=(seer explain)
+  local cmds49=(seer status)
+  local cmds50=(seer strategy)
+  local cmds51=(device forget)
+  local cmds52=(device move)
+  local cmds53=(flow add)
+  local cmds54=(flow remove)
+  local cmds55=(intent add)
+  local cmds56=(intent remove)
+  local cmds57=(intent show)
+  local cmds58=(app new)
+  local cmds59=(app install)
+  local cmds60=(app remove)
+  local cmds61=(app settings)
+  local cmds62=(app start)
+  local cmds63=(app stop)
+  local cmds64=(policy test)
+  local cmds65=(bench packet-in)
+  local cmds66=(bench failover)
+  local cmds67=(bench tasks)
+  local cmds68=(bench placement)
+  local cmds69=(bench relay)
+  local cmds70=(experiment run)
+  local cmds71=(wan run)
+  local cmds72=(wan bandwidth)
+  local cmds73=(wan cut)
+  local cmds74=(wan delay)
+  local cmds75=(wan heal)
+  local cmds76=(wan status)
 
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_support; return $?; fi
   if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_doctor; return $?; fi
   if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_events; return $?; fi
   if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_trace; return $?; fi
@@ -395,7 +398,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app policy counters trace events doctor completion demo docs bench evaluate experiment hunt places wan help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1242,6 +1245,42 @@ function _picocli_vantage_doctor() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `support` subcommand.
+function _picocli_vantage_support() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--out' '--url' '--config'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--out')
+      return
+      ;;
+    '--url')
+      return
+      ;;
+    '--config')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `completion` subcommand.
 function _picocli_vantage_completion() {
   # Get completion data
@@ -1301,12 +1340,15 @@ function _picocli_vantage_docs() {
 
   local commands=""
   local flag_opts="'--renew' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--out'"
+  local arg_opts="'--out' '--man'"
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
     '--out')
+      return
+      ;;
+    '--man')
       return
       ;;
   esac
@@ -1541,7 +1583,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app policy counters trace events doctor completion demo docs bench evaluate experiment hunt places wan"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 

@@ -24,6 +24,9 @@ HOME = Path(__file__).resolve().parent.parent
 NETWORK = "sudo mn --custom mininet-topologies/vantage.py --topo ring,4 --mac --controller vantage,3"
 """What runs beside a page unless it says otherwise; the quick start has the same."""
 
+INSTALLING = "install.md"
+"""Typed only where this script lies beside the packages instead of the sources."""
+
 BLOCK = re.compile(r"^```(\w*) ?(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 COMMAND_AND_WORDS = re.compile(r"(\./)?vantage .*")
 """A line of a block without a mark; three spaces end the command, and its explanation begins."""
@@ -229,6 +232,7 @@ def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
     """Types a page; PageError at the first command that fails."""
     shell = Shell(folder)
     prompt = terminal
+    started = time.monotonic()
     try:
         for block in blocks(page):
             if block.how == "terminal":
@@ -244,6 +248,8 @@ def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
                 if not terminal.text:
                     terminal.open(Block("scripts/run_pages.py", "terminal", NETWORK))
                 (prompt.type if block.how == "mininet" else shell.run)(block)
+            if page.name == INSTALLING and block.how != "checked":  # It promises five minutes.
+                report(started, f"after: {block.text.splitlines()[0]}")
     finally:
         shell.close()
         if terminal.second:
@@ -254,6 +260,9 @@ def run(pages: list[Path]) -> list[str]:
     """Types pages, and returns what went wrong. Ends tidily at SIGTERM too."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     failures = []
+    if (HOME / "pom.xml").exists() and any(page.name == INSTALLING for page in pages):
+        print(f"{INSTALLING} would change this machine; test_packages_live.py types it in a container", file=sys.stderr)
+        pages = [page for page in pages if page.name != INSTALLING]
     with tempfile.TemporaryDirectory(prefix="pages-") as name:
         folder = Path(name)
         for entry in HOME.iterdir():  # What pages make is to be gone afterwards.
@@ -267,7 +276,7 @@ def run(pages: list[Path]) -> list[str]:
                 except BaseException as error:
                     if needs_machine(page):  # It did not come to the end, where it stops its replicas.
                         terminal.close()
-                        stop = [HOME / "vantage", "cluster", "stop"]
+                        stop = ["sh", "-c", "vantage cluster stop"]
                         subprocess.run(stop, env=environment(folder), check=False, timeout=DEADLINE_SECONDS)
                     if not isinstance(error, PageError):
                         raise

@@ -15,10 +15,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from harness import MODULE, eventually
+from harness import LAUNCHER, MODULE, eventually
 
-HOME = MODULE.parent
-DEPLOY = HOME / "docs" / "deploy"
+DEPLOY = MODULE.parent / "docs" / "deploy"
 REQUEST_SECONDS = 2
 DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -31,42 +30,13 @@ def run(command: str) -> str:
     return done.stdout
 
 
-class Installation:
-    """Links the files that the container file copies into a directory, which takes no space."""
-
-    def __init__(self, root: Path) -> None:
-        self.root = root
-        lines = [line.split(" ", 1) for line in (DEPLOY / "Containerfile").read_text(encoding="utf-8").splitlines()]
-        values = {word: rest for word, *rest in lines if word in ("ENTRYPOINT", "CMD")}
-        self.launcher = f"{root}{json.loads(values['ENTRYPOINT'][0])[0]}"
-        self.command = json.loads(values["CMD"][0])
-        for source, target in (line[1].split() for line in lines if line[0] == "COPY"):
-            self._copy(source, Path(f"{root}{target}"), into=target.endswith("/"))
-        archive = Path(self.launcher).parent / "target" / "vantage.jsa"
-        archive.parent.mkdir()
-        archive.symlink_to(HOME / "target" / "vantage.jsa")  # Replicas start in half the time, where there is one.
-
-    @staticmethod
-    def _copy(source: str, target: Path, into: bool) -> None:
-        found = list(HOME.glob(source))
-        assert found, f"{source} is not there: is the project built?"
-        for file in found:
-            place = target / file.name if into else target
-            place.parent.mkdir(parents=True, exist_ok=True)
-            if file.name == "vantage":
-                shutil.copy(file, place)  # The launcher finds the rest relative to itself.
-            else:
-                place.symlink_to(file)
-
-
 class Machine:
     """A replica in a network namespace; `directory` is its disk, with the file written by `vantage init`."""
 
-    def __init__(self, installation: Installation, name: str, address: str, directory: Path) -> None:
+    def __init__(self, name: str, address: str, directory: Path) -> None:
         self.name = name
         self.address = address
         self.directory = directory
-        self.installation = installation
         self.process: subprocess.Popen[bytes] | None = None
         self.namespace = f"vantage-{name}"
         if Path("/run/netns", self.namespace).exists():
@@ -80,10 +50,9 @@ class Machine:
     def start(self) -> None:
         """Starts the replica, which ends with this process at the latest."""
         config = self.directory / "vantage.conf"
-        words = [str(config) if word.startswith("/etc/") else word for word in self.installation.command]
         with open(self.directory / "log", "ab") as log:
             self.process = subprocess.Popen(
-                ["ip", "netns", "exec", self.namespace, self.installation.launcher, *words]
+                ["ip", "netns", "exec", self.namespace, LAUNCHER, "node", "--config", str(config)]
                 + ["--until-end-of", str(os.getpid())],
                 env={**os.environ, "VANTAGE_OPTS": os.environ.get("VANTAGE_OPTS", "") + " -Xmx512m"},
                 stdin=subprocess.DEVNULL,

@@ -11,8 +11,8 @@ import textwrap
 import unittest
 from pathlib import Path
 
-from harness import eventually
-from machines import DEPLOY, Installation, Machine, Updates, run
+from harness import LAUNCHER, eventually
+from machines import DEPLOY, Machine, Updates, run
 from namespaces import own_network
 
 
@@ -21,7 +21,6 @@ class SeveralMachinesTest(unittest.TestCase):
 
     def setUp(self) -> None:
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.installation = Installation(self.directory / "installation")
 
     def start_machines(self) -> list[Machine]:
         """Writes the configuration, copies each file to its machine, and starts all replicas."""
@@ -31,13 +30,13 @@ class SeveralMachinesTest(unittest.TestCase):
         run("ip link set bridge up")
         addresses = {f"r{number}": f"10.77.0.{number}" for number in (1, 2, 3)}
         members = " ".join(f"{name}={address}" for name, address in addresses.items())
-        run(f"{self.installation.launcher} init {members} --dir {self.directory} --data data --remote-api")
+        run(f"{LAUNCHER} init {members} --dir {self.directory} --data data --remote-api")
         machines = []
         for name, address in addresses.items():
             disk = self.directory / name
             disk.mkdir()
             (self.directory / f"{name}.conf").rename(disk / "vantage.conf")
-            machines.append(Machine(self.installation, name, address, disk))
+            machines.append(Machine(name, address, disk))
             self.addCleanup(machines[-1].close)
         for machine in machines:
             machine.start()
@@ -82,5 +81,5 @@ class SeveralMachinesTest(unittest.TestCase):
         assert found
         config = self.directory / "vantage.conf"
         config.write_text(textwrap.dedent(found[1]), encoding="utf-8")
-        command = [self.installation.launcher, "node", "--check", "--config", str(config)]
+        command = [LAUNCHER, "node", "--check", "--config", str(config)]
         subprocess.run(command, env={**os.environ, "HOSTNAME": "vantage-1"}, check=True, timeout=60)

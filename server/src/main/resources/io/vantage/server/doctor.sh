@@ -96,7 +96,8 @@ how_to_stop() {
 switches() {
   program 'Open vSwitch' limited openvswitch-switch ovs-vsctl -V
   command -v ovs-vsctl >/dev/null || return
-  local version
+  local version ours='--custom mininet-topologies/vantage.py'
+  [ -d /usr/share/vantage ] && ours='--controller vantage' # the Debian package
   if version=$(ovs-vsctl --timeout=2 get Open_vSwitch . ovs_version 2>/dev/null); then
     finding ovs-vswitchd good "running, ${version//\"/}"
   else
@@ -108,7 +109,7 @@ switches() {
     finding datapath limited 'kernel module not loaded' "${sudo}modprobe openvswitch"
   else
     finding datapath limited 'no kernel module' \
-      "Mininet's own switches never connect; use mn --custom mininet-topologies/vantage.py (scripts: docs/mininet.md)"
+      "Mininet's own switches never connect; use mn $ours (scripts: docs/mininet.md)"
     program ethtool limited ethtool ethtool --version # for TCP on the userspace datapath
   fi
 }

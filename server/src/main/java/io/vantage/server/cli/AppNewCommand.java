@@ -89,8 +89,30 @@ final class AppNewCommand extends LocalCommand {
         "@PACKAGE@", javaPackage,
         "@API@", String.valueOf(App.API),
         "@VERSION@", Version.of("version"),
+        "@REPOSITORY@", repository(),
         "@JUNIT@", Version.of("junit"),
         "@ASSERTJ@", Version.of("assertj"));
+  }
+
+  /** Names the Maven repository of an installation; the sources publish to the local one. */
+  private static String repository() {
+    Path shipped = Path.of(System.getProperty("vantage.home", ""), "repository");
+    if (!Files.isDirectory(shipped)) {
+      return "";
+    }
+    return """
+
+             <repositories>
+               <!-- Comes with the installation of Vantage. -->
+               <repository>
+                 <id>vantage</id>
+                 <url>%s</url>
+                 <releases><checksumPolicy>ignore</checksumPolicy></releases>
+                 <snapshots><checksumPolicy>ignore</checksumPolicy></snapshots>
+               </repository>
+             </repositories>
+           """
+        .formatted(shipped.toUri().toASCIIString().replace("&", "&amp;"));
   }
 
   private static void write(String template, Path file, Map<String, String> values)

@@ -94,6 +94,7 @@ final class InitCommand extends LocalCommand {
               """
               next: copy each file to its machine as /etc/vantage/vantage.conf, and run there
                     vantage node --config /etc/vantage/vantage.conf
+                    (or, with the Debian package: sudo systemctl enable --now vantage)
               The cluster works as long as %d of %d replicas run. See docs/several-machines.md
               """,
               members.size() / 2 + 1, members.size());

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     })
 final class RunCommand extends LocalCommand {
   private static final String THIS_MACHINE = "127.0.0.1";
-  private static final String MININET = "mininet-topologies/vantage.py";
+  private static final String DEBIAN_HOME = "/usr/share/vantage";
 
   @Option(
       names = "--apps",
@@ -142,24 +142,21 @@ final class RunCommand extends LocalCommand {
             page);
   }
 
-  /** Returns commands that connect a network; an installation has no scripts for Mininet. */
+  /** Returns commands that connect a network. */
   private String next(int openflow, String page) {
-    Path home = Path.of(System.getProperty("vantage.home", ""));
+    String home = System.getProperty("vantage.home", "");
     String devices = "vantage devices" + (http == LocalReplica.HTTP_PORT ? "" : " --url " + page);
-    if (!Files.exists(home.resolve(MININET))) {
-      String address = bind.equals("0.0.0.0") ? THIS_MACHINE : bind;
-      return PortUserFinder.asRoot(
-              "ovs-vsctl set-controller br0 tcp:%s:%d\n".formatted(address, openflow))
-          + devices;
-    }
     String controller =
         openflow == LocalReplica.OPENFLOW_PORT ? "remote" : "remote,port=" + openflow;
+    String mn =
+        PortUserFinder.asRoot("mn %s --controller " + controller + " --topo linear,3 --mac");
+    if (home.equals(DEBIAN_HOME)) {
+      return mn.formatted("--switch vantage") + "\n" + devices;
+    }
     return "cd %s\n%s\n./%s"
         .formatted(
-            home.toString().matches("[\\w./-]+") ? home : "'" + home + "'",
-            PortUserFinder.asRoot(
-                "mn --custom %s --controller %s --topo linear,3 --mac"
-                    .formatted(MININET, controller)),
+            home.matches("[\\w./-]+") ? home : "'" + home + "'",
+            mn.formatted("--custom mininet-topologies/vantage.py"),
             devices);
   }
 

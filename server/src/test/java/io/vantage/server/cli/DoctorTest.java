@@ -82,7 +82,7 @@ class DoctorTest {
       assertThat(datapath.path("state").asText()).isEqualTo("good");
     } else {
       assertThat(datapath.path("remedy").asText())
-          .containsAnyOf("mininet-topologies/vantage.py", "modprobe openvswitch");
+          .containsAnyOf("mininet-topologies/vantage.py", "--controller vantage", "modprobe openvswitch");
     }
   }
 }

@@ -37,6 +37,12 @@ public final class DocsCommand extends LocalCommand {
       description = "First rewrites the files of the repository that are generated from the code.")
   private boolean renew;
 
+  @Option(
+      names = "--man",
+      paramLabel = "DIR",
+      description = "Also writes man pages to this folder.")
+  private Optional<Path> man = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     CommandLine vantage = Main.commandLine();
@@ -56,6 +62,9 @@ public final class DocsCommand extends LocalCommand {
       } else if (!Files.exists(file) || !Files.readString(file).equals(text)) {
         problems.add(name + " is out of date; run 'vantage docs --renew'");
       }
+    }
+    if (man.isPresent()) {
+      ManPage.writeAll(vantage, man.get());
     }
     Path docs = HOME.resolve("docs");
     Path folder = out.orElse(HOME.resolve("target/docs")).toAbsolutePath();

@@ -77,6 +77,7 @@ class LauncherTest {
     "help run, Usage: vantage run ",
     "cluster start --help, Usage: vantage cluster start ",
     "--version, vantage 0.",
+    "package --help, Usage: vantage package ",
     "completion, #!/usr/bin/env bash",
   })
   void shouldAnswerWithoutABuild(String words, String answer) throws IOException {
@@ -93,8 +94,6 @@ class LauncherTest {
   @ValueSource(booleans = {true, false})
   void shouldUseTheRecentJavaOfJavaHome(boolean besideAnOldDefault) throws IOException {
     Files.delete(clone.resolve("pom.xml")); // an installation, which has nothing to build
-    Files.createDirectories(clone.resolve("testbed/target/lib"));
-    Files.createFile(clone.resolve("testbed/target/testbed-0.1.0-SNAPSHOT.jar"));
     if (besideAnOldDefault) {
       Path old = java("old", "1.8.0_402");
       Files.createSymbolicLink(programs.resolve("java"), old.resolve("bin/java"));
