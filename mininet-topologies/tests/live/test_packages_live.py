@@ -113,6 +113,7 @@ class PackagesTest(unittest.TestCase):
         self.sh("systemctl stop vantage; mv /opt/vantage '/home/student/my tools'")
 
         vantage = "env VANTAGE_OPTS=-XX:TieredStopAtLevel=1 '/home/student/my tools/vantage'"
+        self.sh(f"{vantage} warm-up; test -s /home/student/*/target/vantage.jsa")
         self.assertIn("needs the sources", self.sh(f"{vantage} test", code=1))
         self.sh(f"{STUDENT} {vantage} run >/tmp/run 2>&1 & " + until("grep ^ready /tmp/run"))
         self.sh("kill $(pgrep -u student java); " + until("! pgrep -u student java"))
