@@ -149,8 +149,9 @@ class PackagesTest(unittest.TestCase):
     def check_support(self) -> None:
         """It finds the service's files by itself, or says why it cannot."""
         self.assertIn("/var/log/vantage: no permission", self.sh(f"{STUDENT} vantage support --out /tmp/few.zip"))
-        packed = self.sh("vantage support --out /tmp/all.zip; python3 -m zipfile -l /tmp/all.zip")
-        for name in ("/etc/vantage/vantage.conf", "/var/log/vantage/r1.log", "/r1/flows.json", "/journal.txt"):
+        self.sh("touch /home/student/.vantage/logs/own.log; SUDO_USER=student vantage support --out /tmp/all.zip")
+        packed = self.sh(f"{STUDENT} python3 -m zipfile -l /tmp/all.zip")
+        for name in ("/etc/vantage/vantage.conf", "/var/log/vantage/r1.log", "/own.log", "/flows.json", "/journal.txt"):
             self.assertIn(name, packed)
 
     def check_upgrade(self) -> None:

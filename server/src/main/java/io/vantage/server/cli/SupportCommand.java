@@ -34,6 +34,9 @@ import picocli.CommandLine.Option;
 final class SupportCommand extends LocalCommand {
   private static final Path SERVICE = Path.of("/etc/vantage/vantage.conf");
   private static final Pattern CONFIG = Pattern.compile(" node .*--config[ =](/\\S+)");
+  private static final Optional<String> SUDO_USER =
+      Optional.ofNullable(System.getenv("SUDO_USER"))
+          .filter(user -> System.getProperty("user.name").equals("root"));
 
   @Option(
       names = "--out",
@@ -85,11 +88,19 @@ final class SupportCommand extends LocalCommand {
   private static void create(Path file) throws IOException {
     var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     Files.createFile(file, mode);
-    String user = System.getenv("SUDO_USER");
-    if (user != null && System.getProperty("user.name").equals("root")) {
+    if (SUDO_USER.isPresent()) {
       var users = file.getFileSystem().getUserPrincipalLookupService();
-      Files.setOwner(file, users.lookupPrincipalByName(user));
+      Files.setOwner(file, users.lookupPrincipalByName(SUDO_USER.get()));
     }
+  }
+
+  /** Returns the home directory of a local user. */
+  private static Optional<Path> homeOf(String user) throws IOException {
+    return Files.readAllLines(Path.of("/etc/passwd")).stream()
+        .map(line -> line.split(":", -1))
+        .filter(fields -> fields.length > 5 && fields[0].equals(user))
+        .map(fields -> Path.of(fields[5]))
+        .findFirst();
   }
 
   private SupportArchive collect() throws IOException, InterruptedException {
@@ -111,6 +122,9 @@ final class SupportCommand extends LocalCommand {
     replicas.forEach(archive::addState);
     configurations().forEach(archive::addConfiguration);
     LocalCluster.logs().ifPresent(archive::addLogs);
+    if (SUDO_USER.isPresent()) { // who may have typed 'vantage run' without sudo
+      homeOf(SUDO_USER.get()).ifPresent(home -> archive.addLogs(home.resolve(".vantage/logs")));
+    }
     return archive;
   }
 

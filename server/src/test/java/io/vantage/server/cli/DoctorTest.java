@@ -82,7 +82,8 @@ class DoctorTest {
       assertThat(datapath.path("state").asText()).isEqualTo("good");
     } else {
       assertThat(datapath.path("remedy").asText())
-          .containsAnyOf("mininet-topologies/vantage.py", "--controller vantage", "modprobe openvswitch");
+          .containsAnyOf(
+              "mininet-topologies/vantage.py", "--controller vantage", "modprobe openvswitch");
     }
   }
 }
