@@ -1,4 +1,5 @@
 package io.vantage.server.remote;
+import java.util.Collections;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -88,10 +89,7 @@ public final class RemoteApps implements AutoCloseable {
   /**
    * Adds a subscription with this replica as its home. Packets may arrive before it completes.
    *
-   * @return completes when the replicas that answer know it; fails with {@link
-   *     IllegalArgumentException} if the name is taken or there are too many remote apps, and with
-   *     {@link IllegalStateException} if they are no majority
-   */
+   * @return completes when a majority of the replicas knows it; fails with {@link IllegalStateException} if none answers, and with {@link IllegalArgumentException} if the name is taken or there are too many remote apps */
   public CompletableFuture<Subscriber> subscribe(Subscription wanted, Subscriber.Outlet outlet) {
     return CompletableFuture.supplyAsync(() -> add(wanted, outlet), worker)
         .thenCompose(added -> announce().thenApply(isKnown -> confirm(added, isKnown)));
@@ -142,15 +140,11 @@ public final class RemoteApps implements AutoCloseable {
 
   /** Tells the others of the subscriptions here; completes with whether a majority knows them. */
   private CompletableFuture<Boolean> announce() {
-    Announcement own = new Announcement(own());
-    List<CompletableFuture<Boolean>> told =
-        cluster.others().stream()
-            .map(other -> request(other, own, BEAT).handle((done, error) -> error == null))
-            .toList();
-    return Async.allOf(told)
+    return cluster
+        .askMajority(SUBJECT, RemoteMessage.CODEC.encode(new Announcement(own())), BEAT)
         .thenApply(
-            done -> {
-              long knowing = 1 + told.stream().filter(CompletableFuture::join).count();
+            answered -> {
+              int knowing = 1 + Collections.frequency(answered.values(), true);
               boolean isMajority = 2 * knowing > cluster.members().size();
               lastMajorityNanos = isMajority ? System.nanoTime() : lastMajorityNanos;
               return isMajority;
