@@ -14,6 +14,7 @@ import tempfile
 import threading
 import time
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -31,6 +32,9 @@ START_DEADLINE_SECONDS = 600
 NETWORK_DEADLINE_SECONDS = 30
 _DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 """Ignores `http_proxy`: a proxy does not reach the replicas of this machine."""
+_DEGREES = ("latitude", "longitude")
+_OURS = {"by": "mininet"}
+"""Ends the places that this module has stored."""
 
 
 class ClusterError(Exception):
@@ -244,6 +248,33 @@ def await_network(ip: str, switches: int, links: int) -> str | None:
         if time.monotonic() > deadline:
             return lacking
         time.sleep(0.1)
+
+
+def store_places(ip: str, switches: Any) -> None:
+    """Stores the places of the switches for the web page's map, and removes those of an earlier Mininet network.
+
+    Places that somebody else has stored stay. Gives up quietly: the network works without a map.
+    """
+    wanted = {
+        f"place.{int(switch.dpid, 16):016x}": json.dumps(
+            {"name": switch.params.get("site", switch.name), **{k: switch.params[k] for k in _DEGREES}, **_OURS}
+        )
+        for switch in switches
+        if all(switch.params.get(k) is not None for k in _DEGREES)
+    }
+
+    def store(key: str) -> None:
+        body = json.dumps({"value": wanted[key]}).encode() if key in wanted else None
+        url = f"http://{ip}:{API_PORT}/api/v1/configuration/{key}"
+        headers = {"Content-Type": "application/json"}
+        _DIRECTLY.open(urllib.request.Request(url, body, headers, method="PUT" if body else "DELETE"), timeout=5).close()
+
+    with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
+        stored = {each["key"]: each["value"] for each in _list(ip, "configuration") if each["key"].startswith("place.")}
+        ours = {key for key, value in stored.items() if value.endswith(json.dumps(_OURS)[1:])}
+        changed = [key for key in ours | (wanted.keys() - stored.keys()) if stored.get(key) != wanted.get(key)]
+        with ThreadPoolExecutor(8) as pool:
+            list(pool.map(store, changed))
 
 
 def _list(ip: str, kind: str) -> list[dict[str, Any]]:

@@ -107,6 +107,8 @@ class VantageSwitch(_network.VantageSwitch):
             lacking = _cluster.await_network(address, len(switches), links)
             if lacking:
                 _warn(f"*** Going on all the same: {lacking}\n")
+            else:
+                _cluster.store_places(address, switches)
         return started
 
 

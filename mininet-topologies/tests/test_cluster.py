@@ -119,5 +119,23 @@ class AwaitNetworkTest(unittest.TestCase):
         self.assertIsNone(self.wait(api.server_port, 1, 1))
 
 
+class PlacesTest(unittest.TestCase):
+    """The places that mn stores for the map."""
+
+    def test_should_replace_its_own_places_and_leave_those_of_others(self) -> None:
+        here = {"site": "Denver", "latitude": 39.7, "longitude": 0}
+        switches = [mock.Mock(dpid=f"{n:x}", params=params) for n, params in ((1, here), (2, here), (3, {}))]
+        stored = [
+            {"key": "place.0000000000000002", "value": '{"name": "Mine"}'},
+            {"key": "place.0000000000000003", "value": '{"name": "Old", "by": "mininet"}'},
+        ]
+        with mock.patch.object(cluster, "_list", return_value=stored), mock.patch.object(cluster, "_DIRECTLY") as api:
+            cluster.store_places("127.0.0.1", switches)
+        sent = {(call.args[0].method, call.args[0].full_url[-1]): call.args[0].data for call in api.open.call_args_list}
+        self.assertEqual(sorted(sent), [("DELETE", "3"), ("PUT", "1")])
+        place = json.loads(json.loads(sent["PUT", "1"])["value"])
+        self.assertEqual(place, {"name": "Denver", "latitude": 39.7, "longitude": 0, "by": "mininet"})
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -8,6 +8,7 @@ import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
 import io.vantage.network.Topology;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,6 +32,9 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
 
   private static final Pattern MININET = Pattern.compile("h([1-9]\\d{0,5})");
 
+  /** 10.0.0.0. */
+  private static final int MININET_BASE = 10 << 24;
+
   /** Returns the endpoint for exactly these addresses. */
   public static Endpoint of(IpPrefix prefix) {
     return new Endpoint(Optional.of(prefix), Optional.empty(), false);
@@ -46,7 +50,7 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
     Matcher name = MININET.matcher(text);
     if (name.matches()) {
       byte[] address =
-          ByteBuffer.allocate(4).putInt((10 << 24) + Integer.parseInt(name.group(1))).array();
+          ByteBuffer.allocate(4).putInt(MININET_BASE + Integer.parseInt(name.group(1))).array();
       return parse(IpPrefix.address(address).getHostAddress());
     } else if (MAC.matcher(text).matches()) {
       MacAddress mac = MacAddress.parse(text);
@@ -56,6 +60,21 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
     IpPrefix prefix = IpPrefix.parse(text);
     boolean isHost = !text.contains("/") && !prefix.address().isMulticastAddress();
     return new Endpoint(Optional.of(prefix), Optional.empty(), isHost);
+  }
+
+  /**
+   * Returns the name that {@link #parse} takes for a host, if the host looks like Mininet's: it is
+   * in 10.0.0.0/24, or its MAC address is its number, as with {@code mn --mac}.
+   */
+  public static Optional<String> nameOf(Host host) {
+    return host.addresses().stream()
+        .filter(Inet4Address.class::isInstance)
+        .map(address -> ByteBuffer.wrap(address.getAddress()).getInt() - MININET_BASE)
+        .filter(number -> number < 256 || number == host.mac().value())
+        .sorted()
+        .map(number -> "h" + number)
+        .filter(MININET.asMatchPredicate())
+        .findFirst();
   }
 
   /** Returns the IP address by which a host is named. */

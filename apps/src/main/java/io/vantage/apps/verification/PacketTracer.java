@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -161,6 +162,7 @@ public final class PacketTracer {
     private final Deque<Runnable> underWay = new ArrayDeque<>();
     private final Set<List<Object>> entered = new HashSet<>();
     private final SortedSet<String> arrivals = new TreeSet<>();
+    private final Set<ConnectPoint> hops = new LinkedHashSet<>();
     private final List<Step> steps = new ArrayList<>();
     private final byte[] sent;
     private final int choice;
@@ -179,8 +181,12 @@ public final class PacketTracer {
         underWay.remove().run();
       }
       return arrivals.isEmpty()
-          ? new Trace(outcome, reason, steps)
-          : new Trace(Outcome.ALLOWED, "arrives at " + String.join(", ", arrivals), steps);
+          ? new Trace(outcome, reason, List.copyOf(hops), steps)
+          : new Trace(
+              Outcome.ALLOWED,
+              "arrives at " + String.join(", ", arrivals),
+              List.copyOf(hops),
+              steps);
     }
 
     void end(Outcome how, String why) {
@@ -208,6 +214,7 @@ public final class PacketTracer {
     }
 
     void enter(ConnectPoint place, byte[] frame) {
+      hops.add(place);
       if (at(place.device()).isEmpty()) {
         end(Outcome.UNKNOWN, "no rules of switch " + place.device() + " are known");
       } else if (entered.size() < MAX_CROSSINGS

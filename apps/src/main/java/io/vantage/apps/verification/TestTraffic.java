@@ -97,7 +97,9 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
           .send(senders, frame(senders.get(0).mac(), mac, ends.get(0), ends.get(1)))
           .forEach(
               trace ->
-                  traces.add(new Trace(trace.outcome(), prefix + trace.reason(), trace.steps())));
+                  traces.add(
+                      new Trace(
+                          trace.outcome(), prefix + trace.reason(), trace.hops(), trace.steps())));
     }
     return traces.isEmpty()
         ? List.of(Trace.unknown("no addresses of the same family are known for these hosts"))

@@ -9,8 +9,9 @@ import java.util.List;
  * The way of a packet.
  *
  * @param reason where it arrives, or what keeps it from that
+ * @param hops the ports by which it and its copies enter switches, in order
  */
-public record Trace(Outcome outcome, String reason, List<Step> steps) {
+public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, List<Step> steps) {
   /** What becomes of a packet. */
   public enum Outcome {
     /** It arrives. */
@@ -33,7 +34,7 @@ public record Trace(Outcome outcome, String reason, List<Step> steps) {
       ConnectPoint at, FlowRule rule, List<FlowRule> shadowed, List<FlowEntry> refused) {}
 
   static Trace unknown(String reason) {
-    return new Trace(Outcome.UNKNOWN, reason, List.of());
+    return new Trace(Outcome.UNKNOWN, reason, List.of(), List.of());
   }
 
   /** Returns the first trace that has not this outcome, or else the first. */

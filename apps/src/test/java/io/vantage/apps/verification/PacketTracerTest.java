@@ -69,6 +69,7 @@ class PacketTracerTest {
   void shouldTellOnlyTheRulesThatDoSomething() {
     assertThat(reason()).isEqualTo("10.0.0.1 to 10.0.0.2: arrives at 2/9");
     assertThat(trace().steps()).extracting(Trace.Step::at).containsExactly(at(1, 9), at(2, 1));
+    assertThat(trace().hops()).containsExactly(at(1, 9), at(2, 1));
   }
 
   @Test

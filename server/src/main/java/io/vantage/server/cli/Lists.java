@@ -126,7 +126,7 @@ final class Lists {
         "hosts",
         new Columns("MAC=mac")
             .with("VLAN", each -> each.path("vlan").asInt() == 0 ? "-" : text(each.path("vlan")))
-            .with("ADDRESSES=addresses, LOCATION=location, SINCE=since"),
+            .with("ADDRESSES=addresses, NAME=name, LOCATION=location, SINCE=since"),
         (hosts, out) -> {
           if (hosts.isEmpty()) {
             out.println(

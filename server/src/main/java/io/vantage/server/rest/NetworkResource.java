@@ -50,6 +50,8 @@ record NetworkResource(ApiContext backend) {
 
   @Description("A host seen on the network.")
   record HostAnswer(
+      @Description("Name in traces and policies, as in Mininet: h1 is 10.0.0.1.")
+          Optional<String> name,
       MacAddress mac,
       @Description("VLAN ID; 0 for untagged.") @Bounds(max = 4095) int vlan,
       @Description("Known IP addresses of the host.") List<String> addresses,
@@ -58,6 +60,7 @@ record NetworkResource(ApiContext backend) {
           Instant since) {
     static HostAnswer of(Host host) {
       return new HostAnswer(
+          io.vantage.apps.policy.Endpoint.nameOf(host),
           host.mac(),
           host.vlan(),
           host.addresses().stream().map(InetAddresses::toAddrString).sorted().toList(),

@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
@@ -69,6 +70,8 @@ record TraceResource(ApiContext backend) {
   private record TracedWayAnswer(
       @Description("Whether it arrives.") boolean arrives,
       @Description("Where it arrives, or why it does not.") String reason,
+      @Description("The ports by which it and its copies enter switches, in order.")
+          List<ConnectPoint> hops,
       @Description("The rules that it meets, without those that only pass it on.")
           List<TraceStepAnswer> steps) {
     /** Of several addresses or backends, one that fails is the one to show. */
@@ -77,6 +80,7 @@ record TraceResource(ApiContext backend) {
       return new TracedWayAnswer(
           trace.outcome() == Trace.Outcome.ALLOWED,
           trace.reason(),
+          trace.hops(),
           trace.steps().stream().map(TraceStepAnswer::of).toList());
     }
   }

@@ -33,6 +33,8 @@ public interface WideArea {
   record WideAreaSwitchAnswer(
       @Description("Name of the switch, for example s7.") String id,
       @Description("Location of the switch.") String place,
+      @Description("Degrees north, if the topology has coordinates.") Optional<Double> latitude,
+      @Description("Degrees east, if the topology has coordinates.") Optional<Double> longitude,
       @Description("Round-trip times to the replicas in milliseconds, in the order of replicas.")
           List<Double> rttsMs) {}
 

@@ -250,7 +250,9 @@ public final class TestApi implements AutoCloseable {
           "internet2",
           List.of(new WideAreaReplicaAnswer("r1", "Denver", extraMillis)),
           List.of(),
-          List.of(new WideAreaSwitchAnswer("s1", "Denver", List.of(1.5))));
+          List.of(
+              new WideAreaSwitchAnswer(
+                  "s1", "Denver", Optional.of(39.74), Optional.of(-104.99), List.of(1.5))));
     }
 
     @Override

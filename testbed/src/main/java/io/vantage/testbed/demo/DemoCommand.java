@@ -69,10 +69,7 @@ public final class DemoCommand extends LocalCommand {
     try (Scratch scratch = Scratch.onDisk("vantage-demo");
         ClusterProcesses cluster = startReplicas(scratch.path());
         LabNetwork network = build(real, wanted, cluster, scratch.path())) {
-      if (durationSeconds > 0) {
-        // Lets the web page show a map.
-        cluster.configure(Places.of(wanted, new int[0]));
-      }
+      cluster.configure(Places.of(wanted, new int[0])); // for the map on the web page
       DemoReport report =
           new Demo(cluster, network, this::say).run(start, real ? "ovs" : "embedded");
       String summary = json ? new ObjectMapper().writeValueAsString(report) : report.table();

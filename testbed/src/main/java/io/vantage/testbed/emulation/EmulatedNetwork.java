@@ -160,9 +160,13 @@ public final class EmulatedNetwork implements LabNetwork {
   }
 
   /** Cuts or mends a link: both its ports go down or come up. */
-  void setUp(TopologySpec.SwitchLink link, boolean up) {
-    Stream.of(link.a(), link.b())
-        .forEach(end -> switches.get(end.datapathId()).setUp(end.port(), up));
+  public void setUp(TopologySpec.SwitchLink link, boolean up) {
+    Stream.of(link.a(), link.b()).forEach(end -> setUp(end, up));
+  }
+
+  /** Brings one port up or down, such as that of a host. */
+  public void setUp(TopologySpec.End port, boolean up) {
+    switches.get(port.datapathId()).setUp(port.port(), up);
   }
 
   public List<EmulatedHost> hosts() {

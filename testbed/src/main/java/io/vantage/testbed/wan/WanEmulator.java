@@ -13,6 +13,7 @@ import io.vantage.server.rest.WideArea.WideAreaPathAnswer;
 import io.vantage.server.rest.WideArea.WideAreaPathSent;
 import io.vantage.server.rest.WideArea.WideAreaReplicaAnswer;
 import io.vantage.server.rest.WideArea.WideAreaSwitchAnswer;
+import io.vantage.testbed.topology.Coordinates;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.io.UncheckedIOException;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -183,7 +185,14 @@ public final class WanEmulator implements WideArea, AutoCloseable {
       int end = device;
       List<Double> rtts = IntStream.range(0, replicas).mapToObj(r -> rttMillis(end, r)).toList();
       String place = sites.label(device - replicas);
-      switches.add(new WideAreaSwitchAnswer(names.get(device), place, rtts));
+      Optional<Coordinates> at = sites.topology().switches().get(device - replicas).coordinates();
+      switches.add(
+          new WideAreaSwitchAnswer(
+              names.get(device),
+              place,
+              at.map(Coordinates::latitude),
+              at.map(Coordinates::longitude),
+              rtts));
     }
     return new WideAreaAnswer(sites.name(), all, paths, switches);
   }
