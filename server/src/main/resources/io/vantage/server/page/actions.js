@@ -6,9 +6,8 @@ import { byId, element } from "./dom.js";
 const KEPT_MESSAGES = 30;
 
 /** Shows a message in the live region; failures are announced immediately. */
-export function say(text, isFailure = false) {
+export function say(text, isFailure = false, mark = isFailure ? "Failed: " : "") {
   const time = new Date().toLocaleTimeString("en-GB");
-  const mark = isFailure ? "Failed: " : "";
   byId(isFailure ? "alert" : "status").textContent = mark + text;
   byId(isFailure ? "status" : "alert").textContent = "";
   byId("history").prepend(element("li", { class: isFailure ? "failure" : false }, element("time", {}, time), ` ${mark}${text}`));

@@ -40,16 +40,28 @@ export function showAlarms(container, network) {
   fill(container, rows, () => rows.length === 0 ? "none" : table("Alarms", ["place", "alarm"], rows));
 }
 
-/** Shows the leader of each partition, with buttons to move it to another replica. */
+/** Returns whether a partition is worth room on the page: the system partition, or one with switches. */
+export function isInUse(partition) {
+  return partition.id === "system" || partition.switches > 0;
+}
+
+let showsUnused = false;
+
+/** Shows the leader of each partition in use, with buttons to move it to another replica. */
 export function showPartitions(container, network, looks) {
   const rows = network.partitions.map(({ id, leader, switches }) => ({ id, leader, switches }));
   const members = network.members.map(({ id, answers }) => ({ id, answers }));
-  fill(container, [rows, members], () => table("Leaders of partitions", ["partition", ...members.map(each => each.id), "switches"],
-    rows.map(row => [
-      row.id,
-      ...members.map(member => leaderButton(row, member, looks)),
-      row.switches,
-    ])));
+  const unused = rows.filter(row => !isInUse(row)).length;
+  const toggle = () => {
+    showsUnused = !showsUnused;
+    showPartitions(container, network, looks);
+  };
+  fill(container, [rows, members, showsUnused], () => [
+    table("Leaders of partitions", ["partition", ...members.map(each => each.id), "switches"],
+      rows.filter(row => showsUnused || isInUse(row)).map(row => [row.id, ...members.map(member => leaderButton(row, member, looks)), row.switches])),
+    unused === 0 ? [] : element("button", { type: "button", class: "plain", "data-key": "unused", onclick: toggle },
+      `${showsUnused ? "Hide" : "Show"} ${count(unused, "partition")} without switches`),
+  ]);
 }
 
 function leaderButton(partition, { id, answers }, looks) {

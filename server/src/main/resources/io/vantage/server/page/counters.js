@@ -1,37 +1,70 @@
-// Port counters of a switch, and their rates.
+// Port counters of the whole network, their rates, and the levels of load that the map shows.
+
+import { element, svg } from "./dom.js";
 
 const UNITS = ["bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s"];
+const LOSSES = ["receivedDropped", "sentDropped", "receivedErrors", "sentErrors"];
 
-/** Formats a bit rate with its unit. */
-export function bits(perSecond) {
-  const step = Math.min(UNITS.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, perSecond)) / 3)));
-  return `${Number((perSecond / 1000 ** step).toPrecision(3))} ${UNITS[step]}`;
+/**
+ * Levels of load: from which rate, and how wide. They are not shares of a link's speed, because virtual ports
+ * report 10 Gbit/s whatever they can carry. The first is for idle links, which carry only discovery.
+ */
+export const LEVELS = [[0, 1.5], [1e4, 3], [1e6, 4.5], [1e7, 6.5], [1e8, 9], [1e9, 12]]
+  .map(([from, width], number) => ({ from, width, colour: number === 0 ? "link" : `load-${number}` }));
+
+export function levelOf(bitsPerSecond) {
+  return LEVELS.findLast(level => bitsPerSecond >= level.from);
 }
 
-/** The latest two readings of a switch. */
+/** Formats a bit rate with its unit. */
+export function bits(perSecond, digits = 3) {
+  const rounded = Number(perSecond.toPrecision(digits));
+  const step = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, rounded)) / 3));
+  return `${Number((rounded / 1000 ** step).toPrecision(digits))} ${UNITS[step]}`;
+}
+
+/** Returns the items of the map's legend. */
+export function loadLegend() {
+  const item = (text, attributes) => element("li", {},
+    svg("svg", { viewBox: "0 0 22 12", "aria-hidden": "true" }, svg("path", { d: "M0 6h22", ...attributes })), text);
+  return [
+    ...LEVELS.map(({ from, width, colour }) => item(from === 0 ? "idle" : `≥ ${bits(from)}`, { class: colour, "stroke-width": width })),
+    item("down", { class: "down" }),
+  ];
+}
+
+/** The latest two readings of all ports. A port is given as {device, port}. */
 export class Counters {
-  #now = { at: 0, ports: new Map() };
-  #before = null;
+  #now = { millis: 0, ports: new Map() };
+  #before = this.#now;
 
-  /** Adds a reading from the API; empty if the switch could not be reached. */
-  take(counters) {
+  /** Adds a response of the API. */
+  take({ time, counters }) {
     this.#before = this.#now;
-    this.#now = { at: performance.now(), ports: new Map(counters.map(each => [each.port, each])) };
+    this.#now = { millis: Date.parse(time), ports: new Map(counters.map(each => [`${each.device}/${each.port}`, each])) };
   }
 
-  /** Returns received, sent and lost traffic by port. */
-  words() {
-    return Object.fromEntries([...this.#now.ports].map(([port, counted]) => [port, [
-      this.#traffic(port, "received"),
-      this.#traffic(port, "sent"),
-      ["receivedDropped", "sentDropped", "receivedErrors", "sentErrors"].reduce((sum, key) => sum + (counted[key] ?? 0), 0),
-    ]]));
+  /** Returns the bits per second that a port has "received" or "sent"; undefined if that is unknown. */
+  rate({ device, port }, way) {
+    const [now, before] = [this.#now, this.#before].map(reading => reading.ports.get(`${device}/${port}`)?.[`${way}Bytes`]);
+    const rate = (8000 * (now - before)) / (this.#now.millis - this.#before.millis);
+    return Number.isFinite(rate) && rate >= 0 ? rate : undefined;
   }
 
-  #traffic(port, way) {
-    const counted = this.#now.ports.get(port);
-    const grown = counted[`${way}Bytes`] - (this.#before.ports.get(port)?.[`${way}Bytes`] ?? NaN);
-    const rate = (8000 * grown) / (this.#now.at - this.#before.at);
-    return `${(counted[`${way}Packets`] ?? 0).toLocaleString("en")} packets${rate >= 0 ? `, ${bits(rate)}` : ""}`;
+  /** Returns the bits per second from one end of a link to the other, as either of them has counted. */
+  between(from, to) {
+    return this.rate(from, "sent") ?? this.rate(to, "received");
+  }
+
+  /** Returns the received, sent and lost traffic of a port. */
+  words(at) {
+    const counted = this.#now.ports.get(`${at.device}/${at.port}`);
+    const traffic = way => {
+      const rate = this.rate(at, way);
+      return `${(counted[`${way}Packets`] ?? 0).toLocaleString("en")} packets${rate === undefined ? "" : `, ${bits(rate)}`}`;
+    };
+    return counted
+      ? [traffic("received"), traffic("sent"), LOSSES.reduce((sum, key) => sum + (counted[key] ?? 0), 0)]
+      : ["unknown", "unknown", "unknown"];
   }
 }

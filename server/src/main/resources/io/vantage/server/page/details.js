@@ -2,11 +2,12 @@
 
 import { read } from "./api.js";
 import { leadership, replicaButton } from "./cluster.js";
-import { Counters, bits } from "./counters.js";
+import { bits, levelOf } from "./counters.js";
 import { byId, count, element, facts, fill, millis, table } from "./dom.js";
 
 const PERIOD_MILLIS = 2000;
 const MOST_FLOWS = 200;
+const MOST_BUSY_LINKS = 10;
 
 function objectButton(kind, id, text, select) {
   return element("button", { type: "button", class: "tag", "data-key": `${kind} ${id}`, onclick: () => select({ kind, id }) }, text);
@@ -33,7 +34,6 @@ export class Details {
   #setEnd;
   #chosen = null;
   #tables = {};
-  #counters = new Counters();
   #timer = null;
 
   /**
@@ -45,13 +45,12 @@ export class Details {
     this.#looks = looks;
     this.#select = select;
     this.#setEnd = setEnd;
-    ["cluster", "members", "structure", "seer"].forEach(type => network.addEventListener(type, () => this.#render()));
+    ["cluster", "members", "structure", "counters", "seer"].forEach(type => network.addEventListener(type, () => this.#render()));
   }
 
   show(chosen) {
     this.#chosen = chosen;
     this.#tables = {};
-    this.#counters = new Counters();
     clearTimeout(this.#timer);
     this.#render();
     if (chosen?.kind === "switch") this.#load(chosen);
@@ -61,13 +60,8 @@ export class Details {
   async #load(chosen) {
     const of = `devices/${chosen.id}`;
     try {
-      const counted = read(`${of}/ports/counters`).catch(() => ({ counters: [] }));
-      const [ports, flows, groups, meters, { counters }] = await Promise.all([
-        read(`${of}/ports`), read(`${of}/flows?limit=${MOST_FLOWS}`), read(`${of}/groups`), read(`${of}/meters`), counted]);
-      if (this.#chosen === chosen) {
-        this.#counters.take(counters);
-        this.#tables = { ports, flows, groups, meters, traffic: this.#counters.words() };
-      }
+      const [flows, groups, meters] = await Promise.all([`flows?limit=${MOST_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
+      if (this.#chosen === chosen) this.#tables = { flows, groups, meters };
     } catch (failure) {
       console.debug(failure);
     }
@@ -80,9 +74,10 @@ export class Details {
   #render() {
     const box = byId("details");
     const isSwitch = this.#chosen?.kind === "switch";
-    fill(byId("tables"), isSwitch ? [this.#chosen, this.#tables] : [], () => (isSwitch ? this.#tablesOf(this.#tables) : []));
+    const ports = isSwitch ? this.#portRows(this.#chosen.id) : [];
+    fill(byId("tables"), isSwitch ? [this.#chosen, ports, this.#tables] : [], () => (isSwitch ? this.#tablesOf(ports, this.#tables) : []));
     if (!this.#chosen) {
-      fill(box, "nothing", () => element("p", { class: "note" }, "Select a switch, link, host or replica on the map or in the list."));
+      this.#showBusiest(box);
       return;
     }
     const { kind, id } = this.#chosen;
@@ -90,6 +85,24 @@ export class Details {
     fill(box, [kind, id, data], () => data === null
       ? element("p", {}, `This ${kind} no longer exists.`)
       : { switch: () => this.#switch(id, data), link: () => this.#link(data), host: () => this.#host(data), replica: () => this.#replica(id, data) }[kind]());
+  }
+
+  /** Without a selection, lists the load that the map draws. */
+  #showBusiest(box) {
+    const rows = this.#network.links
+      .flatMap(({ key, a, b }) => [[a, b], [b, a]].map(([from, to]) => ({ key, from, to, rate: this.#network.counters.between(from, to) ?? 0 })))
+      .filter(({ rate }) => levelOf(rate).from > 0)
+      .sort((x, y) => y.rate - x.rate).slice(0, MOST_BUSY_LINKS)
+      .map(({ key, from, to, rate }) => [key, this.#way(from, to), bits(rate)]);
+    fill(box, rows, () => [
+      element("p", { class: "note" }, "Select a switch, link, host or replica on the map or in the list."),
+      rows.length === 0 ? [] : table("Busiest links", ["direction", "rate"],
+        rows.map(([key, way, rate]) => [objectButton("link", key, way, this.#select), rate])),
+    ]);
+  }
+
+  #way(from, to) {
+    return [from, to].map(end => this.#network.nameOf(end.device)).join(" → ");
   }
 
   #switchData(id) {
@@ -116,21 +129,24 @@ export class Details {
       this.#endButtons(device.name),
       table("Control channels", ["replica", "role", "round trip"], channels.map(([replica, delay]) => [
         replicaButton(replica, this.#looks(), this.#select), replica === leader ? "leader" : "standby", millis(delay)])),
-      hosts.length === 0 ? [] : table("Hosts", ["address", "MAC", "port"], hosts.map(host => [
+      hosts.length === 0 ? [] : table("Hosts", ["host", "MAC", "port"], hosts.map(host => [
         objectButton("host", host.mac, this.#network.hostName(host), this.#select), host.mac, host.location.port])),
     ];
   }
 
-  #tablesOf({ ports, flows, groups, meters, traffic }) {
-    if (!ports) return element("p", {}, "Loading …");
+  #portRows(id) {
+    return [...this.#network.ports.values()].filter(port => port.device === id).map(port =>
+      [port.port, port.name, port.up ? `up${speed(port.speedKbps)}` : "down", ...this.#network.counters.words(port)]);
+  }
+
+  #tablesOf(ports, { flows, groups, meters }) {
+    if (!flows) return element("p", {}, "Loading …");
     const part = (name, list, heads, row, more = "") => list.length === 0
       ? element("p", { class: "note" }, `No ${name.toLowerCase()}.`)
       : table(`${name}${more}`, heads, list.map(row));
     const more = flows.total > flows.flows.length ? `, first ${flows.flows.length} of ${flows.total}` : ` (${flows.total})`;
     return [
-      part("Ports", ports.ports, ["port", "name", "state", "received", "sent", "lost"], port =>
-        [port.port, port.name, port.up ? `up${speed(port.speedKbps)}` : "down", ...(traffic[port.port] ?? ["unknown", "unknown", "unknown"])],
-        ` (${ports.total})`),
+      part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
       part("Flow rules", flows.flows, ["priority", "table", "match", "actions", "state", "packets"], flow => [
         flow.priority, flow.table, matchText(flow.match), flow.actions.join(", ") || "drop", state(flow), flow.packets ?? "–"], more),
       part("Groups", groups.groups, ["group", "type", "buckets", "state"], group =>
@@ -146,15 +162,24 @@ export class Details {
   }
 
   #linkData(key) {
-    return this.#network.links.find(link => link.key === key) ?? null;
+    const link = [...this.#network.links, ...this.#network.lostLinks].find(each => each.key === key);
+    if (!link) return null;
+    const load = [[link.a, link.b], [link.b, link.a]].map(([from, to]) => {
+      const rate = this.#network.counters.between(from, to);
+      const kbps = this.#network.portAt(from)?.speedKbps;
+      const share = kbps > 0 ? `${(rate / (10 * kbps)).toFixed(1)} % of ${bits(1000 * kbps)}` : "unknown";
+      return [this.#way(from, to), ...(rate === undefined ? ["unknown", "unknown"] : [bits(rate), share])];
+    });
+    return { ...link, load };
   }
 
-  #link({ a, b, directions }) {
+  #link({ a, b, directions, load }) {
     const end = ({ device, port }) => element("span", {},
       objectButton("switch", device, this.#network.nameOf(device), this.#select), ` port ${port}`);
     return [
       element("h2", { class: "name" }, "Link"),
-      facts([["One end", end(a)], ["Other end", end(b)], ["Seen in", directions === 2 ? "both directions" : "one direction only"]]),
+      facts([["One end", end(a)], ["Other end", end(b)], ["State", ["down", "up in one direction only", "up"][directions]]]),
+      table("Load", ["direction", "rate", "utilisation"], load),
     ];
   }
 

@@ -1,7 +1,8 @@
 // The page: connects its parts, and keeps the selection in the URL so that another replica's page can restore it.
 
 import { say } from "./actions.js";
-import { showAlarms, showApps, showPartitions, showReplicas } from "./cluster.js";
+import { isInUse, showAlarms, showApps, showPartitions, showReplicas } from "./cluster.js";
+import { loadLegend } from "./counters.js";
 import { Details } from "./details.js";
 import { byId, element, fill } from "./dom.js";
 import { readOutlines } from "./earth.js";
@@ -14,10 +15,11 @@ import { PathFinder } from "./path.js";
 import { Rates } from "./rates.js";
 import { Search } from "./search.js";
 import { SeerView } from "./seer.js";
+import { Tracer } from "./trace.js";
 import { showWideArea } from "./wan.js";
 
 const FEW_SWITCHES = 60;
-const TABS = ["details", "cluster", "seer"];
+const TABS = ["details", "trace", "cluster", "seer"];
 
 const network = new Network();
 const layout = new Layout();
@@ -25,9 +27,13 @@ let looks = new Map();
 let selected = null;
 const address = new URLSearchParams(location.hash.slice(1));
 const map = new NetworkMap(byId("map"), layout, select);
-const path = new PathFinder(network, (links, switches) => {
-  map.set({ path: links, onPath: switches });
+const path = new PathFinder(network, () => {
+  showRoute();
   remember({ from: byId("path-from").value, to: byId("path-to").value });
+});
+const tracer = new Tracer(network, () => {
+  showRoute();
+  remember({ trace: tracer.question.join(" ") });
 });
 const details = new Details(network, () => looks, select, (end, name) => path.set(end, name));
 new SeerView(network, () => looks, select);
@@ -35,6 +41,12 @@ new SeerView(network, () => looks, select);
 function remember(values) {
   Object.entries(values).forEach(([key, value]) => (value ? address.set(key, value) : address.delete(key)));
   history.replaceState(null, "", `#${address}`);
+}
+
+/** Marks the trace on the map while its panel is shown, and else the path. */
+function showRoute() {
+  const { route } = byId("panel-trace").hidden ? path : tracer;
+  map.set({ route });
 }
 
 function select(chosen) {
@@ -67,6 +79,8 @@ function showTab(name) {
     byId(`panel-${tab}`).hidden = !isShown;
   }
   remember({ tab: name });
+  showRoute();
+  tracer.refresh();
 }
 
 function startTabs() {
@@ -101,6 +115,7 @@ function startTheme() {
 }
 
 function startMapControls() {
+  byId("levels").replaceChildren(...loadLegend());
   byId("zoom-in").addEventListener("click", () => map.zoom(1.25));
   byId("zoom-out").addEventListener("click", () => map.zoom(0.8));
   byId("fit").addEventListener("click", () => map.fit());
@@ -117,9 +132,10 @@ function showCluster() {
   looks = looksOf(network.members.map(member => member.id));
   fill(byId("self"), [network.self, network.ready, network.lost], () => [
     sign(looks.get(network.self)), element("span", {}, `${network.self} ${network.ready ? "is ready" : "is not ready"}`)]);
-  fill(byId("legend"), network.members.map(({ id, answers, leads }) => [id, answers, leads]), () =>
-    network.members.map(({ id, answers, leads }) => element("li", {}, sign(looks.get(id)),
-      answers === false ? `${id} does not answer` : `${id}${leads.length > 0 ? ` leads ${leads.join(", ")}` : ""}`)));
+  const used = network.partitions.filter(isInUse).map(({ id }) => id);
+  const members = network.members.map(({ id, answers, leads }) => [id, answers, leads.filter(each => used.includes(each))]);
+  fill(byId("legend"), members, () => members.map(([id, answers, leads]) => element("li", {}, sign(looks.get(id)),
+    answers === false ? `${id} does not answer` : `${id}${leads.length > 0 ? ` leads ${leads.join(", ")}` : ""}`)));
   showReplicas(byId("replicas"), network, looks, select);
   showPartitions(byId("partitions"), network, looks);
   showMap();
@@ -149,6 +165,7 @@ function showStructure() {
   showMap();
   showOutlines();
   byId("spread").hidden = layout.geographic;
+  network.changes.forEach(({ text, isDown }) => say(text, isDown, ""));
 }
 
 async function showOutlines() {
@@ -174,6 +191,7 @@ function start() {
   network.addEventListener("members", showCluster);
   network.addEventListener("alarms", () => showAlarms(byId("alarms"), network));
   network.addEventListener("structure", showStructure);
+  network.addEventListener("counters", () => map.showLoad(network.counters));
   network.addEventListener("apps", () => showApps(byId("apps"), network));
   network.addEventListener("wan", () => showWideArea(network, looks, select));
   network.addEventListener("seer", () => selected && map.set({}));
@@ -185,6 +203,7 @@ function start() {
   const tab = TABS.find(name => name === address.get("tab")) ?? TABS[0];
   const [kind, id] = (address.get("chosen") ?? "").split(" ");
   if (id) select({ kind, id });
+  if (address.has("trace")) tracer.ask(address.get("trace").split(" "));
   showTab(tab);
   network.addEventListener("cluster", greet, { once: true });
   network.start();

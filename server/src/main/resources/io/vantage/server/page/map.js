@@ -1,17 +1,22 @@
 // The map: a movable view of the scene, with mouse, touch and keyboard input.
 // Drawn only when something has changed, at most once per frame.
 
+import { LEVELS } from "./counters.js";
 import { count } from "./dom.js";
-import { draw, hostPoint, makeScene, placeReplicas, replicaPoint } from "./scene.js";
+import { draw } from "./drawing.js";
+import { makeScene, setLoad } from "./scene.js";
 
-const MARGIN = 50;
+const MARGIN = 64;
 const MAX_RADIUS = 13;
 const CLICK_PIXELS = 4;
 const MANY_SWITCHES = 300;
 const REST_MILLIS = 150;
 const ARROWS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
 const ZOOMS = { "+": 1.25, "=": 1.25, "-": 0.8 };
-const COLOURS = ["background", "panel", "text", "link", "host", "accent", "path", "outline"];
+const COLOURS = ["background", "panel", "text", "soft", "bad", "rate", "host", "accent", "path", "outline", ...LEVELS.map(level => level.colour)];
+
+/** A route marks links by key, switches by ID and hosts by MAC address; it may be `lostAt` a switch, before its `target` host. */
+export const NO_ROUTE = { links: new Set(), switches: [], hosts: [] };
 
 function distanceToSegment(x, y, [ax, ay], [bx, by]) {
   const [dx, dy] = [bx - ax, by - ay];
@@ -20,7 +25,7 @@ function distanceToSegment(x, y, [ax, ay], [bx, by]) {
 }
 
 export class NetworkMap {
-  options = { outlines: [], selected: null, path: new Set(), onPath: [], hosts: true, names: true, channels: false, delayOf: () => undefined };
+  options = { outlines: [], selected: null, route: NO_ROUTE, hosts: true, names: true, channels: false, delayOf: () => undefined };
   #canvas;
   #context;
   #layout;
@@ -55,11 +60,16 @@ export class NetworkMap {
   /** Shows the current network. */
   show(network, looks) {
     this.#scene = makeScene(network, this.#layout, looks);
-    const { nodes, edges, hosts } = this.#scene;
+    const { nodes, hosts } = this.#scene;
+    const down = network.lostLinks.length === 0 ? "" : ` and ${network.lostLinks.length} down`;
     this.#canvas.setAttribute("aria-label",
-      `Map of the network: ${count(nodes.length, "switch", "switches")}, ${count(edges.length, "link")}, ` +
+      `Map of the network: ${count(nodes.length, "switch", "switches")}, ${count(network.links.length, "link")}${down}, ` +
       `${count(hosts.length, "host")}. Arrow keys select a switch; plus and minus zoom.`);
     this.#arrange();
+  }
+
+  showLoad(counters) {
+    if (setLoad(this.#scene, counters)) this.invalidate();
   }
 
   /** Applies the colours of the theme. */
@@ -118,16 +128,18 @@ export class NetworkMap {
   #arrange() {
     const { left, top, right, bottom } = this.#layout.box;
     const { width, height } = this.#view;
-    const fit = Math.min((width - 2 * MARGIN) / (right - left || 1), (height - 2 * MARGIN) / (bottom - top || 1));
+    const margin = Math.min(MARGIN, width / 15);
+    const fit = Math.min((width - 2 * margin) / (right - left || 1), (height - 2 * margin) / (bottom - top || 1));
     const scale = Math.max(1e-6, fit) * this.#zoom.factor;
     const [middleX, middleY] = [(left + right) / 2, (top + bottom) / 2];
     const [offsetX, offsetY] = [width / 2 + this.#zoom.x, height / 2 + this.#zoom.y + 8];
-    const room = Math.sqrt((width * height) / Math.max(1, this.#scene.nodes.length)) * this.#zoom.factor;
-    this.#view.radius = Math.round(2 * Math.max(2.5, Math.min(MAX_RADIUS, room * 0.2))) / 2;
+    const area = Math.min(width, fit * (right - left) + 2 * margin) * Math.min(height, fit * (bottom - top) + 2 * margin);
+    const room = Math.sqrt(Math.max(0, area) / Math.max(1, this.#scene.nodes.length)) * this.#zoom.factor;
+    this.#view.radius = Math.round(2 * Math.max(2.5, Math.min(MAX_RADIUS, room * 0.2, 3.5 + room * 0.07))) / 2;
+    this.#view.spacing = room;
     this.#view.scale = scale;
     this.#view.toScreen = (x, y) => [(x - middleX) * scale + offsetX, (y - middleY) * scale + offsetY];
     this.#view.toPlane = (x, y) => [(x - offsetX) / scale + middleX, (y - offsetY) / scale + middleY];
-    placeReplicas(this.#scene, this.#view);
     this.invalidate();
   }
 
@@ -160,17 +172,14 @@ export class NetworkMap {
 
   /** Returns the object at a point on the screen. */
   #at(x, y) {
-    const { toScreen, radius } = this.#view;
-    const near = (points, reach) => points
-      .map(([thing, point]) => [thing, Math.hypot(point[0] - x, point[1] - y)])
+    const near = (things, reach) => things.filter(thing => thing.at)
+      .map(thing => [thing, Math.hypot(thing.at[0] - x, thing.at[1] - y)])
       .filter(([, distance]) => distance <= reach)
       .sort((a, b) => a[1] - b[1])[0]?.[0];
-    const screen = node => toScreen(node.x, node.y);
-    const hosts = this.options.hosts ? this.#scene.hosts : [];
-    return near(this.#scene.replicas.map(each => [each, replicaPoint(each, toScreen)]), 20)
-      ?? near(this.#scene.nodes.map(each => [each, screen(each)]), radius + 4)
-      ?? near(hosts.map(each => [each, hostPoint(each, toScreen, radius)]), 7)
-      ?? this.#scene.edges.find(edge => distanceToSegment(x, y, screen(edge.a), screen(edge.b)) < 5);
+    return near(this.#scene.nodes, this.#view.radius + 3)
+      ?? near(this.#scene.hosts, 11)
+      ?? near(this.#scene.replicas, 22)
+      ?? this.#scene.edges.find(({ a, b }) => a.at && distanceToSegment(x, y, a.at, b.at) < 6);
   }
 
   #press(event) {

@@ -1,10 +1,12 @@
 // The page's data: read from the replica, and again when its events report a change.
 
 import { API, Refusal, read, readText } from "./api.js";
+import { changes, lostLinks, point } from "./changes.js";
+import { Counters } from "./counters.js";
+import { readPlaces } from "./places.js";
 
 const STRUCTURE = ["device-changed", "port-changed", "link-changed", "host-changed", "switch-assigned", "move-changed", "move-ended"];
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
-const PLACE = "place.";
 const STRUCTURE_MILLIS = 10000;
 const LOST_AFTER_FAILURES = 2;
 /** A replica without a report yet; null means that it is unknown whether it answers. */
@@ -14,10 +16,6 @@ const NOT_HEARD_OF = { answers: null, ready: false, reasons: ["no report yet"] }
 function plainName(id) {
   const number = BigInt("0x" + id);
   return number < 1_000_000n ? "s" + number : id;
-}
-
-function point(end) {
-  return `${end.device}/${end.port}`;
 }
 
 /** Returns a key that is the same for both directions of a link. */
@@ -37,7 +35,7 @@ function merged(links) {
   return [...all.values()];
 }
 
-/** Dispatches the events "cluster", "members", "alarms", "structure", "seer", "apps", "intents", "wan", "lost" and "found". */
+/** Dispatches the events "cluster", "members", "alarms", "structure", "counters", "seer", "apps", "intents", "wan", "lost" and "found". */
 export class Network extends EventTarget {
   self = "";
   ready = false;
@@ -46,6 +44,12 @@ export class Network extends EventTarget {
   partitions = [];
   devices = new Map();
   links = [];
+  /** Links that have gone down while the page was open. */
+  lostLinks = [];
+  ports = new Map();
+  /** What has gone down or come back with the last "structure". */
+  changes = [];
+  counters = new Counters();
   hosts = [];
   places = new Map();
   seer = null;
@@ -59,7 +63,8 @@ export class Network extends EventTarget {
   #replicas = [];
   #said = new Map();
   #structureText = "";
-  #placesText = "";
+  #structureReads = 0;
+  #structureShown = 0;
   #due = null;
 
   start() {
@@ -67,6 +72,7 @@ export class Network extends EventTarget {
     this.#again(1500, () => this.#readMembers());
     this.#again(2000, () => this.#readAlarms());
     this.#again(STRUCTURE_MILLIS, () => this.#readStructure());
+    this.#again(2000, () => this.#readCounters());
     this.#again(1000, () => this.#readSeer());
     this.#again(2000, () => this.readApps());
     this.#again(2000, () => this.#readIntents());
@@ -77,9 +83,8 @@ export class Network extends EventTarget {
   #followEvents() {
     const events = new EventSource(`${API}events?types=${EVENTS.join(",")}`);
     STRUCTURE.forEach(type => events.addEventListener(type, () => this.#readStructureSoon()));
-    events.addEventListener("gap", () => this.#readStructureSoon());
+    ["open", "gap", "configuration-changed"].forEach(type => events.addEventListener(type, () => this.#readStructureSoon()));
     events.addEventListener("leadership-changed", () => this.readCluster());
-    events.addEventListener("configuration-changed", () => this.#readStructureSoon());
     events.addEventListener("error", () => {
       this.readCluster();
       // Browsers give up if the replica refuses, for example because it now belongs to another cluster.
@@ -154,29 +159,46 @@ export class Network extends EventTarget {
     }
   }
 
-  /** Reads the structure once for a burst of events. */
+  /** Reads the structure once for a burst of events; the larger it is, the later. */
   #readStructureSoon() {
     this.#due ??= setTimeout(() => {
       this.#due = null;
       this.#readStructure().catch(failure => console.debug(failure));
-    }, 400);
+    }, Math.min(400, 50 + this.devices.size));
   }
 
   async #readStructure() {
-    const [topology, configuration] = await Promise.all([readText("topology"), readText("configuration")]);
-    if (topology === this.#structureText && configuration === this.#placesText) {
-      return;
+    const number = ++this.#structureReads;
+    const texts = await Promise.all(["topology", "ports", "configuration"].map(path => readText(path)));
+    if (number < this.#structureShown) return; // overtaken by a later read
+    this.#structureShown = number;
+    const text = [...texts, this.wan?.topology, lostLinks(this.lostLinks, this).length].join();
+    if (text !== this.#structureText) {
+      this.#structureText = text;
+      this.#takeStructure(...texts.map(each => JSON.parse(each)));
     }
-    this.#structureText = topology;
-    this.#placesText = configuration;
-    const { devices, links, hosts } = JSON.parse(topology);
-    this.places = readPlaces(JSON.parse(configuration).configuration);
+  }
+
+  #takeStructure({ devices, links, hosts }, { ports }, { configuration }) {
+    const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports };
+    this.places = readPlaces(configuration, this.wan);
+    this.ports = new Map(ports.map(port => [point(port), port]));
     this.devices = new Map(devices.map(device =>
       [device.id, { ...device, name: this.places.get(device.id)?.name ?? plainName(device.id) }]));
     // A lagging replica may know a link before the switch at its other end.
     this.links = merged(links.filter(({ from, to }) => this.devices.has(from.device) && this.devices.has(to.device)));
     this.hosts = hosts;
+    this.lostLinks = lostLinks([...before.links, ...before.lostLinks], this);
+    this.changes = changes(before, this);
     this.#tell("structure");
+  }
+
+  /** Asks all switches: not while nobody looks, and less often if they are many. */
+  async #readCounters() {
+    if (document.hidden) return;
+    this.counters.take(await read("counters", 8000));
+    this.#tell("counters");
+    await new Promise(resolve => setTimeout(resolve, 8 * this.devices.size));
   }
 
   async #readSeer() {
@@ -207,7 +229,9 @@ export class Network extends EventTarget {
   /** Reads the emulated network; returns false, which ends the periodic reads, if there is none. */
   async #readWan() {
     try {
+      const before = this.wan;
       this.wan = await read("wan");
+      if (before?.topology !== this.wan.topology) this.#readStructureSoon(); // for its places
     } catch (failure) {
       if (failure instanceof Refusal && failure.status === 404) return false;
       throw failure;
@@ -232,10 +256,23 @@ export class Network extends EventTarget {
   }
 
   hostName(host) {
-    return host.addresses[0] ?? host.mac;
+    return host.name ?? host.addresses[0] ?? host.mac;
   }
 
-  /** Returns an address of the host, or the MAC address if the host is unknown. */
+  /** Returns the host with this name or address. */
+  findHost(text) {
+    return this.hosts.find(host => [host.name, host.mac, ...host.addresses].includes(text.toLowerCase()));
+  }
+
+  portAt(end) {
+    return this.ports.get(point(end));
+  }
+
+  linksAt(end) {
+    return this.links.filter(({ a, b }) => point(a) === point(end) || point(b) === point(end));
+  }
+
+  /** Returns the name of a host, or its MAC address if it is unknown. */
   hostNamed(mac) {
     const host = this.hosts.find(each => each.mac === mac);
     return host ? this.hostName(host) : mac;
@@ -250,22 +287,4 @@ export class Network extends EventTarget {
   linkName(link) {
     return `${this.nameOf(link.a.device)} port ${link.a.port} to ${this.nameOf(link.b.device)} port ${link.b.port}`;
   }
-}
-
-/** Reads the places of switches and replicas, which are stored in the configuration as JSON. */
-function readPlaces(configuration) {
-  const places = new Map();
-  for (const { key, value } of configuration) {
-    if (key.startsWith(PLACE)) {
-      try {
-        const place = JSON.parse(value);
-        if (Number.isFinite(place.latitude) && Number.isFinite(place.longitude)) {
-          places.set(key.slice(PLACE.length), place);
-        }
-      } catch (notJson) {
-        console.debug(`${key} is not a valid place: ${notJson}`);
-      }
-    }
-  }
-  return places;
 }

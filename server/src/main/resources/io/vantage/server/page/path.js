@@ -4,18 +4,21 @@ import { installPath } from "./actions.js";
 import { Refusal, read } from "./api.js";
 import { byId, count, element } from "./dom.js";
 import { showIntents } from "./intents.js";
+import { NO_ROUTE } from "./map.js";
 import { linkKey } from "./network.js";
 
 /** The path form and its result; marks the path on the map. */
 export class PathFinder {
+  /** The path on the map. */
+  route = NO_ROUTE;
   #network;
-  #show;
+  #changed;
   #asked = 0;
 
-  /** @param show receives the keys of the links and the IDs of the switches */
-  constructor(network, show) {
+  /** @param changed is called when the route has changed */
+  constructor(network, changed) {
     this.#network = network;
-    this.#show = show;
+    this.#changed = changed;
     byId("path-form").addEventListener("submit", event => {
       event.preventDefault();
       this.find();
@@ -28,7 +31,7 @@ export class PathFinder {
     network.addEventListener("intents", () => showIntents(byId("intents"), network, (links, start) => this.#mark(links, start)));
   }
 
-  /** Updates the suggestions: names of switches and addresses of hosts. */
+  /** Updates the suggestions: names of switches and hosts. */
   #offer() {
     const switches = [...this.#network.devices.values()].map(device => device.name);
     const hosts = this.#network.hosts.map(host => this.#network.hostName(host));
@@ -50,13 +53,13 @@ export class PathFinder {
     byId("path-to").value = "";
     byId("path-result").replaceChildren();
     this.#asked++;
-    this.#show(new Set(), []);
+    this.#show(NO_ROUTE);
   }
 
-  /** Converts the name of a switch to its ID; returns other text unchanged. */
+  /** Converts the name of a switch or host to its ID or MAC address; returns other text unchanged. */
   #resolve(text) {
     const named = [...this.#network.devices.values()].find(device => device.name.toLowerCase() === text.trim().toLowerCase());
-    return named ? named.id : text.trim();
+    return named?.id ?? this.#network.findHost(text.trim())?.mac ?? text.trim();
   }
 
   async find() {
@@ -67,7 +70,7 @@ export class PathFinder {
       if (asked === this.#asked) this.#found(path);
     } catch (failure) {
       if (asked === this.#asked) {
-        this.#show(new Set(), []);
+        this.#show(NO_ROUTE);
         byId("path-result").replaceChildren(element("p", { class: "failure" },
           failure instanceof Refusal ? failure.message : "the replica does not answer"));
       }
@@ -75,12 +78,18 @@ export class PathFinder {
   }
 
   /** Marks links, as in API responses, and their switches on the map. */
-  #mark(links, start) {
-    this.#show(new Set(links.map(linkKey)), [...new Set([start, ...links.flatMap(({ from, to }) => [from.device, to.device])])]);
+  #mark(links, start, hosts = []) {
+    const switches = [...new Set([start, ...links.flatMap(({ from, to }) => [from.device, to.device])])];
+    this.#show({ links: new Set(links.map(linkKey)), switches, hosts });
+  }
+
+  #show(route) {
+    this.route = route;
+    this.#changed();
   }
 
   #found({ from, to, hops, links }) {
-    this.#mark(links, from.device);
+    this.#mark(links, from.device, [from.host, to.host].filter(Boolean));
     const switches = [from.device, ...links.map(link => link.to.device)];
     byId("path-result").replaceChildren(
       element("p", {}, `${count(hops, "link")}:`),

@@ -28,7 +28,8 @@ export class Search {
     return [
       ...network.members.map(({ id }) => ({ kind: "replica", id, text: id })),
       ...[...network.devices.values()].map(({ id, name }) => ({ kind: "switch", id, text: `${name} · ${id}` })),
-      ...network.hosts.map(host => ({ kind: "host", id: host.mac, text: `${host.addresses.join(", ")} · ${host.mac} at ${network.nameOf(host.location.device)}` })),
+      ...network.hosts.map(host => ({ kind: "host", id: host.mac,
+        text: `${[host.name, ...host.addresses, host.mac].filter(Boolean).join(" · ")} at ${network.nameOf(host.location.device)}` })),
       ...network.links.map(link => ({ kind: "link", id: link.key, text: network.linkName(link) })),
     ];
   }

@@ -2,8 +2,8 @@
 
 import { chooseStrategy } from "./actions.js";
 import { read } from "./api.js";
-import { replicaButton } from "./cluster.js";
-import { ago, byId, element, fill, millis, svg, table } from "./dom.js";
+import { isInUse, replicaButton } from "./cluster.js";
+import { ago, byId, count, element, fill, millis, svg, table } from "./dom.js";
 import { NOBODY } from "./palette.js";
 import { Timeline } from "./timeline.js";
 
@@ -31,7 +31,8 @@ export class SeerView {
   }
 
   async #load() {
-    const partitions = (this.#network.seer?.partitions ?? []).slice(0, MOST_PARTITIONS);
+    const used = new Set(this.#network.partitions.filter(isInUse).map(({ id }) => id));
+    const partitions = (this.#network.seer?.partitions ?? []).filter(({ id }) => used.has(id)).slice(0, MOST_PARTITIONS);
     const answers = await Promise.allSettled(partitions.map(({ id }) => read(`seer/partitions/${encodeURIComponent(id)}`)));
     this.#explanations = answers.filter(answer => answer.status === "fulfilled").map(answer => answer.value);
     this.#render();
@@ -84,7 +85,7 @@ export class SeerView {
   #list(moves) {
     if (moves.length === 0) return element("p", { class: "note" }, "SEER has not moved any leader yet.");
     return element("ol", { class: "moves" }, moves.slice(0, MOST_MOVES).map(({ id, msAgo, decision, pauseMs }) => element("li", {},
-      element("strong", {}, `${id}: ${decision.from} → ${decision.to}`), ` ${ago(msAgo)}, paused ${millis(pauseMs)}. `,
+      element("strong", {}, `${id}: ${decision.from} → ${decision.to}`), ` ${ago(msAgo)}${pauseMs == null ? "" : `, paused ${millis(pauseMs)}`}. `,
       decision.reason)));
   }
 }
@@ -94,7 +95,7 @@ function brought(record) {
   const { moves = 0, failedMoves = 0, savedPercent, savedPercentError } = record ?? {};
   const saved = moves === 0 ? "" : savedPercentError == null ? " It is too early to tell what they save."
     : ` The predicted response time is ${Math.abs(savedPercent).toFixed(1)} ± ${savedPercentError.toFixed(1)} % ${savedPercent < 0 ? "higher" : "lower"} than without them.`;
-  return `${moves} moves so far, ${failedMoves} failed.${saved}`;
+  return `${count(moves, "move")} so far, ${failedMoves} failed.${saved}`;
 }
 
 function bar(share, look) {

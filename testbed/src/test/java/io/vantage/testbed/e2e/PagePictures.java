@@ -5,7 +5,6 @@ import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
-import io.vantage.testbed.topology.Places;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
@@ -44,7 +43,6 @@ class PagePictures {
         ClusterProcesses cluster =
             new ClusterProcesses(directory.resolve("cluster"), plan.throughRelay());
         EmulatedNetwork network = new EmulatedNetwork(topology, emulator::controllers)) {
-      cluster.configure(Places.of(topology, places));
       List<String> switches = cluster.awaitNetwork(network.size());
       EmulatedPings pings = new EmulatedPings(network, Duration.ofSeconds(1));
       cluster.setStrategy("vantage");

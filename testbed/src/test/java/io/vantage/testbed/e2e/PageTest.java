@@ -12,7 +12,6 @@ import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
-import io.vantage.testbed.topology.Places;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
@@ -85,7 +84,6 @@ class PageTest {
                 new LocalClusterPlan(3, 3, List.of("intents", "forwarding"), "text")
                     .throughRelay()));
     network = started(new EmulatedNetwork(topology, emulator::controllers));
-    cluster.configure(Places.of(topology, places));
     cluster.setStrategy("native");
     cluster.awaitNetwork(network.size());
     for (int replica = 0; replica < 3; replica++) {
@@ -154,6 +152,123 @@ class PageTest {
                 .getImageData(0, 0, map.width, map.height).data.buffer)).size > 20)(document.getElementById("map"))
         """
             .formatted(SWITCHES));
+  }
+
+  /** Waits until the text of an element matches a regular expression. */
+  private static void awaitText(String id, String pattern) {
+    browser.await(
+        pattern + " in " + id,
+        SOON,
+        "/%s/s.test(document.getElementById('%s').textContent)".formatted(pattern, id));
+  }
+
+  /** Nobody has stored places: they are those of the emulated network. */
+  @Test
+  void shouldNamePlacesAndHostsAndKeepDelaysApart() {
+    openPage(1, "#chosen=switch+0000000000000006");
+    PageMap map = new PageMap(browser, SOON);
+
+    map.awaitTexts(3, "(Denver|Miami|h6)");
+    map.awaitTexts(3, "[\\d.]+ ms");
+    assertThat(map.overlappingTexts()).isEmpty();
+
+    browser.click("#details [data-key^='replica']"); // its leader, with the delays of all it leads
+    map.awaitTexts(4, "[\\d.]+ ms");
+    assertThat(map.overlappingTexts()).isEmpty();
+  }
+
+  @Test
+  void shouldShowTheLoadOfLinks() {
+    openPage(1, "");
+    PageMap map = new PageMap(browser, SOON);
+    List<EmulatedHost> hosts = network.hosts();
+    awaitText("levels", "idle.*1 Mbit.*down");
+
+    ClusterProcesses.await(
+        "the load of pings",
+        SOON,
+        () -> {
+          for (int i = 0; i < 10; i++) {
+            var unused = hosts.get(0).ping(hosts.get(5).address(), PING);
+          }
+          return map.has("load-1");
+        });
+
+    map.awaitTexts(1, "[\\d.]+ kbit.s");
+    awaitText("details", "Busiest links.*Denver.*kbit");
+  }
+
+  @Test
+  void shouldShowLinksAndPortsThatGoDownAndComeBack() {
+    openPage(1, "");
+    PageMap map = new PageMap(browser, SOON);
+    TopologySpec.SwitchLink link = sites.topology().links().get(0);
+    TopologySpec.End port = sites.topology().hosts().get(5).attachedTo();
+    assertThat(map.has("bad")).isFalse();
+
+    try {
+      network.setUp(link, false);
+      awaitText("history", "the link from .* is down");
+      map.awaitColour("bad");
+      network.setUp(port, false);
+      awaitText("alert", "Denver port 1 is down");
+    } finally {
+      network.setUp(link, true);
+      network.setUp(port, true);
+    }
+
+    awaitText("history", "the link from [^:]* is up");
+    awaitText("history", "Denver port 1 is up");
+  }
+
+  @Test
+  void shouldTraceAPacketToTheRuleThatDropsIt() throws IOException {
+    openPage(1, "#tab=trace");
+    PageMap map = new PageMap(browser, SOON);
+    browser.click("#trace-from");
+    browser.type("h1" + Keys.TAB + "h6" + Keys.TAB + "80" + Keys.ENTER);
+    awaitText("trace-verdict", "write tcp.80");
+
+    browser.evaluate("document.getElementById('trace-traffic').select()");
+    browser.type("tcp/80" + Keys.ENTER);
+    awaitText("trace-verdict", "The packet and its answer arrive.*Denver port 1");
+    map.awaitColour("path");
+    assertThat(map.has("bad")).isFalse();
+
+    Map<String, String> rule =
+        Map.of("match", "tcp,tcp_dst=80", "actions", "drop", "owner", "wall");
+    cluster.rest().post(1, "/api/v1/devices/6/flows", rule);
+    try {
+      awaitText("trace-verdict", "The packet is lost at Denver");
+      awaitText(
+          "trace-result", "On the switches: . lost.*Sunnyvale.*Denver.*wall.*tcp_dst=80 . drop");
+      map.awaitColour("bad");
+    } finally {
+      cluster.rest().delete(1, "/api/v1/flows?owner=wall");
+    }
+  }
+
+  /** The page is told that p3 has no switches: moving them all away would take long. */
+  @Test
+  void shouldLeaveOutPartitionsWithoutSwitches() {
+    openPage(1, "#tab=cluster");
+    awaitText("candidates", "Candidates for p3");
+
+    browser.evaluate(
+        """
+        (real => window.fetch = async (url, options) => {
+          if (!url.endsWith("/cluster")) return real(url, options);
+          const cluster = await (await real(url, options)).json();
+          cluster.partitions.find(each => each.id === "p3").switches = 0;
+          return Response.json(cluster);
+        })(fetch)
+        """);
+
+    for (String part : List.of("legend", "partitions", "candidates")) {
+      awaitText(part, "^(?!.*p3).*p2");
+    }
+    browser.click("#partitions [data-key='unused']");
+    awaitText("partitions", "p3.*Hide 1 partition without switches");
   }
 
   @Test
@@ -371,7 +486,8 @@ class PageTest {
 
   @Test
   void shouldBeUsableByEverybody() throws IOException {
-    openPage(2, "#theme=light&chosen=switch+0000000000000006");
+    openPage(2, "#theme=light&chosen=switch+0000000000000006&tab=trace&trace=h1+h9");
+    awaitText("trace-result", "hop by hop");
     browser.await("apps", SOON, "document.querySelector('#apps button') !== null");
     browser.await("ports", SOON, "document.querySelectorAll('#tables table').length > 1");
     browser.await(
@@ -379,7 +495,7 @@ class PageTest {
     for (String theme : List.of("light", "dark")) {
       assertThat(browser.evaluate("document.documentElement.dataset.theme").asText())
           .isEqualTo(theme);
-      for (String tab : List.of("details", "cluster", "seer")) {
+      for (String tab : List.of("details", "trace", "cluster", "seer")) {
         // Not with the mouse, which would go on pointing at something.
         browser.evaluate("document.getElementById('tab-%s').click()".formatted(tab));
         String hidden = "document.getElementById('panel-%s').hidden".formatted(tab);
@@ -389,6 +505,13 @@ class PageTest {
         browser.screenshot(Path.of("target", "page-%s-%s.png".formatted(tab, theme)));
       }
       browser.evaluate("document.getElementById('theme').click()");
+    }
+    browser.resize(360, 740);
+    try {
+      browser.evaluate("document.getElementById('tab-trace').click()");
+      assertThat(PageCheck.complaints(browser)).as("on a phone").isEmpty();
+    } finally {
+      browser.resize(1366, 800);
     }
   }
 

@@ -1,0 +1,43 @@
+// Links and ports that go down or come back while the page is open.
+
+/** After this time, a link that has not come back is taken to be removed. */
+const REMEMBERED_MILLIS = 10 * 60 * 1000;
+const MOST_NAMED = 3;
+
+export function point({ device, port }) {
+  return `${device}/${port}`;
+}
+
+/**
+ * Returns the links that are gone, with no directions; the API lists only those that work. A link is forgotten once
+ * one of its ports is used otherwise or no longer exists, or neither of its switches is connected.
+ *
+ * @param before the links, working or lost, before the network was read again
+ */
+export function lostLinks(before, network) {
+  const now = performance.now();
+  const used = new Set([...network.links.flatMap(({ a, b }) => [a, b]), ...network.hosts.map(host => host.location)].map(point));
+  return before
+    .filter(({ a, b }) => [a, b].every(end => !used.has(point(end)) && network.devices.has(end.device) && network.portAt(end)))
+    .filter(({ a, b }) => [a, b].some(end => network.devices.get(end.device).connected))
+    .map(link => ({ lostMillis: now, ...link, directions: 0 }))
+    .filter(link => now - link.lostMillis < REMEMBERED_MILLIS);
+}
+
+/** Returns a sentence about each link and port that has changed its state: {text, isDown}. */
+export function changes(before, network) {
+  const lost = new Set(before.lostLinks.map(link => link.key));
+  const links = [...network.lostLinks.filter(link => !lost.has(link.key)), ...network.links.filter(link => lost.has(link.key))];
+  const ofLinks = new Set([...before.lostLinks, ...network.lostLinks].flatMap(({ a, b }) => [a, b]).map(point));
+  const ports = [...network.ports.values()].filter(port => before.ports.get(point(port))?.up === !port.up && !ofLinks.has(point(port)));
+  const all = [
+    ...links.map(link => [`the link from ${network.linkName(link)}`, link.directions === 0]),
+    ...ports.map(port => [`${network.nameOf(port.device)} port ${port.port}`, !port.up]),
+  ];
+  return [false, true].flatMap(isDown => {
+    const names = all.filter(([, down]) => down === isDown).map(([name]) => name);
+    const state = isDown ? "down" : "up";
+    const texts = names.length > MOST_NAMED ? [`${names.length} links and ports are ${state}`] : names.map(name => `${name} is ${state}`);
+    return texts.map(text => ({ text, isDown }));
+  });
+}

@@ -1,0 +1,22 @@
+// Places of switches and replicas on Earth: {name, latitude, longitude} by datapath ID or replica.
+
+const PREFIX = "place.";
+
+function isPlace(place) {
+  return Number.isFinite(place?.latitude) && Number.isFinite(place.longitude);
+}
+
+/** Returns the places that are stored in the configuration as JSON, and else those of the emulated network, if any. */
+export function readPlaces(configuration, wan) {
+  const sites = (wan?.switches ?? []).filter(isPlace).map(({ id, place, latitude, longitude }) => [id, { name: place, latitude, longitude }]);
+  const replicas = (wan?.replicas ?? []).map(({ id, place }) => [id, sites.find(([, site]) => site.name === place)?.[1]]);
+  const stored = configuration.filter(({ key }) => key.startsWith(PREFIX)).map(({ key, value }) => {
+    try {
+      return [key.slice(PREFIX.length), JSON.parse(value)];
+    } catch (notJson) {
+      console.debug(`${key} is not a valid place: ${notJson}`);
+      return [];
+    }
+  });
+  return new Map([...sites, ...replicas, ...stored].filter(([, place]) => isPlace(place)));
+}

@@ -1,0 +1,143 @@
+// Why did my packet not arrive? Shows its way, rule by rule, and keeps that up to date.
+
+import { Refusal, read } from "./api.js";
+import { byId, element, fill } from "./dom.js";
+import { NO_ROUTE } from "./map.js";
+
+const PERIOD_MILLIS = 3000;
+const FIELDS = ["from", "to", "traffic"];
+const RULES = { desired: "Desired rules", onSwitches: "On the switches" };
+
+export class Tracer {
+  /** The way on the map. */
+  route = NO_ROUTE;
+  #network;
+  #changed;
+  #question = null;
+  #trace = null;
+  /** The rules that the user has chosen to see; by default those with which the packet is lost. */
+  #rules = null;
+  #timer = null;
+  #asked = 0;
+
+  /** @param changed is called when the route or the question has changed */
+  constructor(network, changed) {
+    this.#network = network;
+    this.#changed = changed;
+    byId("trace-form").addEventListener("submit", event => {
+      event.preventDefault();
+      this.ask(FIELDS.map(field => byId(`trace-${field}`).value.trim()));
+    });
+    network.addEventListener("structure", () => {
+      byId("trace-hosts").replaceChildren(...network.hosts.map(host => element("option", { value: network.hostName(host) })));
+      this.refresh();
+    });
+  }
+
+  /** Returns the sender, the receiver and the traffic; empty before the first trace. */
+  get question() {
+    return this.#question ?? [];
+  }
+
+  ask([from, to, traffic]) {
+    this.#question = [from, to, traffic || "ping"];
+    this.#rules = null;
+    FIELDS.forEach((field, i) => { byId(`trace-${field}`).value = this.#question[i]; });
+    this.refresh();
+  }
+
+  /** Traces again, and goes on doing so while the panel is shown. */
+  async refresh() {
+    clearTimeout(this.#timer);
+    if (!this.#question || byId("panel-trace").hidden) return;
+    const asked = ++this.#asked;
+    const query = new URLSearchParams(FIELDS.map((field, i) => [field, this.#question[i]]));
+    const trace = await read(`trace?${query}`, 15000).catch(failure =>
+      ({ failure: failure instanceof Refusal ? failure.message.replace(/^query: /, "") : "the replica does not answer" }));
+    if (asked === this.#asked) {
+      this.#trace = trace;
+      this.#show();
+      this.#timer = setTimeout(() => this.refresh(), PERIOD_MILLIS);
+    }
+  }
+
+  #show() {
+    const trace = this.#trace;
+    if (trace.failure) {
+      this.route = NO_ROUTE;
+      fill(byId("trace-verdict"), trace, () => element("p", { class: "failure" }, trace.failure));
+      fill(byId("trace-result"), trace, () => []);
+    } else {
+      const rules = this.#rules ?? (trace.desired.works && !trace.onSwitches.works ? "onSwitches" : "desired");
+      const { packet, answer } = trace[rules];
+      const way = answer?.arrives === false ? answer : packet;
+      this.route = this.#routeOf(way, way === answer);
+      const data = [trace, rules, this.route.hosts, this.route.switches.map(id => this.#network.nameOf(id))];
+      fill(byId("trace-verdict"), data, () => this.#verdict(trace, rules, way));
+      fill(byId("trace-result"), data, () => [
+        element("div", { class: "choice", role: "group", "aria-label": "Rules" }, Object.keys(RULES).map(name => this.#button(name, rules))),
+        this.#hops(way === answer ? "The answer" : "The packet", way),
+        way === answer ? this.#hops("The packet", packet) : [],
+      ]);
+    }
+    this.#changed();
+  }
+
+  #routeOf({ hops, arrives }, isAnswer) {
+    const ends = this.#question.slice(0, 2).map(name => this.#network.findHost(name)?.mac);
+    const [sender, receiver] = isAnswer ? ends.reverse() : ends;
+    return {
+      links: new Set(hops.slice(1).flatMap(hop => this.#network.linksAt(hop).map(link => link.key))),
+      switches: hops.map(hop => hop.device),
+      hosts: [sender, arrives && receiver].filter(Boolean),
+      target: receiver,
+      lostAt: arrives ? undefined : hops.at(-1)?.device,
+    };
+  }
+
+  #verdict(trace, rules, way) {
+    const { works, answer } = trace[rules];
+    const last = way.hops.at(-1);
+    const title = works ? `✓ The packet ${answer ? "and its answer arrive" : "arrives"}`
+      : `✕ The ${way === answer ? "answer" : "packet"} is lost${last ? ` at ${this.#network.nameOf(last.device)}` : ""}`;
+    const differs = trace.desired.works === trace.onSwitches.works ? []
+      : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
+    return element("div", { class: `verdict ${works ? "good" : "bad"}` },
+      element("strong", {}, title), element("p", {}, this.#named(way.reason)), differs);
+  }
+
+  /** Replaces the datapath IDs in a sentence with names. */
+  #named(text) {
+    return text
+      .replace(/(?:port )?\b([0-9a-f]{16})\/(\d+)/g, "$1 port $2")
+      .replace(/\b[0-9a-f]{16}\b/g, id => this.#network.nameOf(id))
+      .replace(/,(?=\S)/g, ", ");
+  }
+
+  #button(name, shown) {
+    const onclick = () => {
+      this.#rules = name;
+      this.#show();
+    };
+    return element("button", { type: "button", "data-key": name, "aria-pressed": String(name === shown), onclick },
+      `${RULES[name]}: ${this.#trace[name].works ? "✓ works" : "✕ lost"}`);
+  }
+
+  #hops(title, { hops, steps, arrives }) {
+    const item = ({ device, port }, number) => element("li", { class: !arrives && number === hops.length - 1 ? "lost" : false },
+      element("strong", {}, this.#network.nameOf(device)), element("span", { class: "note" }, ` in at port ${port}`),
+      steps.filter(step => step.device === device && step.port === port).flatMap(step => [
+        rule(step.rule), ...step.passedOver.map(other => rule(other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
+    const note = steps.some(step => step.rule.actions.includes("output:controller"))
+      ? [element("p", { class: "note rule" }, "Where it reaches the controller, the trace assumes the shortest path.")] : [];
+    return hops.length === 0 ? [] : [element("h3", {}, `${title}, hop by hop`), element("ol", { class: "way" }, hops.map(item)), ...note];
+  }
+}
+
+/** @param why says why the rule has no effect, if it has none */
+function rule({ table, priority, match, actions, owner }, why = "") {
+  const spaced = text => text.replaceAll(",", ", ");
+  return element("div", { class: why ? "rule passed" : "rule" },
+    element("div", {}, why, element("b", {}, owner || "unknown owner"), `, table ${table}, priority ${priority}`),
+    element("code", {}, `${spaced(match)} → `, element("b", {}, spaced(actions))));
+}
