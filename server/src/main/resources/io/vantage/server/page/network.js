@@ -78,10 +78,13 @@ export class Network extends EventTarget {
     this.#again(2000, () => this.#readIntents());
     this.#again(2000, () => this.#readWan());
     this.#followEvents();
+    addEventListener("pageshow", event => event.persisted && this.#followEvents());
   }
 
   #followEvents() {
     const events = new EventSource(`${API}events?types=${EVENTS.join(",")}`);
+    // A page that the browser keeps for its back button would hold one of the six connections to the replica.
+    addEventListener("pagehide", () => events.close());
     STRUCTURE.forEach(type => events.addEventListener(type, () => this.#readStructureSoon()));
     ["open", "gap", "configuration-changed"].forEach(type => events.addEventListener(type, () => this.#readStructureSoon()));
     events.addEventListener("leadership-changed", () => this.readCluster());
