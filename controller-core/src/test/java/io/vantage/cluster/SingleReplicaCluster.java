@@ -111,6 +111,20 @@ public final class SingleReplicaCluster implements Cluster {
     messaging.handlers.put(replica + " " + subject, handler);
   }
 
+  /** Sends a request in the name of any member. */
+  CompletableFuture<byte[]> request(
+      ReplicaId from, ReplicaId to, String subject, byte[] payload, Duration deadline) {
+    var handler = messaging.handlers.get(to + " " + subject);
+    if (handler == null) {
+      return CompletableFuture.failedFuture(
+          new java.net.ConnectException("nobody answers " + subject + " at " + to));
+    }
+    return handler
+        .apply(from, payload.clone())
+        .copy()
+        .orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
   @Override
   public ReplicaId local() {
     return local;
@@ -299,15 +313,7 @@ public final class SingleReplicaCluster implements Cluster {
     @Override
     public CompletableFuture<byte[]> request(
         ReplicaId to, String subject, byte[] payload, Duration deadline) {
-      var handler = handlers.get(to + " " + subject);
-      if (handler == null) {
-        return CompletableFuture.failedFuture(
-            new java.net.ConnectException("nobody answers " + subject + " at " + to));
-      }
-      return handler
-          .apply(local, payload.clone())
-          .copy()
-          .orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
+      return SingleReplicaCluster.this.request(local, to, subject, payload, deadline);
     }
 
     @Override

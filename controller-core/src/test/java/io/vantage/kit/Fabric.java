@@ -1,6 +1,8 @@
 package io.vantage.kit;
 
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.VirtualTime;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -19,6 +21,7 @@ import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.ReplicatedNetwork;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
 import io.vantage.path.Paths;
@@ -26,6 +29,7 @@ import io.vantage.runtime.Apps;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.PortKnowledge;
 import io.vantage.runtime.TimeSource;
+import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,14 +41,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
  * Simulated switches, links and hosts under the real dispatcher and replicated network of one
- * replica, in virtual time. Whatever is to happen (packets, commits, tasks of apps, timeouts of
- * rules) waits until the test lets time pass, by {@link #advance}, {@link #until} or {@link #rest},
- * and then happens on the test's thread, each time in the same order. A test must not wait for a
- * future in any other way.
+ * replica, or of a {@link #cluster}, in virtual time. Whatever is to happen (packets, commits,
+ * tasks of apps, timeouts of rules) waits until the test lets time pass, by {@link #advance},
+ * {@link #until} or {@link #rest}, and then happens on the test's thread, each time in the same
+ * order. A test must not wait for a future in any other way.
  *
  * <p>Packets take no time. More than {@link #MAX_HOPS} hops of all together at one moment are a
  * storm, which ends the test. So does what the switches cannot simulate.
@@ -56,6 +61,7 @@ public final class Fabric implements AutoCloseable {
   private static final int MAX_HOPS = 200_000;
   private static final int PARTITIONS = 2;
   private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration ELECTION = Duration.ofMillis(200);
   private static final Duration CALM = Duration.ofMillis(100);
 
   private final VirtualTime time = new VirtualTime();
@@ -64,29 +70,24 @@ public final class Fabric implements AutoCloseable {
   private final GivenSettings settings = new GivenSettings();
   private final Set<ConnectPoint> unsettled = new HashSet<>();
   private final Set<ConnectPoint> shared = new HashSet<>();
-  private final Dispatcher dispatcher =
-      new Dispatcher(
-          network.cluster(),
-          network.network(),
-          paths,
-          new PortKnowledge() {
-            @Override
-            public boolean isSettled(ConnectPoint port) {
-              return !unsettled.contains(port);
-            }
+  private final PortKnowledge discovery =
+      new PortKnowledge() {
+        @Override
+        public boolean isSettled(ConnectPoint port) {
+          return !unsettled.contains(port);
+        }
 
-            @Override
-            public boolean isShared(ConnectPoint port) {
-              return shared.contains(port);
-            }
+        @Override
+        public boolean isShared(ConnectPoint port) {
+          return shared.contains(port);
+        }
 
-            @Override
-            public long version() {
-              return Objects.hash(unsettled, shared);
-            }
-          },
-          settings,
-          new TimeSource(time.clock(), time::nanoTime, factory -> time.another()));
+        @Override
+        public long version() {
+          return Objects.hash(unsettled, shared);
+        }
+      };
+  private final Replicas replicas;
   private final VirtualTime loop = time.another(this::failed);
   private final Map<DatapathId, FakeSwitch> switches = new HashMap<>();
   private final Map<DatapathId, PlainSwitch> plainSwitches = new HashMap<>();
@@ -97,10 +98,26 @@ public final class Fabric implements AutoCloseable {
   private long hopsBefore;
   private long movingSinceNanos;
   private long misses;
+  private boolean electing;
   private final Programming programming = new Programming(network.network(), switches::get);
 
   /** A network without switches, in which apps run; packets are offered to them in this order. */
   public Fabric(App... apps) {
+    this(1, () -> List.of(apps));
+  }
+
+  /**
+   * Returns a network without switches under replicas r1, r2, ..., of which r1 leads. All see a
+   * commit at the same moment.
+   *
+   * @param apps called for each replica in turn; must return new instances
+   */
+  public static Fabric cluster(int replicas, Supplier<List<App>> apps) {
+    return new Fabric(replicas, apps);
+  }
+
+  private Fabric(int count, Supplier<List<App>> apps) {
+    replicas = new Replicas(count, network.cluster(), this::dispatcher);
     network
         .view()
         .subscribe(
@@ -114,7 +131,45 @@ public final class Fabric implements AutoCloseable {
                 execute(() -> programming.follow(meter));
               }
             });
-    dispatcher.start(List.of(apps));
+    replicas.start(apps);
+  }
+
+  private Dispatcher dispatcher(Cluster replica) {
+    return new Dispatcher(
+        replica,
+        new ReplicatedNetwork(replica, network.view()),
+        paths,
+        discovery,
+        settings,
+        new TimeSource(time.clock(), time::nanoTime, factory -> time.another()));
+  }
+
+  /** Returns the replica that leads every partition and is master of every switch. */
+  public ReplicaId leader() {
+    return replicas.leader();
+  }
+
+  /**
+   * Crashes the leader, and lets 200 ms pass until the next replica has taken over. What its apps
+   * held in memory is gone, and so are packet-ins of that time and ephemeral rules; committed rules
+   * and shared state stay.
+   *
+   * @throws IllegalStateException if no majority of the replicas would be left
+   */
+  public void killLeader() {
+    electing = true;
+    try {
+      replicas.killLeader();
+      advance(ELECTION);
+      replicas.elect();
+    } finally {
+      electing = false;
+    }
+    for (FakeSwitch device : switches.values()) {
+      device.send(Cookies.clearEphemeral(0, 0));
+      master(device.device().value());
+    }
+    advance(Duration.ZERO);
   }
 
   /** Changes the settings of the app, as {@code vantage app settings} does. */
@@ -126,7 +181,7 @@ public final class Fabric implements AutoCloseable {
 
   /** Stops an app, as {@code vantage app stop} does: its rules stay. */
   public void stop(App app) {
-    dispatcher.apps().stop(app.name());
+    replicas.stop(app.name());
   }
 
   /**
@@ -166,12 +221,12 @@ public final class Fabric implements AutoCloseable {
     connect(a, b);
   }
 
-  /** Adds a switch of OpenFlow 1.3 of which this replica is master. */
+  /** Adds a switch of OpenFlow 1.3 of which the leader is master. */
   public void addSwitch(long number, int ports) {
     addSwitch(number, ports, OpenFlowVersion.OF_1_3);
   }
 
-  /** Adds a switch of which this replica is master. */
+  /** Adds a switch of which the leader is master. */
   public void addSwitch(long number, int ports, OpenFlowVersion version) {
     DatapathId id = new DatapathId(number);
     FakeSwitch device = new FakeSwitch(id, version, ports, this);
@@ -185,7 +240,7 @@ public final class Fabric implements AutoCloseable {
   /** Tells of mastership (again). */
   public void master(long number) {
     DatapathId id = new DatapathId(number);
-    dispatcher.mastered(switches.get(id), network.leadership(id));
+    replicas.master().mastered(switches.get(id), network.leadership(id));
   }
 
   /**
@@ -404,7 +459,9 @@ public final class Fabric implements AutoCloseable {
     if (packet.reason() == PacketIn.NO_MATCH && !probe) {
       misses++;
     }
-    dispatcher.packetIn(at, packet);
+    if (!electing) {
+      replicas.master().packetIn(at, packet);
+    }
   }
 
   private void hop() {
@@ -431,7 +488,7 @@ public final class Fabric implements AutoCloseable {
 
   @Override
   public void close() {
-    dispatcher.close();
+    replicas.close();
     network.close();
   }
 }

@@ -43,6 +43,23 @@ class ForwardingTest {
   }
 
   @Test
+  void shouldRerouteOnTheReplicaThatFollowsADeadLeader() {
+    try (Fabric cluster = Fabric.cluster(3, () -> List.of(new Forwarding()))) {
+      List<FakeHost> ring = cluster.ring(4);
+      cluster.introduce(ring.get(0), ring.get(1));
+
+      cluster.killLeader();
+      cluster.cut(Fabric.at(1, 2), Fabric.at(2, 1));
+      cluster.rest();
+      ring.get(0).tell(ring.get(1), "the long way");
+      cluster.rest();
+
+      assertThat(ring.get(1).heard("the long way")).isEqualTo(1);
+      assertThat(cluster.rules(3)).isNotEmpty();
+    }
+  }
+
+  @Test
   void shouldConnectHostsAcrossThreeSwitches() {
     List<FakeHost> hosts = fabric.linear(3);
 

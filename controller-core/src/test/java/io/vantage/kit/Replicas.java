@@ -1,0 +1,83 @@
+package io.vantage.kit;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.SharedLogReplica;
+import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.northbound.App;
+import io.vantage.runtime.Dispatcher;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The living replicas of a {@link Fabric}. The first one leads every partition. */
+final class Replicas implements AutoCloseable {
+  private final SingleReplicaCluster logs;
+  private final Deque<Member> alive = new ArrayDeque<>();
+
+  private record Member(Cluster cluster, Dispatcher dispatcher) {}
+
+  /** Creates replicas r1, r2, ... without apps. */
+  Replicas(int count, SingleReplicaCluster logs, Function<Cluster, Dispatcher> dispatchers) {
+    checkArgument(count >= 1, "a cluster needs at least 1 replica, not %s", count);
+    this.logs = logs;
+    for (int number = 1; number <= count; number++) {
+      ReplicaId id = new ReplicaId("r" + number);
+      if (!id.equals(logs.local())) {
+        logs.addMember(id);
+      }
+      Cluster cluster = new SharedLogReplica(logs, id);
+      alive.add(new Member(cluster, dispatchers.apply(cluster)));
+    }
+  }
+
+  void start(Supplier<List<App>> apps) {
+    alive.forEach(member -> member.dispatcher.start(apps.get()));
+  }
+
+  void stop(String app) {
+    alive.forEach(member -> member.dispatcher.apps().stop(app));
+  }
+
+  ReplicaId leader() {
+    return alive.getFirst().cluster.local();
+  }
+
+  /** Returns the dispatcher of the leader. */
+  Dispatcher master() {
+    return alive.getFirst().dispatcher;
+  }
+
+  /** Ends the leader; no replica leads until {@link #elect}. */
+  void killLeader() {
+    int members = logs.members().size();
+    checkState(
+        alive.size() - 1 > members / 2,
+        "%s of %s replicas would be left, which is no majority; see Fabric.cluster",
+        alive.size() - 1,
+        members);
+    Member dead = alive.removeFirst();
+    dead.cluster.close(); // first: what its apps do when they stop must have no effect
+    dead.dispatcher.close();
+    lead(Optional.empty());
+  }
+
+  void elect() {
+    lead(Optional.of(leader()));
+  }
+
+  private void lead(Optional<ReplicaId> leader) {
+    logs.partitions().keySet().forEach(partition -> logs.lead(partition, leader));
+  }
+
+  @Override
+  public void close() {
+    alive.forEach(member -> member.dispatcher.close());
+  }
+}
