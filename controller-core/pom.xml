@@ -60,10 +60,15 @@
         <artifactId>maven-source-plugin</artifactId>
         <executions>
           <execution>
-            <id>for-authors-of-apps</id>
+            <id>test-kit</id>
             <goals>
-              <goal>jar-no-fork</goal>
+              <goal>test-jar-no-fork</goal>
             </goals>
+            <configuration>
+              <includes>
+                <include>io/vantage/kit/**</include>
+              </includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

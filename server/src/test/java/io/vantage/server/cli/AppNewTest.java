@@ -9,6 +9,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,9 +32,15 @@ class AppNewTest {
       Class<?> test = loader.loadClass("org.example.MySwitchAppTest");
       Constructor<?> constructor = test.getDeclaredConstructor();
       constructor.setAccessible(true);
-      Method method = test.getDeclaredMethod("shouldSendToThePortWhereTheReceiverWasSeen");
-      method.setAccessible(true);
-      method.invoke(constructor.newInstance());
+      List<Method> tests =
+          Stream.of(test.getDeclaredMethods())
+              .filter(m -> m.isAnnotationPresent(Test.class))
+              .toList();
+      assertThat(tests).hasSize(2);
+      for (Method method : tests) {
+        method.setAccessible(true);
+        method.invoke(constructor.newInstance());
+      }
     }
   }
 
