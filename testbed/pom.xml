@@ -64,6 +64,12 @@
       <artifactId>commonmark-ext-heading-anchor</artifactId>
     </dependency>
     <dependency>
+      <!-- For the Javadoc of strategies. -->
+      <groupId>com.google.auto.service</groupId>
+      <artifactId>auto-service-annotations</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>

@@ -80,6 +80,11 @@ final class AppRuntime implements AutoCloseable {
     passedBy.increment();
   }
 
+  /** Returns the app, unless it is suspended. */
+  Optional<App> instance() {
+    return app;
+  }
+
   boolean isSuspended() {
     return suspended.isPresent();
   }

@@ -199,6 +199,13 @@ public final class Apps implements AutoCloseable {
     return runtime(name).flatMap(app -> app.context.settings).map(found -> found.defaults);
   }
 
+  /** Returns a way to call an app, if it runs and is of this type. */
+  public <S> Optional<AppCaller<S>> caller(String name, Class<S> type) {
+    return runtime(name)
+        .filter(app -> app.instance().filter(type::isInstance).isPresent())
+        .map(app -> new AppCaller<>(app, type));
+  }
+
   private Optional<AppRuntime> runtime(String name) {
     return running.stream().filter(app -> app.name.equals(name)).findFirst();
   }

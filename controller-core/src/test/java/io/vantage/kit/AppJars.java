@@ -36,6 +36,21 @@ public final class AppJars {
     return jar(manifest("test.Mine", "1", version), compiled("test.Mine", source(name, start)));
   }
 
+  /** A jar with a placement strategy of this name, whose {@code decide(now)} does what is given. */
+  public static byte[] strategy(String name, String decide) {
+    String source =
+        """
+        package test;
+        import io.vantage.seer.placement.*;
+        public class Mine implements StrategyApp {
+          @Override public String name() { return "%s"; }
+          @Override public java.util.List<Decision> decide(Situation now) { %s }
+        }
+        """
+            .formatted(name, decide);
+    return jar(manifest("test.Mine", "1", "1"), compiled("test.Mine", source));
+  }
+
   /** The source of an app {@code test.Mine}. */
   public static String source(String name, String start) {
     return """

@@ -22,7 +22,6 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
-import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.measurement.MachineLoad;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
@@ -82,7 +81,7 @@ public final class Controller implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final Southbound southbound;
   private final Seer seer;
-  final AppControl apps;
+  private final AppControl apps;
   private final ScheduledExecutorService timers = Async.thread("southbound-timers");
   private final MoveDriver moves;
   private final Drain drain;
@@ -140,9 +139,7 @@ public final class Controller implements AutoCloseable {
             traffic,
             environment.load(),
             settings.seer(),
-            name ->
-                Strategies.named(
-                    name, cluster.ids(), settings.seer().vantage(), new SecureRandom().nextLong()));
+            name -> apps().strategy(name, settings.seer().vantage()));
     southbound.reach().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new MoveDriver(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, plain, settings.seer().transferTimeout());
@@ -202,6 +199,10 @@ public final class Controller implements AutoCloseable {
 
   public RemoteApps remoteApps() {
     return apps.remote;
+  }
+
+  public AppControl apps() {
+    return apps;
   }
 
   public Seer seer() {

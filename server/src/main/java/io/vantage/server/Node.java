@@ -83,7 +83,7 @@ public final class Node implements AutoCloseable {
             this::ways,
             southbound.reach()::isSilent,
             controller.seer(),
-            controller.apps,
+            controller.apps(),
             controller.events,
             controller.paths,
             Set.of(LinkDiscovery.KEY, Drain.KEY));

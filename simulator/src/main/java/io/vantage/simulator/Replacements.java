@@ -68,7 +68,6 @@ public final class Replacements {
    */
   static final Map<String, Set<String>> REFUSED =
       Map.ofEntries(
-          entry("java/io/File", Set.of("lastModified")),
           entry("java/lang/Math", Set.of("random")),
           entry("java/lang/Object", Set.of("wait")),
           entry("java/lang/StrictMath", Set.of("random")),
@@ -393,6 +392,11 @@ public final class Replacements {
       here().disk().write(file, place, bytes.remaining());
     }
     return file.write(bytes, place);
+  }
+
+  /** Simulated files never age. */
+  public static long File_lastModified(File file) {
+    return here() == null ? file.lastModified() : System_currentTimeMillis();
   }
 
   public static long File_getUsableSpace(File directory) {

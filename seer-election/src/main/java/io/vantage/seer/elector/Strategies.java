@@ -55,6 +55,11 @@ public final class Strategies {
     return ALL.containsKey(name);
   }
 
+  /** Returns whether an installed strategy cannot have this name. */
+  public static boolean isReserved(String name) {
+    return isKnown(name) || name.equals(SeerSettings.OFF);
+  }
+
   /**
    * Creates a strategy.
    *

@@ -26,9 +26,15 @@ import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
+import io.vantage.seer.elector.SeerSettings;
+import io.vantage.seer.elector.Strategies;
+import io.vantage.seer.placement.Strategy;
+import io.vantage.seer.placement.StrategyApp;
+import io.vantage.seer.placement.VantageSettings;
 import io.vantage.server.apps.AppOnReplica.State;
 import io.vantage.server.remote.RemoteApps;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -99,6 +105,7 @@ public final class AppControl implements AutoCloseable {
    * @param caughtUp completes when this replica has applied everything committed earlier
    */
   public void start(CompletableFuture<?> caughtUp) {
+    AppLog.attach();
     cluster.messaging().handle(STATUS, (from, question) -> here());
     apps.onSuspended(this::stopEverywhere);
     reconciler.start(caughtUp);
@@ -153,6 +160,25 @@ public final class AppControl implements AutoCloseable {
     return reconciler.desired();
   }
 
+  /** Returns the names of the installed strategies that run on this replica. */
+  public List<String> strategies() {
+    return list().keySet().stream()
+        .filter(name -> apps.caller(name, StrategyApp.class).isPresent())
+        .toList();
+  }
+
+  /**
+   * Returns a strategy for SEER's thread: a built-in one, or else one that asks the installed app
+   * of this name whenever that runs.
+   *
+   * @throws IllegalArgumentException if there is neither
+   */
+  public Strategy strategy(String name, VantageSettings settings) {
+    return !Strategies.isKnown(name) && requested(name).isPresent()
+        ? new InstalledStrategy(name, apps, cluster.ids())
+        : Strategies.named(name, cluster.ids(), settings, new SecureRandom().nextLong());
+  }
+
   /**
    * The status of all apps on a replica.
    *
@@ -171,6 +197,11 @@ public final class AppControl implements AutoCloseable {
     cluster.ids().forEach(id -> answers.put(id.name(), statusAt(id)));
     return Async.allOf(answers.values())
         .thenApply(done -> Maps.transformValues(answers, CompletableFuture::join));
+  }
+
+  /** Returns the status of an app on this replica, if it knows the app. */
+  public Optional<AppOnReplica> local(String name) {
+    return Optional.ofNullable(reconciler.status().get(name));
   }
 
   /** Returns the statistics of the apps on this replica, in the order in which they get packets. */
@@ -296,6 +327,10 @@ public final class AppControl implements AutoCloseable {
     List<NetworkCommand> commands = new ArrayList<>();
     if (view.configuration().containsKey(Apps.settingsKey(name))) {
       commands.add(new RemoveConfiguration(Apps.settingsKey(name)));
+    }
+    if (!Strategies.isReserved(name)
+        && name.equals(view.configuration().get(SeerSettings.STRATEGY_KEY))) {
+      commands.add(new RemoveConfiguration(SeerSettings.STRATEGY_KEY));
     }
     List<FlowKey> flows = new ArrayList<>();
     for (DatapathId device : view.assignments().keySet()) {

@@ -2,6 +2,8 @@ package io.vantage.server.apps;
 
 import io.vantage.concurrent.Async;
 import io.vantage.northbound.App;
+import io.vantage.seer.elector.Strategies;
+import io.vantage.seer.placement.StrategyApp;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -26,6 +28,7 @@ final class AppLoader extends URLClassLoader {
           "io.vantage.network.",
           "io.vantage.path.",
           "io.vantage.cluster.",
+          "io.vantage.seer.placement.",
           "org.slf4j.");
 
   /** What is below the cluster's ports. */
@@ -48,7 +51,7 @@ final class AppLoader extends URLClassLoader {
    */
   static Loaded load(Path file, AppJar jar) throws BadAppException {
     FutureTask<Loaded> task = new FutureTask<>(() -> loadHere(file, jar));
-    Thread thread = Async.daemon("app-load", task);
+    Thread thread = Async.daemon("load-app", task);
     thread.start();
     try {
       return task.get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
@@ -84,6 +87,10 @@ final class AppLoader extends URLClassLoader {
         throw new BadAppException(
             "the name() of %s must be at most 40 lower-case letters, digits and dashes, got %s"
                 .formatted(jar.mainClass(), name));
+      }
+      if (app instanceof StrategyApp && Strategies.isReserved(name)) {
+        throw new BadAppException(
+            name + " is the name of a built-in strategy; return another one from name()");
       }
       return new Loaded(app, name, jar, loader);
     } catch (Exception | Error e) {

@@ -202,7 +202,7 @@ final class AppReconciler implements AutoCloseable {
     } else {
       Optional<byte[]> jar = jars.read(desired.sha256());
       if (jar.isPresent()) {
-        run(name, desired, jar);
+        AppLog.begin(name, () -> run(name, desired, jar));
       } else {
         fetch(name, desired);
       }

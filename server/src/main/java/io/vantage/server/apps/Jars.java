@@ -53,7 +53,7 @@ final class Jars implements AutoCloseable {
 
   /** Runs the downloads, which block. */
   private final ExecutorService downloads =
-      Executors.newFixedThreadPool(4, task -> Async.daemon("app-jars", task));
+      Executors.newFixedThreadPool(4, task -> Async.daemon("jars", task));
 
   /**
    * @param directory created when needed

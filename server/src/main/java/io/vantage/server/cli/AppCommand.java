@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "Creates, installs, starts, stops, configures and removes apps, on all replicas at once.",
       "'vantage apps' lists them."
     },
-    subcommands = AppNewCommand.class)
+    subcommands = {AppNewCommand.class, AppDevCommand.class})
 final class AppCommand {
   private static final String APP = "Name of the app, as listed by 'vantage apps'.";
   private static final String FAILURE =
@@ -49,6 +49,9 @@ final class AppCommand {
 
   /** How much longer than others a request may take: as long as an installation. */
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** Time between two requests for the log of an app. */
+  static final Duration LOG_PERIOD = Duration.ofMillis(250);
 
   /** Characters before a mistake that an error shows. */
   private static final int SHOWN = 30;
@@ -70,14 +73,37 @@ final class AppCommand {
     /** Starts or stops an app and waits until all replicas have done so. */
     void setState(String app, String state) {
       api.request("PUT", path(app) + "/state", object().put("state", state), PATIENCE);
-      await(app, status -> status.path("state").asText().equals(state), state);
+      print(await(app, status -> status.path("state").asText().equals(state), state));
+    }
+
+    /** An app as the API shows it, and the same in a line. */
+    record Outcome(JsonNode app, String text) {}
+
+    void print(Outcome outcome) {
+      api.print(outcome.app, outcome.text);
+    }
+
+    /** Sends a jar to the cluster and returns the response. */
+    JsonNode send(Path jar) {
+      return api.request("POST", "apps", "application/java-archive", read(jar), PATIENCE);
+    }
+
+    /** Waits until all replicas run the jar of this response. */
+    Outcome awaitInstalled(JsonNode sent) {
+      JsonNode sha256 = sent.path("sha256");
+      return await(
+          sent.path("name").asText(),
+          status ->
+              status.path("state").asText().equals("running")
+                  && status.path("sha256").equals(sha256),
+          "running " + sent.path("version").asText());
     }
 
     /**
-     * Waits until an app has the requested state on every replica that answers, and prints the
-     * result. Fails at once if a replica reports that it cannot get there.
+     * Waits until an app has the requested state on every replica that answers. Fails at once if a
+     * replica reports that it cannot get there.
      */
-    void await(String app, Predicate<JsonNode> reached, String what) {
+    private Outcome await(String app, Predicate<JsonNode> reached, String what) {
       String error = app + " is not " + what + " on all replicas: ";
       JsonNode answer =
           api.await(path(app), timeoutSeconds, now -> missing(now, reached, error), error::concat);
@@ -87,7 +113,7 @@ final class AppCommand {
               .propertyStream()
               .map(each -> each.getKey() + (isSilent(each.getValue()) ? " (not responding)" : ""))
               .collect(joining(", "));
-      api.print(answer, app + " " + what + " on " + replicas);
+      return new Outcome(answer, app + " " + what + " on " + replicas);
     }
 
     private static boolean isSilent(JsonNode status) {
@@ -113,7 +139,7 @@ final class AppCommand {
     }
   }
 
-  private static String path(String app) {
+  static String path(String app) {
     return "apps/" + encoded(app);
   }
 
@@ -129,14 +155,26 @@ final class AppCommand {
               paramLabel = "JAR",
               description = "Jar of the app, for example target/my-app-1.0.jar.")
           Path jar) {
-    JsonNode done =
-        change.api.request("POST", "apps", "application/java-archive", read(jar), PATIENCE);
-    JsonNode sha256 = done.path("sha256");
-    change.await(
-        done.path("name").asText(),
-        status ->
-            status.path("state").asText().equals("running") && status.path("sha256").equals(sha256),
-        "running " + done.path("version").asText());
+    change.print(change.awaitInstalled(change.send(jar)));
+  }
+
+  @Command(
+      description = {
+        "Prints what an installed app has logged since its last start, on all replicas.",
+        "Includes stack traces. With --json, prints one object per message."
+      })
+  static void log(
+      @Mixin RequestOptions api,
+      @Parameters(paramLabel = "APP", description = APP) String app,
+      @Option(names = "--follow", description = "Goes on printing new messages until Ctrl-C.")
+          boolean follow)
+      throws InterruptedException {
+    AppLogPrinter log = new AppLogPrinter(api, app);
+    log.printNew();
+    while (follow && !api.out().checkError()) {
+      Thread.sleep(LOG_PERIOD.toMillis());
+      log.printNew();
+    }
   }
 
   private static byte[] read(Path jar) {

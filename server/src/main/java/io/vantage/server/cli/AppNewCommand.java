@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates a Maven project for a new app.",
       "It contains a learning switch to start from and a test that runs on simulated switches."
-          + " Build it with 'mvn -q verify', then install its jar with 'vantage app install'."
+          + " Build it with 'mvn -q verify', then install its jar with 'vantage app install';"
+          + " or let 'vantage app dev' do both whenever you save a file."
     })
 final class AppNewCommand extends LocalCommand {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");

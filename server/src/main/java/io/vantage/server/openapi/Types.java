@@ -70,15 +70,6 @@ public final class Types {
     return both(type, Shape.choice(type, Enum::name));
   }
 
-  /**
-   * Adds a type with few values.
-   *
-   * @param values by name, in order
-   */
-  public <T> Types choice(Class<T> type, Map<String, T> values) {
-    return both(type, Shape.choice(values));
-  }
-
   private <T> Types both(Class<T> type, Shape shape) {
     write(type, Object::toString);
     shown.put(type, shape);

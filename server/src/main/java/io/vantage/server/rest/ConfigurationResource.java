@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import io.vantage.model.Nearest;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
 import io.vantage.runtime.Apps;
@@ -13,7 +12,6 @@ import io.vantage.server.openapi.Sent;
 import io.vantage.server.openapi.Tagged;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Configuration values shared by all replicas, except those that are internal to the cluster. */
 @Description("Configuration values that all replicas share.")
@@ -51,9 +49,8 @@ record ConfigurationResource(ApiContext backend) {
   Receipt putConfiguration(
       Json.Key key, @Header("If-Match") Optional<ETag> version, ConfigurationSent body) {
     requireOpen(key.name());
-    Set<String> strategies = SeerResource.Strategy.all().keySet();
-    if (key.name().equals(SeerSettings.STRATEGY_KEY) && !strategies.contains(body.value)) {
-      throw Problem.badRequest("value", "unknown strategy" + Nearest.hint(body.value, strategies));
+    if (key.name().equals(SeerSettings.STRATEGY_KEY)) {
+      SeerResource.requireStrategy(backend, "value", body.value);
     }
     return change(key.name(), version, Optional.of(body.value));
   }

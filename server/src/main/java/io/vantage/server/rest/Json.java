@@ -123,7 +123,6 @@ final class Json {
           .names(FlowState.class)
           .names(IntentStatus.State.class)
           .names(FlowsResource.Wait.class)
-          .choice(SeerResource.Strategy.class, SeerResource.Strategy.all())
           .shown(OpenFlowVersion.class, String.class, OpenFlowVersion::toString)
           .shown(PortNumber.class, PortNumber.SCHEMA, PortNumber::shown)
           .sent(PortNumber.class, PortNumber.SCHEMA, PortNumber::parse)

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Nearest;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
 import io.vantage.seer.elector.SeerSettings;
@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Leader placement. Every replica forwards requests to the elector. */
 @Description("Leader placement.")
@@ -39,19 +40,10 @@ record SeerResource(ApiContext backend) {
   private static final String SUBJECT = "rest/seer";
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  /** Name of a strategy; off for none. */
-  record Strategy(String name) {
-    /** Returns all strategies by name, including variants for experiments. */
-    static Map<String, Strategy> all() {
-      return Maps.toMap(
-          Iterables.concat(Strategies.choices(), Strategies.variants()), Strategy::new);
-    }
-  }
-
   @Description("The strategy that places leaders in the whole cluster.")
   @Sent(examples = "{\"strategy\": \"native\"}")
   private record StrategySent(
-      @Description("Name of the strategy; off for none.") Strategy strategy) {}
+      @Description("Name of a built-in or installed strategy; off for none.") String strategy) {}
 
   @Description("The new strategy and the position of its commit.")
   private record ChosenAnswer(
@@ -237,7 +229,8 @@ record SeerResource(ApiContext backend) {
       @JsonInclude @Description("Strategy set for the cluster; null if none was set.")
           Optional<String> configured,
       @Description("Available strategies.") List<String> strategies) {
-    static SeerStatusAnswer of(SeerStatus status, Optional<String> configured) {
+    static SeerStatusAnswer of(
+        SeerStatus status, Optional<String> configured, List<String> choices) {
       double now = status.nowMillis();
       return new SeerStatusAnswer(
           status.strategy(),
@@ -251,7 +244,7 @@ record SeerResource(ApiContext backend) {
           new Figure(status.vantage().tailMillis()),
           status.counters(),
           configured,
-          Strategies.choices());
+          choices);
     }
   }
 
@@ -319,7 +312,20 @@ record SeerResource(ApiContext backend) {
 
   private SeerStatusAnswer whole(SeerStatus status) {
     String chosen = backend.view().configuration().get(SeerSettings.STRATEGY_KEY);
-    return SeerStatusAnswer.of(status, Optional.ofNullable(chosen));
+    return SeerStatusAnswer.of(status, Optional.ofNullable(chosen), choices(backend));
+  }
+
+  private static List<String> choices(ApiContext backend) {
+    return Stream.concat(Strategies.choices().stream(), backend.apps().strategies().stream())
+        .toList();
+  }
+
+  /** Fails unless a field names a strategy that can be chosen, or a variant for experiments. */
+  static void requireStrategy(ApiContext backend, String field, String name) {
+    List<String> choices = choices(backend);
+    if (!choices.contains(name) && !Strategies.isKnown(name)) {
+      throw Problem.badRequest(field, "unknown strategy" + Nearest.hint(name, choices));
+    }
   }
 
   private static Object explained(SeerStatus status, String partition) {
@@ -334,7 +340,8 @@ record SeerResource(ApiContext backend) {
   @Route("PUT seer/strategy")
   @Description("Sets the strategy that places leaders")
   ChosenAnswer chooseStrategy(StrategySent body) {
-    String name = body.strategy.name;
+    String name = body.strategy;
+    requireStrategy(backend, "strategy", name);
     Receipt commit =
         backend.commit(new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, name));
     return new ChosenAnswer(Json.ReceiptAnswer.of(commit), name);

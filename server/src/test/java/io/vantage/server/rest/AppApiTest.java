@@ -87,6 +87,28 @@ class AppApiTest {
   }
 
   @Test
+  void shouldOfferAnInstalledStrategyUntilItIsRemoved() {
+    String stay = "return now.decideEach((id, led) -> new Decision.Stay(id, \"my reason\"));";
+    refused(AppJars.strategy("off", stay), "off is the name of a built-in strategy");
+    install(AppJars.app("plain", "1", NOTHING));
+    install(AppJars.strategy("mine", stay));
+    awaitState("plain", "running", "1");
+    awaitState("mine", "running", "1");
+    assertThat(api.get("/api/v1/seer").path("strategies").toString()).contains("mine");
+    assertThat(choose("plain").status()).isEqualTo(400);
+
+    assertThat(choose("mine").status()).isEqualTo(200);
+    await().atMost(SOON).until(() -> api.get("/api/v1/seer").toString().contains("my reason"));
+
+    api.send("DELETE", "/api/v1/apps/mine", "");
+    assertThat(api.get("/api/v1/seer").path("strategy").asText()).isEqualTo("native");
+  }
+
+  private Answer choose(String strategy) {
+    return api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"" + strategy + "\"}");
+  }
+
+  @Test
   void shouldListTheAppsThatVantageBringsAlong() {
     JsonNode apps = api.get("/api/v1/apps").path("apps");
     assertThat(apps)

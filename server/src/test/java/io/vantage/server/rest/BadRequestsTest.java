@@ -119,7 +119,7 @@ class BadRequestsTest {
           DELETE | flows | {"device":"77","priority":1}                            | 400 | device         | no switch 000000000000004d
           DELETE | flows | {"device":"1","priority":1,"actions":[]}                | 400 | actions        | unknown field
           PUT    | seer/strategy | {"strategy":"ratt-only"}                        | 400 | strategy       | did you mean rtt-only?
-          PUT    | seer/strategy | {"strategy":3}                                  | 400 | strategy       | must be one of native
+          PUT    | seer/strategy | {"strategy":3}                                  | 400 | strategy       | must be a string
           PUT    | seer/strategy | {}                                              | 400 | strategy       | is missing
           PUT    | seer/strategy | {"name":"native"}                               | 400 | name           | unknown field
           PUT    | seer/strategy?now=true | {"strategy":"native"}                  | 400 | now            | unknown query parameter

@@ -145,6 +145,9 @@ class OpenApiTest {
       installApp           | 400 | POST   /api/v1/apps | @forwarding
       getApp               | 200 | GET    /api/v1/apps/mine
       getApp               | 404 | GET    /api/v1/apps/none
+      getLogOfApp          | 200 | GET    /api/v1/apps/mine/log?after=r1:0
+      getLogOfApp          | 400 | GET    /api/v1/apps/mine/log?after=yesterday
+      getLogOfApp          | 404 | GET    /api/v1/apps/none/log
       setStateOfApp        | 200 | PUT    /api/v1/apps/mine/state | {"state":"running"}
       setStateOfApp        | 404 | PUT    /api/v1/apps/none/state | {"state":"running"}
       getSettingsOfApp     | 200 | GET    /api/v1/apps/mine/settings

@@ -65,6 +65,7 @@ class SeerResourceTest {
             Optional.of(record),
             new VantageSettings(1, 0, List.of(Set.of(R2, R1), Set.of(R3)), 2, 50),
             new SeerStatus.Counters(0, 0, 0, 0, ""));
-    return new JsonMapper().readTree(Json.write(SeerStatusAnswer.of(status, Optional.empty())));
+    return new JsonMapper()
+        .readTree(Json.write(SeerStatusAnswer.of(status, Optional.empty(), List.of())));
   }
 }

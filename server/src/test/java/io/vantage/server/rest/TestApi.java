@@ -45,7 +45,6 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
-import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.apps.AppControl;
@@ -170,8 +169,7 @@ public final class TestApi implements AutoCloseable {
             new RequestCounters(),
             () -> new Load(0.25, 0.1, 0.5),
             settings.seer(),
-            name -> Strategies.named(name, List.of(cluster.local()), settings.seer().vantage(), 0));
-    seer.start();
+            name -> apps().strategy(name, settings.seer().vantage()));
     Paths paths = new Paths(view::topology);
     dispatcher =
         new Dispatcher(
@@ -186,6 +184,7 @@ public final class TestApi implements AutoCloseable {
         new AppControl(
             cluster, network, dispatcher.apps(), Set.of(), jars, Optional.of(Path.of("r1.log")));
     apps.start(CompletableFuture.completedFuture(null));
+    seer.start();
     ApiContext backend =
         new ApiContext(
             settings,
@@ -206,6 +205,10 @@ public final class TestApi implements AutoCloseable {
             Set.of(HIDDEN_KEY));
     subscriptions = new EventsResource(backend, eventLimits);
     server = new RestServer(backend, subscriptions);
+  }
+
+  private AppControl apps() {
+    return apps;
   }
 
   private Network observed() {

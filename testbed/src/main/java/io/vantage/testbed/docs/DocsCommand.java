@@ -71,7 +71,7 @@ public final class DocsCommand extends LocalCommand {
     Book book = Book.read(docs, Reference.CHAPTER, Reference.pages());
     Site site = new Site(HOME, docs, book);
     site.write(folder);
-    problems.addAll(Reference.javadoc(HOME, folder));
+    problems.addAll(Javadoc.write(HOME, folder));
     out().println(folder.resolve("index.html").toUri());
     problems.addAll(site.problems());
     CommandCheck check = new CommandCheck(vantage);

@@ -5,15 +5,11 @@ import com.google.common.io.BaseEncoding;
 import io.vantage.server.cli.SingleReplica;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -31,26 +27,6 @@ final class Reference {
       "# Java API\n\n<iframe title=\"Java API\" src=\"javadoc/index.html\"></iframe>\n";
 
   private Reference() {}
-
-  /** Writes the Javadoc of what apps are built against to a site; returns its errors. */
-  static List<String> javadoc(Path home, Path site) {
-    StringWriter errors = new StringWriter();
-    PrintWriter into = new PrintWriter(errors);
-    String[] arguments = {
-      "-quiet",
-      "-Xdoclint:reference",
-      "-encoding",
-      "UTF-8",
-      "-d",
-      site.resolve(FOLDER + "javadoc").toString(),
-      "--source-path=" + home.resolve("controller-core/src/main/java"),
-      "io.vantage.cluster",
-      "-subpackages",
-      "io.vantage.northbound:io.vantage.model:io.vantage.network:io.vantage.path"
-    };
-    int status = ToolProvider.findFirst("javadoc").orElseThrow().run(into, into, arguments);
-    return status == 0 ? List.of() : errors.toString().lines().toList();
-  }
 
   /**
    * Generates all pages. Runs a replica for a moment to read what it serves.

@@ -156,6 +156,10 @@ final class Site {
       problems.add("docs/" + page.path() + ": there is no " + link);
       return link;
     }
+    Optional<String> javadoc = Javadoc.pageOf(home.relativize(target));
+    if (javadoc.isPresent()) {
+      return page.up() + javadoc.get();
+    }
     String place =
         target.startsWith(docs)
             ? docs.relativize(target).toString()

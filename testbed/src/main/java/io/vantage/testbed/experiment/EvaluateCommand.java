@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ExecutionException;
@@ -55,11 +56,12 @@ public final class EvaluateCommand extends LocalCommand {
   public Integer call() throws IOException, InterruptedException {
     SimulatedCluster.log(log);
     List<String> warnings = new ArrayList<>();
+    Map<String, Path> jars = checked(options::jars);
     List<Cell> cells =
         checked(
             () -> {
               directory.ifPresent(EvaluationFiles::checkWritable);
-              return options.cells(warnings);
+              return options.cells(jars.keySet(), warnings);
             });
     RecordedJitter jitter = checked(options::jitter);
     warnings.forEach(each -> err().println("warning: " + each));
@@ -68,7 +70,7 @@ public final class EvaluateCommand extends LocalCommand {
     List<CellResult> results;
     try (Scratch scratch = SimulatedCluster.scratch(Runtime.getRuntime().availableProcessors())) {
       Runner runner =
-          VirtualRun.in(scratch.path(), TaskCosts::nanos, jitter).showing(progress, runs);
+          VirtualRun.in(scratch.path(), TaskCosts::nanos, jitter, jars).showing(progress, runs);
       results = run(cells, runner, progress);
     }
     if (results.isEmpty()) {

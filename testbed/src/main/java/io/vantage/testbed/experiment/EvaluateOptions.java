@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vantage.seer.elector.Strategies;
+import io.vantage.server.apps.StrategyJar;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
@@ -29,6 +30,7 @@ final class EvaluateOptions {
   private static final int MOST_REPLICAS = 25;
   private static final int MOST_SEEDS = 1_000;
   private static final int MOST_MEGABYTES = 16;
+  private static final String JAR = ".jar";
   private static final Set<String> ALWAYS = Set.of(Trial.NATIVE, Trial.BEST_FIXED, Trial.ORACLE);
 
   @Option(
@@ -80,13 +82,13 @@ final class EvaluateOptions {
   @Option(
       names = "--strategy",
       split = ",",
-      paramLabel = "NAME",
+      paramLabel = "NAME|JAR",
       defaultValue = "all",
       completionCandidates = StrategyNames.class,
       description =
           "Strategies (default: ${DEFAULT-VALUE}); native and the oracle are always included:"
               + " ${COMPLETION-CANDIDATES}. p0 is the paper's SEER without intermediate predictions,"
-              + " h0 without rehearsal.")
+              + " h0 without rehearsal. A name that ends in .jar is the file of your own strategy.")
   private List<String> strategies;
 
   /** The names that {@code --strategy} takes. */
@@ -149,10 +151,11 @@ final class EvaluateOptions {
   /**
    * Returns the cells that these options select.
    *
+   * @param own names of the strategies in {@link #jars}
    * @param warnings gets what was left out and why
    * @throws IllegalArgumentException with a message that names the option and the rule
    */
-  List<Cell> cells(List<String> warnings) {
+  List<Cell> cells(Set<String> own, List<String> warnings) {
     checkArgument(
         seeds >= 1 && seeds <= MOST_SEEDS,
         "--seeds must be from 1 to %s, not %s",
@@ -171,7 +174,8 @@ final class EvaluateOptions {
         injections * interval <= 3_600, "--injections times --interval must be at most an hour");
     checkArgument(
         trace.isEmpty() || scenarios.isEmpty(), "--trace and --scenario cannot be combined");
-    List<String> compared = compared(strategies);
+    List<String> builtIn = strategies.stream().filter(name -> !name.endsWith(JAR)).toList();
+    List<String> compared = Stream.concat(compared(builtIn).stream(), own.stream()).toList();
     List<Cell> cells = new ArrayList<>();
     for (String name : topologies) {
       boolean isDirectory = Files.isDirectory(Path.of(name));
@@ -190,6 +194,24 @@ final class EvaluateOptions {
     }
     checkArgument(!cells.isEmpty(), "nothing to evaluate: %s", String.join("; ", warnings));
     return cells;
+  }
+
+  /**
+   * Returns the jars among the strategies, by the name of the strategy in each.
+   *
+   * @throws IllegalArgumentException with a message that names the file and the rule
+   */
+  Map<String, Path> jars() {
+    Map<String, Path> jars = new LinkedHashMap<>();
+    for (String file : strategies.stream().filter(name -> name.endsWith(JAR)).toList()) {
+      String name = StrategyJar.nameOf(Path.of(file));
+      checkArgument(
+          jars.put(name, Path.of(file)) == null && !ALWAYS.contains(name) && !name.matches("r\\d+"),
+          "%s: the name %s is in use in this comparison; return another one from name()",
+          file,
+          name);
+    }
+    return jars;
   }
 
   /**

@@ -11,6 +11,9 @@ import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
 import io.vantage.server.Controller;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.AppOnReplica;
+import io.vantage.server.apps.BadAppException;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
 import io.vantage.testbed.experiment.Run.Lead;
@@ -29,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The requests and disturbances of an experiment, served by real replicas in virtual time. Each
@@ -88,12 +92,24 @@ final class VirtualRun {
    * @param taskNanos CPU time of a task, by the name of its thread
    */
   static Runner in(Path scratch, ToLongFunction<String> taskNanos) {
-    return in(scratch, taskNanos, RecordedJitter.NONE);
+    return in(scratch, taskNanos, RecordedJitter.NONE, Map.of());
   }
 
-  /** Returns the same, with jitter on all links. */
-  static Runner in(Path scratch, ToLongFunction<String> taskNanos, RecordedJitter jitter) {
+  /**
+   * Returns the same, with jitter on all links.
+   *
+   * @param jars strategies that a run installs before it uses them, by name
+   */
+  static Runner in(
+      Path scratch,
+      ToLongFunction<String> taskNanos,
+      RecordedJitter jitter,
+      Map<String, Path> jars) {
     return (experiment, rotation, strategy) -> {
+      Optional<byte[]> jar =
+          jars.containsKey(strategy)
+              ? Optional.of(Files.readAllBytes(jars.get(strategy)))
+              : Optional.empty();
       SimulatedCluster.Shape shape =
           new SimulatedCluster.Shape(
               experiment.rotations(),
@@ -107,7 +123,7 @@ final class VirtualRun {
             () -> {
               SimulatedCluster cluster = new SimulatedCluster(simulation, shape, directory);
               return new VirtualRun(experiment, rotation, simulation, cluster)
-                  .serve(strategy, jitter);
+                  .serve(strategy, jar, jitter);
             });
       } finally {
         Scratch.delete(directory);
@@ -115,7 +131,7 @@ final class VirtualRun {
     };
   }
 
-  private Run serve(String strategy, RecordedJitter jitter) {
+  private Run serve(String strategy, Optional<byte[]> jar, RecordedJitter jitter) {
     List<ReplicaId> ids = cluster.ids();
     for (int i = 0; i < ids.size(); i++) {
       disturb(new Injection(0, Injection.Kind.DELAY_MS, i, 0));
@@ -129,6 +145,7 @@ final class VirtualRun {
                   throw new IllegalStateException(id + " does not start", error);
                 }));
     await(cluster::isComplete, START, "the replicas have not formed a cluster");
+    jar.ifPresent(bytes -> install(strategy, bytes));
     for (int partition = 0; partition < leaders.length; partition++) {
       appoint(ids.get(leaders[partition]), partitions.get(partition));
       leads.add(new Lead(0, partition, leaders[partition]));
@@ -147,7 +164,46 @@ final class VirtualRun {
         () -> answered == delaysMillis.length,
         PATIENCE,
         "requests are unanswered: the load exceeds the capacity of the replicas");
+    jar.ifPresent(bytes -> requireHealthy(strategy));
     return new Run(delaysMillis, leads, failures, 0, 0, unavailableMillis, savedPercent());
+  }
+
+  private void install(String strategy, byte[] jar) {
+    call(
+        cluster.ids().get(0),
+        0,
+        replica -> {
+          try {
+            replica.apps().install(jar);
+          } catch (BadAppException e) {
+            throw new IllegalStateException(e);
+          }
+        });
+    await(
+        () -> {
+          requireHealthy(strategy);
+          return apps().allMatch(apps -> apps.strategies().contains(strategy));
+        },
+        START,
+        "it does not run on all replicas");
+  }
+
+  private Stream<AppControl> apps() {
+    return cluster.running().stream().map(replica -> replica.controller().apps());
+  }
+
+  /** A strategy that fails leaves leaders in place, which would pass for its result. */
+  private void requireHealthy(String strategy) {
+    for (AppOnReplica app : apps().flatMap(apps -> apps.local(strategy).stream()).toList()) {
+      checkState(app.reason().isEmpty(), "%s", app.reason());
+      checkState(app.late().orElse(0L) == 0, "a call took longer than 100 ms");
+      app.lastFailure()
+          .ifPresent(
+              last -> {
+                String place = last.place().isEmpty() ? "" : " at " + last.place();
+                throw new IllegalStateException(last.error() + place);
+              });
+    }
   }
 
   /** Returns what SEER reports at the end. */

@@ -46,6 +46,11 @@ class DocsCommandTest {
     assertThat(home.resolve("reference/javadoc/io/vantage/northbound/AppContext.html"))
         .content()
         .contains("onPacketIn", "cluster/ReplicaId.html");
+    for (String type : List.of("kit/Fabric", "seer/placement/StrategyApp")) {
+      String page = "reference/javadoc/io/vantage/" + type + ".html";
+      assertThat(home.resolve(page)).exists();
+      assertThat(home.resolve("apps.html")).content().contains("href=\"" + page);
+    }
   }
 
   @Test

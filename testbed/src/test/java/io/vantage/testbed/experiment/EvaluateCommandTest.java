@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.kit.AppJars;
 import io.vantage.server.cli.Main;
 import io.vantage.testbed.experiment.Injection.Kind;
 import java.io.IOException;
@@ -57,6 +58,47 @@ class EvaluateCommandTest {
       }
     }
     throw new AssertionError(strategy + " is not among " + rows);
+  }
+
+  /** Installs a jar in the simulated replicas and returns the exit code. */
+  private static int evaluate(byte[] jar, StringWriter out, StringWriter err) throws IOException {
+    Path file = Files.write(Files.createTempFile(directory, "strategy", ".jar"), jar);
+    List<String> arguments = new ArrayList<>(SHORT);
+    arguments.addAll(List.of("--injections", "1", "--spacing", "500", "--json"));
+    arguments.addAll(List.of("--strategy", file.toString()));
+    return execute(arguments, out, err);
+  }
+
+  private static byte[] movingTo(String replica) {
+    return AppJars.strategy(
+        "mine",
+        """
+        return now.decideEach((id, led) -> new Decision.Move(
+            id, now.replicas().get(0), new io.vantage.cluster.ReplicaId("%s"), 1, "always"));
+        """
+            .formatted(replica));
+  }
+
+  @Test
+  void shouldCompareAStrategyFromAJar() throws IOException {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+
+    assertThat(evaluate(movingTo("r3"), out, err)).as(err.toString()).isZero();
+
+    JsonNode mine = new ObjectMapper().readTree(out.toString()).get(1);
+    assertThat(mine.path("strategy").asText()).isEqualTo("mine");
+    assertThat(mine.path("transfersPerHour").asDouble()).isPositive();
+  }
+
+  @Test
+  void shouldNotRateAJarThatFailsOrIsNoStrategy() throws IOException {
+    StringWriter err = new StringWriter();
+
+    assertThat(evaluate(movingTo("r9"), new StringWriter(), err)).isEqualTo(1);
+    assertThat(evaluate(AppJars.app("mine", "1", ""), new StringWriter(), err)).isEqualTo(2);
+
+    assertThat(err.toString()).contains("r9 is not one of the members", "does not implement");
   }
 
   @Test

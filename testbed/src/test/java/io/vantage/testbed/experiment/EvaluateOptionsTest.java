@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,7 @@ class EvaluateOptionsTest {
   private final List<String> warnings = new ArrayList<>();
 
   private List<Cell> cells(String... arguments) {
-    return CommandLine.populateCommand(new EvaluateOptions(), arguments).cells(warnings);
+    return CommandLine.populateCommand(new EvaluateOptions(), arguments).cells(Set.of(), warnings);
   }
 
   @Test

@@ -1,0 +1,121 @@
+package io.vantage.server.apps;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import com.google.common.base.Ascii;
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Lists;
+import io.vantage.server.openapi.Description;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+/**
+ * Keeps the latest log messages of apps in memory: those logged on their threads, and those about
+ * their start. There is one per process, as there is one log. Thread-safe.
+ */
+public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
+  private static final AppLog INSTANCE = new AppLog();
+  private static final String APP = "app";
+  private static final Pattern THREAD = Pattern.compile("(?:app|updates|stop)-(.+)");
+  private static final Pattern FOREIGN_FRAME =
+      Pattern.compile(
+          "\t(at (io\\.vantage\\.|java\\.base/|com\\.google\\.common\\.)|\\.\\.\\. ).*");
+  private static final int MAX_ENTRIES = 2_000;
+  private static final int LONGEST_MESSAGE = 8_000;
+  private static final int CHARACTERS_PER_READ = 100_000;
+
+  private final Queue<Kept> kept = EvictingQueue.create(MAX_ENTRIES);
+  private long newest;
+
+  /** A log message. */
+  @Description("A message in the log of an app.")
+  public record LogEntry(
+      @Description("Grows with every message on that replica, also across restarts.") long number,
+      @Description("When it was logged, for example 2026-01-31T12:00:00.123Z.") String when,
+      @Description("ERROR, WARN, INFO, DEBUG or TRACE.") String level,
+      @Description("The text, followed by the stack trace if there is one.") String message) {}
+
+  private record Kept(String app, LogEntry entry) {}
+
+  private AppLog() {}
+
+  /** Begins to keep messages. Must be called after logging has been configured. */
+  static void attach() {
+    Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    INSTANCE.setContext(root.getLoggerContext());
+    INSTANCE.start();
+    root.addAppender(INSTANCE); // unless it is there
+  }
+
+  /** Forgets the messages of an app and runs its start, whose messages become the first ones. */
+  static void begin(String app, Runnable start) {
+    synchronized (INSTANCE.kept) {
+      INSTANCE.kept.removeIf(each -> each.app.equals(app));
+    }
+    MDC.put(APP, app);
+    try {
+      start.run();
+    } finally {
+      MDC.remove(APP);
+    }
+  }
+
+  /** Returns the next messages of an app after the one with this number, oldest first. */
+  public static List<LogEntry> read(String app, long after) {
+    List<LogEntry> found = new ArrayList<>();
+    int room = CHARACTERS_PER_READ;
+    synchronized (INSTANCE.kept) {
+      for (Kept each : INSTANCE.kept) {
+        if (room > 0 && each.entry.number > after && each.app.equals(app)) {
+          found.add(each.entry);
+          room -= each.entry.message.length();
+        }
+      }
+    }
+    return found;
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    Matcher thread = THREAD.matcher(event.getThreadName());
+    String app = thread.matches() ? thread.group(1) : event.getMDCPropertyMap().get(APP);
+    if (app == null) {
+      return;
+    }
+    String trace =
+        Optional.ofNullable(event.getThrowableProxy())
+            .map(thrown -> "\n" + shortened(ThrowableProxyUtil.asString(thrown)))
+            .orElse("");
+    String message = Ascii.truncate(event.getFormattedMessage() + trace, LONGEST_MESSAGE, " ...");
+    String when = event.getInstant().truncatedTo(ChronoUnit.MILLIS).toString();
+    synchronized (kept) {
+      newest = Math.max(newest + 1, event.getTimeStamp() * 1_000);
+      kept.add(new Kept(app, new LogEntry(newest, when, event.getLevel().toString(), message)));
+    }
+  }
+
+  /** Leaves out the frames by which Vantage has called the app; the log file has them. */
+  private static String shortened(String trace) {
+    Deque<String> lines = new ArrayDeque<>();
+    boolean outermost = true;
+    for (String line : Lists.reverse(trace.lines().toList())) {
+      if (!outermost || !FOREIGN_FRAME.matcher(line).matches()) {
+        lines.addFirst(line);
+        outermost =
+            !line.startsWith("\t"); // a heading, which the frames of another throwable precede
+      }
+    }
+    return String.join("\n", lines);
+  }
+}

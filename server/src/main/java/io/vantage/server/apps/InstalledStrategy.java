@@ -1,0 +1,228 @@
+package io.vantage.server.apps;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.ImmutableMap;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.runtime.AppCaller;
+import io.vantage.runtime.Apps;
+import io.vantage.seer.placement.Candidate;
+import io.vantage.seer.placement.CommitReport;
+import io.vantage.seer.placement.Decision;
+import io.vantage.seer.placement.Observation;
+import io.vantage.seer.placement.Situation;
+import io.vantage.seer.placement.Strategy;
+import io.vantage.seer.placement.StrategyApp;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Stands between SEER and a {@link StrategyApp}, whose code never runs on SEER's thread. Collects
+ * the input, hands it to the app's thread with each decision, and waits briefly for checked copies
+ * of all answers. Without them, leaders stay. Not thread-safe.
+ */
+final class InstalledStrategy implements Strategy {
+  private static final long PATIENCE_MILLIS = 100;
+  private static final int MAX_INPUTS = 10_000;
+  private static final int LONGEST_TEXT = 500;
+  private static final Round NOTHING = new Round(List.of(), Map.of(), Map.of(), false);
+
+  private final String name;
+  private final Apps apps;
+  private final List<ReplicaId> members;
+  private final Queue<Consumer<Strategy>> inputs = EvictingQueue.create(MAX_INPUTS);
+  private final Map<ReplicaId, Observation> newest = new HashMap<>();
+  private final Set<Commit> commits = new HashSet<>();
+  private Optional<AppCaller<StrategyApp>> instance = Optional.empty();
+  private CompletableFuture<Optional<Boolean>> learns = new CompletableFuture<>();
+  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private Round latest = NOTHING;
+
+  private record Ranking(PartitionId partition, Optional<ReplicaId> gone) {}
+
+  private record Commit(PartitionId partition, ReplicaId source, ReplicaId leader) {}
+
+  /** The app's answers to all that SEER asks until the next decision. */
+  private record Round(
+      List<Decision> decisions,
+      Map<Ranking, List<Candidate>> candidates,
+      Map<Commit, Double> delays,
+      boolean mayRest) {}
+
+  InstalledStrategy(String name, Apps apps, List<ReplicaId> members) {
+    this.name = name;
+    this.apps = apps;
+    this.members = members;
+  }
+
+  /** Turns to the instance that runs now: the app may have been stopped, started or upgraded. */
+  private void follow() {
+    Optional<AppCaller<StrategyApp>> now = apps.caller(name, StrategyApp.class);
+    if (!now.equals(instance)) {
+      instance = now;
+      underWay = CompletableFuture.completedFuture(null);
+      inputs.clear();
+      List.copyOf(newest.values()).forEach(this::observe);
+      now.ifPresent(app -> learns = app.call("a decision", Strategy::learns));
+    }
+  }
+
+  @Override
+  public List<Decision> decide(Situation situation) {
+    follow();
+    latest = NOTHING;
+    if (instance.isEmpty()) {
+      return stay(situation, "is not running");
+    } else if (!underWay.isDone()) {
+      return stay(situation, "is late");
+    }
+    List<Consumer<Strategy>> news = List.copyOf(inputs);
+    inputs.clear();
+    Set<Commit> asked = Set.copyOf(commits);
+    CompletableFuture<Optional<Round>> round =
+        instance.get().call("a decision", app -> round(app, news, asked, situation));
+    underWay = round;
+    Optional<Round> answers =
+        round
+            .thenApply(done -> done)
+            .completeOnTimeout(Optional.empty(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+            .join();
+    if (answers.isEmpty()) {
+      return stay(situation, round.isDone() ? "has failed" : "is late");
+    }
+    latest = answers.get();
+    return latest.decisions;
+  }
+
+  private List<Decision> stay(Situation situation, String trouble) {
+    String reason = "strategy %s %s; see 'vantage apps'".formatted(name, trouble);
+    return situation.decideEach((partition, led) -> new Decision.Stay(partition, reason));
+  }
+
+  /** Runs on the app's thread, where a wrong answer counts as a failure of the app. */
+  private Round round(
+      Strategy app, List<Consumer<Strategy>> news, Set<Commit> asked, Situation situation) {
+    news.forEach(input -> input.accept(app));
+    Map<PartitionId, Decision> decisions = new LinkedHashMap<>();
+    for (Decision each : requireNonNull(app.decide(situation), "decide returned null")) {
+      check(requireNonNull(each, "a decision is null"), situation);
+      checkArgument(
+          decisions.put(each.partition(), each) == null, "two decisions for %s", each.partition());
+    }
+    Map<Ranking, List<Candidate>> candidates = new HashMap<>();
+    situation
+        .partitions()
+        .forEach(
+            (id, led) -> {
+              for (Optional<ReplicaId> gone : List.of(Optional.<ReplicaId>empty(), led.leader())) {
+                candidates.put(
+                    new Ranking(id, gone),
+                    app.candidates(id, gone).stream()
+                        .limit(members.size())
+                        .map(this::checked)
+                        .toList());
+              }
+            });
+    Map<Commit, Double> delays = new HashMap<>();
+    for (Commit each : asked) {
+      delays.put(each, millis(app.commitDelay(each.partition, each.source, each.leader)));
+    }
+    return new Round(List.copyOf(decisions.values()), candidates, delays, app.mayRest());
+  }
+
+  private void check(Decision decision, Situation situation) {
+    Set<PartitionId> partitions = situation.partitions().keySet();
+    checkArgument(
+        decision.partition() != null && partitions.contains(decision.partition()),
+        "a decision for %s, which is not one of %s",
+        decision.partition(),
+        partitions);
+    checkArgument(
+        decision.reason() != null && decision.reason().length() <= LONGEST_TEXT,
+        "a decision needs a reason of at most %s characters",
+        LONGEST_TEXT);
+    if (decision instanceof Decision.Move move) {
+      requireMember(move.from());
+      requireMember(move.to());
+    } else if (decision instanceof Decision.Explore explore) {
+      requireMember(explore.from());
+      requireMember(explore.to());
+    }
+  }
+
+  private void requireMember(ReplicaId replica) {
+    checkArgument(
+        replica != null && members.contains(replica),
+        "replica %s is not one of the members %s",
+        replica,
+        members);
+  }
+
+  private Candidate checked(Candidate candidate) {
+    requireMember(candidate.replica());
+    return new Candidate(
+        candidate.replica(),
+        millis(candidate.score()),
+        ImmutableMap.copyOf(candidate.parts()),
+        Ascii.truncate(candidate.note(), LONGEST_TEXT, " ..."));
+  }
+
+  /** An impossible time would spoil SEER's track record for good. */
+  private static double millis(double time) {
+    return time >= 0 && time <= Observation.LONGEST_MILLIS ? time : Double.NaN;
+  }
+
+  @Override
+  public void observe(Observation observation) {
+    newest.put(observation.replica(), observation);
+    inputs.add(app -> app.observe(observation));
+  }
+
+  @Override
+  public void report(ReplicaId source, CommitReport report) {
+    inputs.add(app -> app.report(source, report));
+  }
+
+  @Override
+  public void moved(PartitionId partition, ReplicaId to, double nowMillis, double pauseMillis) {
+    inputs.add(app -> app.moved(partition, to, nowMillis, pauseMillis));
+  }
+
+  @Override
+  public List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> gone) {
+    return latest.candidates.getOrDefault(new Ranking(partition, gone), List.of());
+  }
+
+  @Override
+  public double commitDelay(PartitionId partition, ReplicaId source, ReplicaId leader) {
+    Commit commit = new Commit(partition, source, leader);
+    if (members.contains(leader)) {
+      commits.add(commit);
+    }
+    return latest.delays.getOrDefault(commit, Double.NaN);
+  }
+
+  @Override
+  public boolean learns() {
+    follow();
+    return learns.getNow(Optional.empty()).orElse(false);
+  }
+
+  @Override
+  public boolean mayRest() {
+    return latest.mayRest;
+  }
+}

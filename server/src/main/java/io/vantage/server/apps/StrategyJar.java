@@ -1,0 +1,36 @@
+package io.vantage.server.apps;
+
+import io.vantage.seer.placement.StrategyApp;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The jar of a {@link StrategyApp}, outside a cluster. */
+public final class StrategyJar {
+  private StrategyJar() {}
+
+  /**
+   * Checks a jar as a replica would, and loads its app once to learn its name.
+   *
+   * @throws IllegalArgumentException with the file and the rule if it holds no strategy
+   */
+  public static String nameOf(Path file) {
+    try {
+      if (Files.size(file) > AppControl.MAX_JAR_BYTES) {
+        throw new BadAppException("has more than " + (AppControl.MAX_JAR_BYTES >> 20) + " MiB");
+      }
+      AppLoader.Loaded trial = AppLoader.load(file, AppJar.read(Files.readAllBytes(file)));
+      trial.loader().close();
+      if (!(trial.app() instanceof StrategyApp)) {
+        throw new BadAppException(
+            "class %s does not implement %s"
+                .formatted(trial.jar().mainClass(), StrategyApp.class.getName()));
+      }
+      return trial.name();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(file + " cannot be read", e);
+    } catch (BadAppException e) {
+      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+    }
+  }
+}
