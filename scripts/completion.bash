@@ -213,7 +213,9 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent remove" ];    then _picocli_vantage_intent; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent show" ];    then _picocli_vantage_intent; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app new" ];    then _picocli_vantage_app; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app dev" ];    then _picocli_vantage_app; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app install" ];    then _picocli_vantage_app; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app log" ];    then _picocli_vantage_app; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app remove" ];    then _picocli_vantage_app; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app settings" ];    then _picocli_vantage_app; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app start" ];    then _picocli_vantage_app; return $?; fi
@@ -292,43 +294,47 @@ function _complete_vantage() {
   local cmds56=(intent remove)
   local cmds57=(intent show)
   local cmds58=(app new)
-  local cmds59=(app install)
-  local cmds60=(app remove)
-  local cmds61=(app settings)
-  local cmds62=(app start)
-  local cmds63=(app stop)
-  local cmds64=(policy test)
-  local cmds65=(bench packet-in)
-  local cmds66=(bench failover)
-  local cmds67=(bench tasks)
-  local cmds68=(bench placement)
-  local cmds69=(bench relay)
-  local cmds70=(experiment run)
-  local cmds71=(wan run)
-  local cmds72=(wan bandwidth)
-  local cmds73=(wan cut)
-  local cmds74=(wan delay)
-  local cmds75=(wan heal)
-  local cmds76=(wan status)
+  local cmds59=(app dev)
+  local cmds60=(app install)
+  local cmds61=(app log)
+  local cmds62=(app remove)
+  local cmds63=(app settings)
+  local cmds64=(app start)
+  local cmds65=(app stop)
+  local cmds66=(policy test)
+  local cmds67=(bench packet-in)
+  local cmds68=(bench failover)
+  local cmds69=(bench tasks)
+  local cmds70=(bench placement)
+  local cmds71=(bench relay)
+  local cmds72=(experiment run)
+  local cmds73=(wan run)
+  local cmds74=(wan bandwidth)
+  local cmds75=(wan cut)
+  local cmds76=(wan delay)
+  local cmds77=(wan heal)
+  local cmds78=(wan status)
 
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_app_dev; return $?; fi
   if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_app_new; return $?; fi
   if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_intent_show; return $?; fi
   if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_intent_remove; return $?; fi
@@ -1094,7 +1100,7 @@ function _picocli_vantage_app() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="new install remove settings start stop"
+  local commands="new dev install log remove settings start stop"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1389,7 +1395,7 @@ function _picocli_vantage_evaluate() {
   local commands=""
   local flag_opts="'--json' '-h' '--help' '-V' '--version'"
   local arg_opts="'--topology' '--replicas' '--at' '--scenario' '--trace' '--jitter' '--strategy' '--partitions' '--balance' '--spacing' '--interval' '--injections' '--seeds' '--seed' '--log' '--out'"
-  local NAME_option_args=("all" "native" "rtt-only" "seer-ols" "seer-en" "seer-ann" "vantage" "seer-ols-p0" "seer-ols-h0" "seer-ols-p0-h0" "seer-en-p0" "seer-en-h0" "seer-en-p0-h0" "seer-ann-p0" "seer-ann-h0" "seer-ann-p0-h0") # --strategy values
+  local NAMEJAR_option_args=("all" "native" "rtt-only" "seer-ols" "seer-en" "seer-ann" "vantage" "seer-ols-p0" "seer-ols-h0" "seer-ols-p0-h0" "seer-en-p0" "seer-en-h0" "seer-en-p0-h0" "seer-ann-p0" "seer-ann-h0" "seer-ann-p0-h0") # --strategy values
   local LEVEL_option_args=("OFF" "ERROR" "WARN" "INFO" "DEBUG" "TRACE") # --log values
 
   type compopt &>/dev/null && compopt +o default
@@ -1415,7 +1421,7 @@ function _picocli_vantage_evaluate() {
       ;;
     '--strategy')
       local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${NAME_option_args[@]}" ) )
+      COMPREPLY=( $( compReplyArray "${NAMEJAR_option_args[@]}" ) )
       return $?
       ;;
     '--partitions')
@@ -2247,6 +2253,43 @@ function _picocli_vantage_app_new() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `dev` subcommand.
+function _picocli_vantage_app_dev() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--timeout'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "dev" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `install` subcommand.
 function _picocli_vantage_app_install() {
   # Get completion data
@@ -2279,6 +2322,33 @@ function _picocli_vantage_app_install() {
       type compopt &>/dev/null && compopt -o filenames
       positionals=$( compgen -f -- "${curr_word}" ) # files
     fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `log` subcommand.
+function _picocli_vantage_app_log() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--follow' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
   fi

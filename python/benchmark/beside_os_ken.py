@@ -45,7 +45,7 @@ def running(command: list[str], ready: str) -> Iterator[None]:
 def measure(controller: str, load: str, seconds: float) -> dict[str, float]:
     switches, window = LOADS[load]
     options = {"target": f"127.0.0.1:{PORTS[controller]}", "switches": switches, "window": window, "seconds": seconds}
-    command = [VANTAGE, "bench", "packet-in", "--json", "--hosts=100", *(f"--{k}={v}" for k, v in options.items())]
+    command = [VANTAGE, "bench", "packet-in", "--json", "--hosts=100", "--warm-up=4", *(f"--{k}={v}" for k, v in options.items())]
     result = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE, timeout=seconds + 120).stdout)
     print(f"{controller}, {load}:", *(f"{key} {result[key]:.0f}" for key in FIGURES), file=sys.stderr)
     return result
@@ -55,7 +55,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=5, help="measurements of each kind (default: 5)")
     parser.add_argument("--seconds", type=float, default=5, help="length of a measurement (default: 5)")
-    parser.add_argument("--warm-up", type=float, default=20, help="seconds of load before the first (default: 20)")
+    parser.add_argument("--warm-up", type=float, default=20, help="seconds of each load before the first (default: 20)")
     parser.add_argument("--json", action="store_true", help="print every measurement as JSON")
     options = parser.parse_args()
     peer = ["osken-manager", f"--ofp-tcp-listen-port={PORTS['os-ken']}", str(PYTHON / "benchmark/os_ken_switch.py")]
@@ -66,7 +66,8 @@ def main() -> None:
         stack.enter_context(running([sys.executable, str(PYTHON / "examples/learning_switch.py")], "ready"))
         stack.enter_context(running(peer, "OFPHandler"))
         for controller in PORTS:
-            measure(controller, list(LOADS)[-1], options.warm_up)
+            for load in reversed(LOADS):
+                measure(controller, load, options.warm_up)
         results: dict[tuple[str, str], list[dict[str, float]]] = {(load, name): [] for load in LOADS for name in PORTS}
         for _ in range(options.rounds):
             for (load, controller), runs in results.items():

@@ -24,7 +24,7 @@ _MAX_HEADER_BYTES = 16 << 10
 _encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
-class WebSocket(asyncio.Protocol):
+class WebSocket(asyncio.BufferedProtocol):
     """One connection. `send` is thread-safe; all else belongs to the event loop."""
 
     def __init__(self, host: str, path: str, receive: Callable[[Json], None]) -> None:
@@ -40,6 +40,7 @@ class WebSocket(asyncio.Protocol):
         )
         self._receive = receive
         self._open = False
+        self._buffer = memoryview(bytearray(1 << 16))
         self._unread = b""
         self._fragments: list[bytes] = []
         self._outbox: collections.deque[str] = collections.deque()
@@ -68,9 +69,12 @@ class WebSocket(asyncio.Protocol):
     def close(self) -> None:
         self._end(False)
 
-    def data_received(self, data: bytes) -> None:
+    def get_buffer(self, wanted: int) -> memoryview:
+        return self._buffer
+
+    def buffer_updated(self, count: int) -> None:
         self.reads += 1
-        self._unread += data
+        self._unread += self._buffer[:count]
         if self._open or self._upgrade():
             self._flush_is_due = True
             try:

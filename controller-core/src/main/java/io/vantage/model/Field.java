@@ -303,7 +303,8 @@ public enum Field {
    * @throws IllegalArgumentException if it is none
    */
   public static long number(String text, long max) {
-    if (text.matches("0[0-9]+")) { // octal for Java, but VLAN 010 is 10 and type 0800 is 0x0800
+    if (text.startsWith("0")
+        && text.matches("0[0-9]+")) { // octal for Java, but VLAN 010 is 10 and type 0800 is 0x0800
       throw new IllegalArgumentException(
           "'"
               + text

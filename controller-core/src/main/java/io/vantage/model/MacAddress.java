@@ -5,7 +5,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.primitives.Longs;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 
 /** An Ethernet address in the low 48 bits of {@code value}. */
 public record MacAddress(long value) implements Comparable<MacAddress> {
@@ -13,7 +12,6 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
   public static final MacAddress ZERO = new MacAddress(0);
 
   private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
-  private static final Pattern TEXT = Pattern.compile("([0-9a-fA-F]{1,2}[:-]){5}[0-9a-fA-F]{1,2}");
 
   public MacAddress {
     if (value >>> 48 != 0) {
@@ -27,11 +25,21 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
    * @throws IllegalArgumentException if the text is not a MAC address
    */
   public static MacAddress parse(String text) {
-    checkArgument(
-        TEXT.matcher(text).matches(), "'%s' is not a MAC address; write 00:11:22:33:44:55", text);
     long value = 0;
-    for (String octet : text.split("[:-]", 6)) {
-      value = value << 8 | Integer.parseInt(octet, 16);
+    int octets = 0;
+    for (int from = 0, to; from <= text.length(); from = to + 1, octets++) {
+      to = from;
+      while (to < text.length() && HexFormat.isHexDigit(text.charAt(to))) {
+        to++;
+      }
+      boolean ends = to == text.length();
+      checkArgument(
+          (to - from == 1 || to - from == 2)
+              && ends == (octets == 5)
+              && (ends || text.charAt(to) == ':' || text.charAt(to) == '-'),
+          "'%s' is not a MAC address; write 00:11:22:33:44:55",
+          text);
+      value = value << 8 | HexFormat.fromHexDigits(text, from, to);
     }
     return new MacAddress(value);
   }

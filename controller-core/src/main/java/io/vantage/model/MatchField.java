@@ -4,6 +4,7 @@ import com.google.common.primitives.Ints;
 import io.vantage.model.Field.Notation;
 import io.vantage.model.Field.Protocol;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -146,7 +147,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
     return switch (field.notation()) {
       case PORT -> PortNumbers.text(number());
       case NUMBER -> Long.toString(value);
-      case HEX -> "0x%04x".formatted(value);
+      case HEX -> "0x" + HexFormat.of().toHexDigits((short) value);
       case BITS -> masked("0x" + Long.toHexString(value), "0x" + Long.toHexString(mask));
       case VLAN ->
           value == 0

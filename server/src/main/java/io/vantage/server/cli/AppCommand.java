@@ -300,7 +300,11 @@ final class AppCommand {
         List<String> cells =
             List.of(
                 fill("{order}", app),
-                app.path("broughtAlong").asBoolean() ? "-" : status.path("version").asText(),
+                app.path("broughtAlong").asBoolean()
+                    ? "-"
+                    : (app.path("sha256").asText().isEmpty() ? app : status)
+                        .path("version")
+                        .asText(),
                 status.path("state").asText(),
                 status.path("packets").asText("0"),
                 status.path("failures").asText("0"),

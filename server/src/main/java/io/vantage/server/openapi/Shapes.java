@@ -56,10 +56,11 @@ final class Shapes {
       if (!value.isMissingNode() && !value.isNull()) {
         return shape.reader().read(value, place);
       }
+      if (absent.isPresent()) {
+        return absent.get();
+      }
       String what = shape.schema().path("description").asText();
-      return absent.isPresent()
-          ? absent.get()
-          : place.refuse("is missing" + (what.isEmpty() ? "" : ": " + what));
+      return place.refuse("is missing" + (what.isEmpty() ? "" : ": " + what));
     }
   }
 
@@ -236,10 +237,11 @@ final class Shapes {
     constructor.setAccessible(true);
     return (value, place) -> {
       int before = place.errors().size();
-      Object[] values =
-          fields.stream()
-              .map(field -> field.read(value.path(field.name()), place.field(field.name())))
-              .toArray();
+      Object[] values = new Object[fields.size()];
+      for (int i = 0; i < values.length; i++) {
+        Field field = fields.get(i);
+        values[i] = field.read(value.path(field.name()), place.field(field.name()));
+      }
       if (place.errors().size() > before) {
         return null;
       }

@@ -1,7 +1,4 @@
 package io.vantage.server.remote;
-import java.util.Collections;
-
-import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
@@ -17,6 +14,7 @@ import io.vantage.server.remote.RemoteMessage.Loss;
 import io.vantage.server.remote.RemoteMessage.Offer;
 import io.vantage.server.remote.RemoteMessage.Order;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,35 +85,41 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   /**
-   * Adds a subscription with this replica as its home. Packets may arrive before it completes.
-   *
-   * @return completes when a majority of the replicas knows it; fails with {@link IllegalStateException} if none answers, and with {@link IllegalArgumentException} if the name is taken or there are too many remote apps */
-  public CompletableFuture<Subscriber> subscribe(Subscription wanted, Subscriber.Outlet outlet) {
-    return CompletableFuture.supplyAsync(() -> add(wanted, outlet), worker)
-        .thenCompose(added -> announce().thenApply(isKnown -> confirm(added, isKnown)));
+   * Adds a subscription with this replica as its home. The outlet is told when a majority of the
+   * replicas knows it, or else why not; packets may arrive before that.
+   */
+  public Subscriber subscribe(Subscription wanted, Subscriber.Outlet outlet) {
+    Subscriber added = new Subscriber(this, new Lease(wanted, cluster.local()), outlet);
+    after(Duration.ZERO, () -> refusal(added.lease).ifPresentOrElse(outlet::end, () -> add(added)));
+    return added;
   }
 
-  private static Subscriber confirm(Subscriber added, boolean isKnown) {
-    if (!isKnown) {
-      added.close();
-      throw new IllegalStateException(ISOLATED);
+  private Optional<String> refusal(Lease lease) {
+    RemoteApp before = running.get(lease.app());
+    if (isTaken.test(lease.app())) {
+      return Optional.of(lease.app() + " is the name of a built-in or installed app");
+    } else if (before == null && running.size() >= MAX_APPS) {
+      return Optional.of(MAX_APPS + " remote apps run already");
     }
-    return added;
+    return before == null || Lease.AGE.compare(lease, before.lease) >= 0
+        ? Optional.empty()
+        : Optional.of(REPLACED.formatted(lease.app()));
   }
 
-  private Subscriber add(Subscription wanted, Subscriber.Outlet outlet) {
-    String name = wanted.app();
-    Lease lease = new Lease(wanted, cluster.local());
-    RemoteApp before = running.get(name);
-    checkArgument(!isTaken.test(name), "%s is the name of a built-in or installed app", name);
-    checkArgument(
-        before != null || running.size() < MAX_APPS, "%s remote apps run already", MAX_APPS);
-    checkArgument(before == null || Lease.AGE.compare(lease, before.lease) >= 0, REPLACED, name);
-    Subscriber added = new Subscriber(this, lease, outlet);
+  private void add(Subscriber added) {
     lastMajorityNanos = subscribers.isEmpty() ? System.nanoTime() : lastMajorityNanos;
-    Optional.ofNullable(subscribers.put(name, added)).ifPresent(RemoteApps::replaced);
+    Optional.ofNullable(subscribers.put(added.lease.app(), added)).ifPresent(RemoteApps::replaced);
     reconcile();
-    return added;
+    var unused =
+        announce()
+            .thenAccept(
+                isKnown -> {
+                  if (isKnown) {
+                    added.outlet.subscribed();
+                  } else {
+                    added.outlet.leave(ISOLATED);
+                  }
+                });
   }
 
   private static void replaced(Subscriber old) {

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Subscriber {
   /** The way to the app. Its methods are called on any thread, and must not block. */
   public interface Outlet {
+    void subscribed();
+
     /** Sends a packet to the app; returns false if there is no room for it. */
     boolean packet(long id, PacketIn packet);
 

@@ -54,6 +54,8 @@ public final class HttpServer implements AutoCloseable {
               config.startup.startupWatcherEnabled = false;
               config.startup.showOldJavalinVersionWarning = false;
               config.jetty.threadPool = threads;
+              config.jetty.addConnector(
+                  (jetty, http) -> new DirectConnector(jetty, http, bind, port));
               config.http.maxRequestSize = Api.MAX_BODY_BYTES;
               config.http.prefer405over404 = true;
               config.router.ignoreTrailingSlashes = true;
@@ -61,7 +63,7 @@ public final class HttpServer implements AutoCloseable {
               failures(config);
             });
     try {
-      server.start(bind, port);
+      server.start();
     } catch (RuntimeException e) {
       server.stop();
       List<Throwable> causes = Throwables.getCausalChain(e);

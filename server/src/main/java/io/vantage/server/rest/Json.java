@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.common.reflect.TypeToken;
 import io.vantage.apps.intent.IntentStatus;
@@ -288,14 +289,14 @@ final class Json {
   /** A cookie that the sender of a rule has chosen. */
   record Cookie(long value) {}
 
-  /** Returns the fields of a match: decimal numbers as numbers, all other values as strings. */
   private static Map<String, Object> fields(Match match) {
-    return Maps.transformValues(
-        MatchText.values(match),
-        value ->
-            value.length() < 10 && value.chars().allMatch(Character::isDigit)
-                ? (Object) Integer.parseInt(value)
-                : value);
+    return Maps.transformValues(MatchText.values(match), Json::value);
+  }
+
+  /** Returns the value of a match field: a decimal number as a number, any other as a string. */
+  static Object value(String text) {
+    Integer number = text.length() < 10 ? Ints.tryParse(text) : null;
+    return number == null ? text : number;
   }
 
   private static Match match(JsonNode node) {

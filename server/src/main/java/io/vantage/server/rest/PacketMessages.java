@@ -6,6 +6,7 @@ import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
@@ -14,7 +15,6 @@ import io.vantage.server.openapi.Default;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
 import io.vantage.server.remote.Verdict;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -93,37 +93,43 @@ final class PacketMessages {
   record ClearFlowsSent(DatapathId device) {}
 
   /**
-   * @param filters positions of the filters that the packet meets
-   * @param fields its headers, in the form of a match
+   * Returns the message of a packet-in. Written by hand, since the mapper takes several times as
+   * long; no value needs escaping.
+   *
+   * @param decode whether to add its headers, in the form of a match
    */
-  record PacketInAnswer(
-      String type,
-      long id,
-      DatapathId device,
-      Json.PortNumber inPort,
-      String reason,
-      int table,
-      List<Integer> filters,
-      byte[] data,
-      Optional<Match> fields) {
-    static PacketInAnswer of(long id, PacketIn packet, Subscription wanted, boolean decode) {
-      PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
-      List<Integer> met = new ArrayList<>();
-      for (int i = 0; i < wanted.filters().size(); i++) {
-        if (wanted.filters().get(i).takes(packet.device(), fields)) {
-          met.add(i);
-        }
+  static String packetIn(long id, PacketIn packet, Subscription wanted, boolean decode) {
+    StringBuilder json =
+        new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
+    json.append(",\"device\":\"").append(packet.device()).append("\",\"inPort\":");
+    value(new Json.PortNumber(packet.inPort()).shown(), json).append(",\"reason\":");
+    value(packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action", json);
+    json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
+    PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
+    String comma = "";
+    for (int i = 0; i < wanted.filters().size(); i++) {
+      if (wanted.filters().get(i).takes(packet.device(), fields)) {
+        json.append(comma).append(i);
+        comma = ",";
       }
-      return new PacketInAnswer(
-          "packet-in",
-          id,
-          packet.device(),
-          new Json.PortNumber(packet.inPort()),
-          packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action",
-          packet.table(),
-          met,
-          packet.data(),
-          decode ? Optional.of(fields.exactMatch()) : Optional.empty());
     }
+    json.append("],\"data\":\"")
+        .append(Base64.getEncoder().encodeToString(packet.data()))
+        .append('"');
+    if (decode) {
+      String before = ",\"fields\":{\"";
+      for (MatchField each : fields.exactMatch().fields()) { // it has at least the port
+        value(Json.value(each.text()), json.append(before).append(each.field()).append("\":"));
+        before = ",\"";
+      }
+      json.append('}');
+    }
+    return json.append('}').toString();
+  }
+
+  private static StringBuilder value(Object value, StringBuilder json) {
+    return value instanceof String text
+        ? json.append('"').append(text).append('"')
+        : json.append(value);
   }
 }

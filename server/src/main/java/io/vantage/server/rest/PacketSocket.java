@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
-import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
@@ -25,7 +24,6 @@ import io.vantage.server.remote.Verdict;
 import io.vantage.server.rest.FlowsResource.FlowSent;
 import io.vantage.server.rest.PacketMessages.AnswerSent;
 import io.vantage.server.rest.PacketMessages.ClearFlowsSent;
-import io.vantage.server.rest.PacketMessages.PacketInAnswer;
 import io.vantage.server.rest.PacketMessages.PacketOutSent;
 import io.vantage.server.rest.PacketMessages.SubscribeSent;
 import java.nio.charset.StandardCharsets;
@@ -35,9 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.eclipse.jetty.websocket.api.Callback;
@@ -45,8 +41,8 @@ import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.api.StatusCode;
 
 /**
- * The WebSocket of one remote app. The server passes it one message at a time; any thread may send,
- * and none waits for the socket.
+ * The WebSocket of one remote app. The server passes it one message at a time, on the thread that
+ * serves all sockets; any thread may send. Never blocks.
  */
 final class PacketSocket implements Subscriber.Outlet {
   private static final String PATH = Operation.PREFIX + "packets";
@@ -59,8 +55,6 @@ final class PacketSocket implements Subscriber.Outlet {
 
   /** Without a subscription, or while heartbeats cannot be written. */
   private static final Duration IDLE = Duration.ofSeconds(30);
-
-  private static final Duration SUBSCRIBING = Duration.ofSeconds(15);
 
   /** Close code (RFC 6455, section 7.4.2) that tells the app not to reconnect. */
   private static final int FOR_GOOD = 4000;
@@ -82,7 +76,6 @@ final class PacketSocket implements Subscriber.Outlet {
   private volatile Subscription subscription;
   private volatile boolean decode;
   private volatile Optional<Subscriber> subscriber = Optional.empty();
-  private volatile boolean closed;
 
   private PacketSocket(ApiContext backend, Session session) {
     this.backend = backend;
@@ -191,23 +184,8 @@ final class PacketSocket implements Subscriber.Outlet {
   private void subscribe(SubscribeSent sent) {
     subscription = sent.subscription();
     decode = sent.decode();
-    var added = backend.apps().remote.subscribe(subscription, this).thenAccept(this::subscribed);
-    try {
-      added.orTimeout(SUBSCRIBING.toSeconds(), TimeUnit.SECONDS).join();
-    } catch (CompletionException e) {
-      Throwables.throwIfInstanceOf(e.getCause(), IllegalArgumentException.class);
-      leave(Objects.toString(e.getCause().getMessage(), "this replica is busy"));
-      return;
-    }
-    send(Map.of("type", "subscribed", "replica", backend.cluster().local()));
-  }
-
-  private void subscribed(Subscriber now) {
     session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
-    subscriber = Optional.of(now);
-    if (closed) { // asked last, so that either this or closed() ends it
-      now.close();
-    }
+    subscriber = Optional.of(backend.apps().remote.subscribe(subscription, this));
   }
 
   private void answer(AnswerSent sent) {
@@ -226,15 +204,20 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private void closed() {
-    closed = true;
+
     subscriber.ifPresent(Subscriber::close);
   }
 
   // ---- to the app
 
   @Override
+  public void subscribed() {
+    send(Map.of("type", "subscribed", "replica", backend.cluster().local()));
+  }
+
+  @Override
   public boolean packet(long id, PacketIn packet) {
-    return send(PacketInAnswer.of(id, packet, subscription, decode));
+    return send(PacketMessages.packetIn(id, packet, subscription, decode));
   }
 
   @Override
@@ -263,8 +246,11 @@ final class PacketSocket implements Subscriber.Outlet {
     send(Map.of("type", type, "message", message));
   }
 
-  private boolean send(Object message) {
-    String text = new String(Json.write(message), StandardCharsets.UTF_8);
+  private void send(Map<String, ?> message) {
+    send(new String(Json.write(message), StandardCharsets.UTF_8));
+  }
+
+  private boolean send(String text) {
     if (!room.tryAcquire(text.length())) {
       return false;
     }

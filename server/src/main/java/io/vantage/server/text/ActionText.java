@@ -2,6 +2,7 @@ package io.vantage.server.text;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.CharMatcher;
 import io.vantage.model.Action;
 import io.vantage.model.ActionType;
 import io.vantage.model.Field;
@@ -10,7 +11,6 @@ import io.vantage.model.Nearest;
 import io.vantage.model.PortNumbers;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +26,7 @@ public final class ActionText {
               ActionType.ALL.stream().map(ActionType::name))
           .toList();
 
-  private static final Pattern ARGUMENT = Pattern.compile("[:=]");
+  private static final CharMatcher ARGUMENT = CharMatcher.anyOf(":=");
 
   private ActionText() {}
 
@@ -39,15 +39,18 @@ public final class ActionText {
     if (text.isBlank() || text.strip().equalsIgnoreCase("drop")) {
       return List.of();
     }
-    return Stream.of(text.split(",", -1)).map(ActionText::parse).toList();
+    return text.indexOf(',') < 0
+        ? List.of(parse(text))
+        : Stream.of(text.split(",", -1)).map(ActionText::parse).toList();
   }
 
   /** Parses one action; only {@link #parseList} accepts {@code drop}. */
   public static Action parse(String text) {
     String whole = text.strip();
-    String[] parts = ARGUMENT.split(whole, 2);
+    int end = ARGUMENT.indexIn(whole);
+    String name = end < 0 ? whole : whole.substring(0, end);
     try {
-      return action(parts[0].toLowerCase(Locale.ROOT), parts.length == 1 ? "" : parts[1].strip());
+      return action(name.toLowerCase(Locale.ROOT), end < 0 ? "" : whole.substring(end + 1).strip());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("action '" + whole + "': " + e.getMessage(), e);
     }

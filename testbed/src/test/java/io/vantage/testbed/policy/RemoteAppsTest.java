@@ -218,6 +218,9 @@ class RemoteAppsTest {
     }
 
     @Override
+    public void subscribed() {}
+
+    @Override
     public void heartbeat() {}
 
     @Override
@@ -307,7 +310,7 @@ class RemoteAppsTest {
       var all = List.of(new Subscription.Filter(List.of(), Match.ANY));
       var wanted = new Subscription(name, all, late, deadlineMillis, simulation.now(), 0);
       var apps = replica(home).controller().remoteApps();
-      at(home, () -> apps.subscribe(wanted, client).thenAccept(now -> client.subscriber = now));
+      at(home, () -> client.subscriber = apps.subscribe(wanted, client));
       return client;
     }
 
