@@ -22,7 +22,7 @@ PYTHON = Path(__file__).resolve().parent.parent
 VANTAGE = str(PYTHON.parent / "vantage")
 PORTS = {"Vantage": 16653, "os-ken": 16654}
 HTTP = 18181
-LOADS = {"1 switch, 1 packet at a time": (1, 1), "8 switches, 64 packets each": (8, 64)}
+LOADS = {"1 switch, 1 packet at a time": (1, 1), "8 switches, 16 packets each": (8, 16)}
 FIGURES = ("responsesPerSecond", "p50Micros", "p99Micros", "lost")
 
 
