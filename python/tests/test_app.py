@@ -123,7 +123,7 @@ def test_tells_of_what_exists_and_of_changes():
         assert (len(of("Port")), len(of("Link"))) == (4, 2)
         assert net.ping("h1", "h2", timeout=20)
         net.until(lambda: {(host.ip, host.switch) for host in of("Host")} >= {("10.0.0.1", 1), ("10.0.0.2", 2)})
-        assert app.path("10.0.0.1", H2) == [Hop(1, 1, 2), Hop(2, 2, 1)]
+        assert app.path("h1", H2) == [Hop(1, 1, 2), Hop(2, 2, 1)]
         assert app.counters(1)[0].rx_packets > 0
         net.link("s1", "s2", up=False)
         net.until(lambda: [each.up for each in of("Link")] == [True, True, False, False] and len(of("Port")) == 6)

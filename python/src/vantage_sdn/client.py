@@ -71,7 +71,7 @@ class Client:
         return [Host.from_json(each) for each in self._list("hosts")]
 
     def path(self, src: str | int | Host | Switch, dst: str | int | Host | Switch) -> list[Hop]:
-        """Returns a path with the fewest links between hosts (MAC or IP address) or switches.
+        """Returns a path with the fewest links between hosts (`"h1"`, or a MAC or IP address) or switches.
 
         It is empty if an end is unknown or there is no path.
         """

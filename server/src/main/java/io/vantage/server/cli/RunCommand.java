@@ -110,13 +110,22 @@ final class RunCommand extends LocalCommand {
   private NodeSettings settings(Path directory) {
     Map<String, Object> own =
         Map.of(
-            "openflow.bind", bind,
-            "openflow.port", port,
-            "http.bind", THIS_MACHINE,
-            "http.port", http,
-            "apps", LocalClusterPlan.names(apps),
-            "logging.level", verbose ? "debug" : "info",
-            "logging.directory", LocalCluster.logs().map(Path::toString).orElse(""));
+            "openflow.bind",
+            bind,
+            "openflow.port",
+            port,
+            "http.bind",
+            THIS_MACHINE,
+            "http.port",
+            http,
+            "apps",
+            LocalClusterPlan.names(apps),
+            "seer.period",
+            "400ms", // it has nothing to move, and only measures for the page
+            "logging.level",
+            verbose ? "debug" : "info",
+            "logging.directory",
+            LocalCluster.logs().map(Path::toString).orElse(""));
     return checked(() -> SingleReplica.settings(directory, own));
   }
 

@@ -191,7 +191,7 @@ public record ApiContext(
   }
 
   /** Waits for a commit. */
-  static Receipt committed(CompletableFuture<Receipt> pending) {
+  static <T> T committed(CompletableFuture<T> pending) {
     return await(pending, WRITE_DEADLINE, UNCOMMITTED);
   }
 

@@ -1,20 +1,25 @@
 package io.vantage.server.rest;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.apps.policy.Endpoint;
 import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.network.Topology;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** A host as a request names it: by its MAC address or one of its IP addresses. */
+/** A host as a request names it: by its MAC address, one of its IP addresses, or as in Mininet. */
 record HostName(String text, Optional<MacAddress> mac, Optional<InetAddress> address) {
   /**
    * @throws IllegalArgumentException if the text is neither address
    */
   static HostName parse(String text) {
-    if (InetAddresses.isInetAddress(text)) {
+    if (text.matches("h[1-9][0-9]{0,4}")) {
+      return new HostName(
+          text, Optional.empty(), Endpoint.parse(text).prefix().map(IpPrefix::address));
+    } else if (InetAddresses.isInetAddress(text)) {
       InetAddress address = InetAddresses.forString(text);
       return new HostName(text, Optional.empty(), Optional.of(address));
     }

@@ -1,11 +1,9 @@
 package io.vantage.server.rest;
 
-import io.vantage.network.Network;
-import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.PutState;
-import io.vantage.network.Receipt;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
+import io.vantage.network.StateMap;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
@@ -32,6 +30,9 @@ record MapsResource(ApiContext backend) {
     }
   }
 
+  @Description("The entry that has changed.")
+  private record EntryKeyAnswer(@Description(KEY) String key) {}
+
   @Description("The new value of an entry of an app's map.")
   @Sent(examples = "{\"key\": \"h1\", \"value\": \"blocked\"}")
   private record EntrySent(
@@ -46,48 +47,38 @@ record MapsResource(ApiContext backend) {
       Json.Key map,
       @Description("Only the entry with this key.") @Bounds(max = StateKey.MAX_LENGTH)
           Optional<String> key) {
-    return (key.isPresent()
-            ? backend.view().state(key(app, map, key.get())).stream()
-            : backend.view().states(app.name(), StateKey.ofMap(map.name())).values().stream())
+    StateMap entries = map(app, map);
+    return key.map(one -> entries.get(one).stream())
+        .orElseGet(() -> entries.all().values().stream())
         .map(EntryAnswer::of)
         .toList();
   }
 
   @Route(value = "POST " + ENTRIES, notes = "Responds when this replica shows it.", refusals = 412)
   @Description("Sets an entry of an app's map")
-  Receipt putEntry(Json.Key app, Json.Key map, EntrySent body) {
-    StateKey key = key(app, map, body.key);
+  EntryKeyAnswer putEntry(Json.Key app, Json.Key map, EntrySent body) {
     long version = body.version.orElse(PutState.ANY_VERSION);
-    return change(
-        app,
-        new PutState(
-            key.partitionAmong(backend.view().dataPartitions()), key, body.value, version));
+    return change(map(app, map), body.key, version, Optional.of(body.value));
   }
 
   @Route(value = "DELETE " + ENTRIES, notes = "The entry need not exist.")
   @Description("Removes an entry of an app's map")
-  Receipt removeEntry(
+  EntryKeyAnswer removeEntry(
       Json.Key app, Json.Key map, @Description(KEY) @Bounds(max = StateKey.MAX_LENGTH) String key) {
-    StateKey where = key(app, map, key);
-    return change(
-        app,
-        new NetworkCommand.RemoveState(
-            where.partitionAmong(backend.view().dataPartitions()), where, PutState.ANY_VERSION));
+    return change(map(app, map), key, PutState.ANY_VERSION, Optional.empty());
   }
 
-  private static StateKey key(Json.Key app, Json.Key map, String key) {
-    return new StateKey(app.name(), StateKey.ofMap(map.name()), key);
+  private StateMap map(Json.Key app, Json.Key map) {
+    return new StateMap(backend.network(), app.name(), map.name());
   }
 
-  private Receipt change(Json.Key app, NetworkCommand command) {
-    if (BuiltInApps.names().contains(app.name())) {
-      throw Problem.conflict("the maps of the built-in app " + app.name() + " are read-only");
+  private static EntryKeyAnswer change(
+      StateMap map, String key, long version, Optional<String> value) {
+    if (BuiltInApps.names().contains(map.app())) {
+      throw Problem.conflict("the maps of the built-in app " + map.app() + " are read-only");
+    } else if (!ApiContext.committed(map.compareAndSet(key, version, value))) {
+      throw Problem.preconditionFailed("entry " + key + " does not have version " + version);
     }
-    Network network = backend.network();
-    return ApiContext.committed(
-        network
-            .submit(command)
-            .thenCompose(
-                commit -> network.await(commit, Network.VISIBLE).thenApply(done -> commit)));
+    return new EntryKeyAnswer(key);
   }
 }

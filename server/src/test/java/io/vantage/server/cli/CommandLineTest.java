@@ -668,8 +668,8 @@ class CommandLineTest {
         "intent add web | 2 | specify --hosts, or both --from and --to",
         "intent add web --hosts 1:2 | 2 | --hosts: needs two hosts",
         "intent add web --hosts 0:0:0:0:0:1,0:0:0:0:0:1 | 2 | --hosts: must differ from the first",
-        "intent add web --hosts h1,h2 | 2 | vantage intent add: --hosts: must be the MAC or IP"
-            + " address of a host, got h1; --hosts: must be the MAC or IP address of a host, got h2",
+        "intent add web --hosts x1,x2 | 2 | vantage intent add: --hosts: must be the MAC or IP"
+            + " address of a host, got x1; --hosts: must be the MAC or IP address of a host, got x2",
         "intent add web --hosts 127.0.0.1,10.0.0.99 | 2 | --hosts: no host has the address"
             + " 10.0.0.99; known: 127.0.0.1",
         "intent add web --from 1/1 --to 2/2 --match in_port=3 | 2 | --match: must not contain"
