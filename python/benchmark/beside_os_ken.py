@@ -45,7 +45,15 @@ def running(command: list[str], ready: str) -> Iterator[None]:
 def measure(controller: str, load: str, seconds: float) -> dict[str, float]:
     switches, window = LOADS[load]
     options = {"target": f"127.0.0.1:{PORTS[controller]}", "switches": switches, "window": window, "seconds": seconds}
-    command = [VANTAGE, "bench", "packet-in", "--json", "--hosts=100", "--warm-up=4", *(f"--{k}={v}" for k, v in options.items())]
+    command = [
+        VANTAGE,
+        "bench",
+        "packet-in",
+        "--json",
+        "--hosts=100",
+        "--warm-up=4",
+        *(f"--{k}={v}" for k, v in options.items()),
+    ]
     result = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE, timeout=seconds + 120).stdout)
     print(f"{controller}, {load}:", *(f"{key} {result[key]:.0f}" for key in FIGURES), file=sys.stderr)
     return result

@@ -7,20 +7,20 @@ HERE = Path(__file__).parent
 
 def test_learning_switch_connects_all_hosts():
     with Network("tree,2,2", HERE / "learning_switch.py") as net:
-        assert net.ping_all()
-        net.until(lambda: any(flow.match.get("eth_dst") == "00:00:00:00:00:04" for flow in net.flows(1)))
+        net.until(net.ping_all)
+        net.until(lambda: any(flow.owner == "my-switch" for flow in net.flows(1)))
 
 
 def test_spanning_tree_survives_the_loss_of_a_link():
     with Network("ring,4", HERE / "spanning_tree.py") as net:
-        assert net.ping_all()
+        net.until(net.ping_all)
         net.link("s1", "s2", up=False)
         net.until(lambda: net.ping("h1", "h2"))
 
 
 def test_shortest_path_takes_the_other_way_round():
     with Network("ring,4", HERE / "shortest_path.py") as net:
-        assert net.ping_all()
+        net.until(net.ping_all)
         net.link("s1", "s2", up=False)
         net.until(lambda: net.ping("h1", "h2"))
         assert [hop.switch for hop in net.path("10.0.0.1", "10.0.0.2")] == [1, 4, 3, 2]

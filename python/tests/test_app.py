@@ -17,7 +17,7 @@ def frame(payload=b"hello".ljust(46), tag=b""):
 
 
 def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
-    app, seen = App("observer"), []
+    app, seen = App("observer_13"), []
     app.on_packet_in(seen.append)
     with Network("single,2", app, built_in=["forwarding"]) as net:
         assert net.reaches("h1", "h2", "tcp/80", timeout=20)
@@ -27,22 +27,24 @@ def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
     assert (arp.switch, arp.in_port, arp.eth_src, arp.arp_op, arp.arp_tpa) == (1, 1, H1, 1, "10.0.0.2")
     assert arp.is_multicast and arp.ip_src is None and arp.vlan_vid is None and arp.reason == "no-match"
     assert (tcp.eth_type, tcp.ip_src, tcp.ip_proto, tcp.tcp_dst, tcp.udp_dst) == (0x0800, "10.0.0.1", 6, 80, None)
-    assert seen[-1].vlan_vid == 7
+    assert (tcp.ipv4_dst, tcp.ipv6_dst, seen[-1].vlan_vid) == ("10.0.0.2", None, 7)
 
 
 def test_tries_the_handlers_whose_filters_match_until_one_claims():
-    app, calls = App("filters"), []
+    app, calls = App("filters", deadline=60), []
     app.on_packet_in("tcp,tcp_dst=22")(lambda packet: packet.drop())
     app.on_packet_in({"eth_type": 0x0800, "ip_dst": ("10.0.0.0", "255.0.0.0")}, switches=[1])(calls.append)
     app.on_packet_in(lambda packet: packet.flood())
     with Network("linear,2", app) as net:
         assert net.reaches("h1", "h2", "tcp/80", timeout=20)
         assert not net.reaches("h1", "h2", "tcp/22", timeout=0.3)
+        trace = net.request("GET", "trace", **{"from": "h1", "to": "h2", "traffic": "tcp/22"})
+        assert "provided that filters forwards it" in trace["desired"]["packet"]["reason"]
     assert [(packet.switch, packet.tcp_dst) for packet in calls] == [(1, 80)]
 
 
 def test_sends_replies_copies_and_large_frames():
-    app, large = App("sender"), frame(bytes(range(256)) * 100)
+    app, large = App("sender", deadline=60), frame(bytes(range(256)) * 100)
 
     @app.on_packet_in("arp")
     def answer(packet):
@@ -110,7 +112,7 @@ def test_runs_coroutines_side_by_side():
 
 
 def test_tells_of_what_exists_and_of_changes():
-    app, told = App("events"), []
+    app, told = App("events", deadline=60), []
     for register in (app.on_switch, app.on_port, app.on_link, app.on_host):
         register(told.append)
     app.on_packet_in(lambda packet: packet.flood())
@@ -154,7 +156,11 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones(caplog):
             app.add_flow(1, "arp", "normal")
         with pytest.raises(NotFound, match="no switch"):
             app.add_flow(9, "arp", 1)
+        app.add_group(1, 7, "fast-failover", [1, ["dec_ttl", 2]])
+        app.add_meter(1, 3, kbps=1000)
+        app.add_flow(1, "tcp,tcp_dst=9", "group:7", meter=3, priority=1)
         stop()
+        net.until(lambda: not net.request("GET", "groups")["total"] and not net.request("GET", "meters")["total"])
         net.until(lambda: owners() == ["keeper"] and not net.reaches("h2", "h1", "tcp/80", timeout=0.2))
         keeper.remove_flow(1, "udp", priority=7)
         net.until(lambda: not owners())
@@ -181,16 +187,17 @@ def test_shares_a_map_and_loses_no_update():
 
 
 def test_fails_a_test_with_the_mistakes_of_the_app():
-    app = App("faulty")
-    app.on_packet_in("arp")(lambda packet: pytest.fail("no"))
+    app = App("faulty", deadline=60)
+    app.on_packet_in("eth_type=0x88b6")(lambda packet: pytest.fail("no"))
     app.on_packet_in("eth_type=0x88b5")(lambda packet: packet.output("flod"))
     with Network("single,2", app) as net:
         with pytest.raises(VantageError, match="action 'flod'"):
             net.send("h1", frame())
             net.until(lambda: False)
         with pytest.raises(pytest.fail.Exception):
-            net.ping("h1", "h2", timeout=0.1)
+            net.send("h1", frame().replace(b"\xb5", b"\xb6"))
             net.until(lambda: False)
+        net.until(lambda: "Failed: no" in str(net.request("GET", "apps/faulty")))
         with pytest.raises(VantageError, match="another app with the name faulty"):
             net.start(App("faulty"))
             net.until(lambda: False)

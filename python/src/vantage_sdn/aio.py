@@ -56,6 +56,8 @@ class AsyncClient:
     flows = _awaitable(Client.flows)
     add_flow = _awaitable(Client.add_flow)
     remove_flow = _awaitable(Client.remove_flow)
+    add_group = _awaitable(Client.add_group)
+    add_meter = _awaitable(Client.add_meter)
     clear_flows = _awaitable(Client.clear_flows)
 
     def map(self, name: str) -> AsyncMap:

@@ -42,11 +42,11 @@ class App(Client):
     another one.
 
     Args:
-        name: lower-case letters, digits and dashes. An app ends when another one with its name starts.
+        name: lower-case letters, digits, `-` and `_`. An app ends when another one with its name starts.
         url: as for `Client`.
         order: `"early"` gets packets before the built-in apps; `"late"` after those like `dhcp`, before `forwarding`.
         deadline: seconds after which a packet goes on to the next app if this one has not answered.
-        keep_flows: keeps the app's rules when it ends and when it starts. By default they are removed then.
+        keep_flows: keeps the app's rules, groups and meters when it ends and when it starts. By default they are removed then.
     """
 
     def __init__(
@@ -115,7 +115,7 @@ class App(Client):
         return self._on("host", handler)
 
     def every(self, seconds: float) -> Callable[[Task], Task]:
-        """Calls a function again and again, each time this long after it has returned."""
+        """Calls a function at this interval, or as soon as its last call has returned."""
         if callable(seconds) or seconds <= 0:
             raise ValueError("every needs a positive number of seconds, as in @app.every(10)")
 
@@ -146,14 +146,21 @@ class App(Client):
         super().clear_flows()
         self._clear_ephemeral()
 
-    def _store(self, rule: Json) -> None:
+    def _store(self, method: str, path: str, item: Json, **query: str) -> None:
         self._clear_earlier_run()  # first, if a script adds rules before it calls run
-        super()._store(rule)
+        super()._store(method, path, item, **query)
 
     def _clear_earlier_run(self) -> None:
         if self._has_earlier_rules:
-            super().clear_flows()
+            self._clear_stored()
             self._has_earlier_rules = False
+
+    def _clear_stored(self) -> None:
+        super().clear_flows()
+        for kind in ("groups", "meters"):
+            for each in self._list(kind, owner=self.name):
+                if each["state"] != "PENDING_REMOVE":
+                    self.request("DELETE", f"devices/{each['device']}/{kind}/{each['id']}")
 
     def _clear_ephemeral(self) -> None:
         if self._connection:
@@ -248,7 +255,8 @@ class App(Client):
         except asyncio.CancelledError:
             try:
                 if not self._keep_flows:
-                    self.clear_flows()
+                    self._clear_ephemeral()
+                    self._clear_stored()
             except VantageError as error:
                 log.warning("the rules of app %s stay until it starts again: %s", self.name, error)
             await connection.socket.finish()
@@ -294,8 +302,10 @@ class App(Client):
             packet.pass_on()
 
     async def _repeat(self, seconds: float, task: Callable[[], Any]) -> None:
+        due = time.monotonic()
         while True:
-            await asyncio.sleep(seconds)
+            due = max(due + seconds, time.monotonic())
+            await asyncio.sleep(due - time.monotonic())
             if rest := self._call(task):
                 await rest
 
@@ -327,6 +337,8 @@ class App(Client):
     def _failed(self, who: str, error: BaseException) -> None:
         """Logs a failure, unless one of its kind has been logged just now: packets come by the thousand."""
         self._on_failure(error)
+        if error.__traceback__ and self._connection:  # a handler's; 'vantage apps' counts it
+            self._send({"type": "failure", "during": who[:100], "error": f"{type(error).__name__}: {error}"[:250]})
         kind, now = f"{who} {type(error)}", time.monotonic()
         if now >= self._logged.get(kind, now):
             self._logged[kind] = now + _QUIET_SECONDS

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import random
 import time
-from collections.abc import Callable, Iterator, MutableMapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, MutableMapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
@@ -110,7 +110,7 @@ class Client:
         Args:
             priority: the rules of the built-in app `forwarding` have 10.
             idle_timeout: seconds without a packet after which the rule ends; 0 for never, as for `hard_timeout`.
-            table: by default `Switch.forwarding_table`.
+            table: by default `Switch.forwarding_table`. Those before it belong to the policies; yours begin at 10.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
                 once. The rule is not stored: it ends when the switch reconnects or gets another master.
         """
@@ -120,12 +120,14 @@ class Client:
             if len(rule["actions"]) == 1 and "controller" in rule["actions"][0].lower():
                 return  # which it is already
             raise ValueError("the table-miss rule belongs to Vantage; give a rule for all packets priority 1")
+        if goto_table is not None and goto_table <= rule["table"]:
+            raise ValueError(f"goto_table must be above this rule's table, {rule['table']}; number your tables from 10")
         optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout)
         rule.update(each for each in (*optional, ("gotoTable", goto_table), ("meter", meter)) if each[1])
         if ephemeral:
             self._send({"type": "add-flow", **rule})
         else:
-            self._store(rule)
+            self._store("POST", "flows", rule, wait="ADDED")
 
     def remove_flow(self, switch: int | Switch, match: Match, *, priority: int = 100, table: int | None = None) -> None:
         """Removes a rule, if it exists. Only `clear_flows` removes ephemeral ones."""
@@ -134,6 +136,22 @@ class Client:
             self.request("DELETE", "flows", key)
         except NotFound:
             pass
+
+    def add_group(self, switch: int | Switch, group: int, kind: str, buckets: Iterable[Actions]) -> None:
+        """Adds or replaces a group for the action `group:ID`: `add_group(1, 7, "select", [2, 3])`.
+
+        Args:
+            kind: `all`, `select`, `indirect`, or `fast-failover`, where each bucket watches the port that it outputs to.
+            buckets: the actions of each. For weights, use `request`.
+        """
+        items: list[Json] = [{"actions": actions_json(bucket)} for bucket in buckets]
+        for item in items if kind == "fast-failover" else []:
+            item["watchPort"] = next((each[7:] for each in item["actions"] if each.startswith("output:")), None)
+        self._store("PUT", f"devices/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
+
+    def add_meter(self, switch: int | Switch, meter: int, kbps: int) -> None:
+        """Adds or replaces a meter for `add_flow(..., meter=ID)`; it drops what exceeds this many kbit/s."""
+        self._store("PUT", f"devices/{switch_json(switch)}/meters/{meter}", {"unit": "kbps", "rate": kbps})
 
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name."""
@@ -151,10 +169,9 @@ class Client:
             table = self._tables[device]
         return {"device": device, "table": table, "priority": priority, "match": match_json(match)}
 
-    def _store(self, rule: Json) -> None:
-        answer = self._replicas.request("POST", "flows", {**rule, "owner": self.name}, {"wait": "ADDED"})
-        for warning in answer["warnings"]:
-            log.warning("rule %s on switch %d: %s", rule["match"], int(rule["device"], 16), warning)
+    def _store(self, method: str, path: str, item: Json, **query: str) -> None:
+        for warning in self._replicas.request(method, path, {**item, "owner": self.name}, query).get("warnings", []):
+            log.warning("%s; in %s", warning, item)
 
     def _send(self, message: Json) -> None:
         raise VantageError("packet-outs and ephemeral rules need a running App; send them from one of its handlers")

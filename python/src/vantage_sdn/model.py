@@ -174,7 +174,7 @@ class Flow:
     match: Json
     actions: list[str]
     owner: str
-    """The app that has added it; empty for ephemeral rules and those of other controllers."""
+    """The app that has added it; empty if that is unknown, as for the rules of other controllers."""
     state: str
     """`ADDED`, `PENDING_ADD`, `PENDING_REMOVE` or `FAILED`."""
     packets: int

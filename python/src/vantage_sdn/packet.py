@@ -84,6 +84,14 @@ class Packet:
         vlan = self.fields["vlan_vid"]
         return vlan if isinstance(vlan, int) else None
 
+    def _address(self, field: str, eth_type: int) -> str | None:
+        return self.fields.get(field) if self.eth_type == eth_type else None
+
+    ipv4_src = property(lambda self: self._address("ip_src", 0x0800))
+    ipv4_dst = property(lambda self: self._address("ip_dst", 0x0800))
+    ipv6_src = property(lambda self: self._address("ip_src", 0x86DD))
+    ipv6_dst = property(lambda self: self._address("ip_dst", 0x86DD))
+
     @property
     def is_multicast(self) -> bool:
         """Whether it goes to a group address; a broadcast does."""

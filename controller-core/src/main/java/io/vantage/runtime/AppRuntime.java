@@ -74,6 +74,13 @@ final class AppRuntime implements AutoCloseable {
     return app.filter(instance::equals).isPresent();
   }
 
+  /** Records an exception that a remote app has reported. */
+  void failedRemotely(String during, String error) {
+    failures.increment();
+    lastFailure = Optional.of(new AppFailure(dispatcher.time.clock().instant(), during, error, ""));
+    log.warn("app {} failed on {}: {}", name, during, error);
+  }
+
   /** Counts a packet that a remote app has not answered in time. */
   void passedLate() {
     late.increment();

@@ -132,6 +132,11 @@ public final class Apps implements AutoCloseable {
     offerAfter(before.get(), packet, from.get());
   }
 
+  /** Records an exception in the process of a remote app. */
+  public void failed(String app, String during, String error) {
+    runtime(app).ifPresent(each -> each.failedRemotely(during, error));
+  }
+
   /** Returns whether any running app could be the one that fills the memory. */
   boolean hasIsolated() {
     return running.stream().anyMatch(app -> app.isolated && !app.isSuspended());

@@ -4,6 +4,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.AppFailedException;
@@ -13,6 +14,7 @@ import io.vantage.server.remote.RemoteMessage.Lease;
 import io.vantage.server.remote.RemoteMessage.Loss;
 import io.vantage.server.remote.RemoteMessage.Offer;
 import io.vantage.server.remote.RemoteMessage.Order;
+import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -82,6 +84,24 @@ public final class RemoteApps implements AutoCloseable {
   /** Returns the names of the remote apps. */
   public Set<String> names() {
     return Set.copyOf(running.keySet());
+  }
+
+  /** Returns the names of those that subscribe to any packets, sorted. */
+  public List<String> takingPackets() {
+    return running.values().stream()
+        .filter(app -> !app.lease.subscription().filters().isEmpty())
+        .map(RemoteApp::name)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns a rule from a switch, with its owner if it is an ephemeral one of a remote app. */
+  public FlowRule withOwner(FlowRule found) {
+    return running.keySet().stream()
+        .filter(app -> SwitchCommand.cookie(app) == Cookies.owners(found.cookie()))
+        .findAny()
+        .map(app -> found.toBuilder().owner(app).build())
+        .orElse(found);
   }
 
   /**

@@ -83,6 +83,11 @@ public final class Subscriber {
     all.commands.send(lease.app(), command);
   }
 
+  /** Records an exception of the app, for its users to see. */
+  public void failed(String during, String error) {
+    all.apps.failed(lease.app(), during, error);
+  }
+
   /** Lets the packets go on whose deadline has passed. */
   void expire(long nowNanos) {
     pending.forEach(

@@ -22,7 +22,7 @@ public sealed interface SwitchCommand {
   boolean sendTo(Switch to, String app);
 
   /** Returns the cookie of all ephemeral rules of an app; built-in apps never set its top bit. */
-  private static long cookie(String app) {
+  static long cookie(String app) {
     int hash = Hashing.murmur3_32_fixed().hashString(app, StandardCharsets.UTF_8).asInt();
     return 1L << 47 | Integer.toUnsignedLong(hash);
   }

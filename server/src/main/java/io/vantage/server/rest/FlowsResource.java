@@ -23,6 +23,7 @@ import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.OneOrMany;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
+import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
@@ -63,8 +64,8 @@ record FlowsResource(ApiContext backend) {
     }
 
     /** Returns a rule that is on a switch although it is not in the replicated state. */
-    static FlowAnswer ofOthers(FlowCounters found) {
-      FlowSent rule = FlowSent.of(found.rule(), found.rule().cookie());
+    static FlowAnswer ofOthers(FlowCounters found, RemoteApps remote) {
+      FlowSent rule = FlowSent.of(remote.withOwner(found.rule()), found.rule().cookie());
       Json.ProgressAnswer progress = new Json.ProgressAnswer(FlowState.ADDED, "", 0);
       return new FlowAnswer(
           rule, progress, Optional.of(found.packets()), Optional.of(found.bytes()));
@@ -209,12 +210,13 @@ record FlowsResource(ApiContext backend) {
     if (!all) {
       return kept;
     }
+    RemoteApps remote = backend.apps().remote;
     Stream<FlowAnswer> others =
         devices.stream()
             .flatMap(found::on)
             .filter(flow -> backend.view().flow(flow.rule().key()).isEmpty())
-            .filter(flow -> wanted.test(FlowState.ADDED, flow.rule()))
-            .map(FlowAnswer::ofOthers);
+            .filter(flow -> wanted.test(FlowState.ADDED, remote.withOwner(flow.rule())))
+            .map(flow -> FlowAnswer.ofOthers(flow, remote));
     return Stream.concat(kept.stream(), others).sorted(FlowAnswer.ORDER).toList();
   }
 

@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.apps.AppLog;
 import io.vantage.server.apps.AppLog.LogEntry;
@@ -51,7 +52,11 @@ record LogsResource(ApiContext backend) {
   LogAnswer getLogOfApp(
       @Description("Name of an app.") String app,
       @Description("The value of next in the previous response.") Optional<String> after) {
-    Problem.find("no app", app, backend.apps().list().keySet(), name -> name);
+    Problem.find(
+        "no app",
+        app,
+        Sets.union(backend.apps().list().keySet(), backend.apps().remote.names()),
+        name -> name);
     Map<String, Long> positions = after.map(LogsResource::positions).orElseGet(TreeMap::new);
     Map<String, CompletableFuture<List<LogEntry>>> asked = new TreeMap<>();
     for (ReplicaId id : backend.cluster().ids()) {

@@ -44,10 +44,10 @@ final class PacketMessages {
       Optional<Long> started,
       @Default("0") long attempt) {
     SubscribeSent {
-      if (!app.matches("[a-z][a-z0-9-]*") || List.of("core", "rest").contains(app)) {
+      if (!app.matches("[a-z][a-z0-9_-]*") || List.of("core", "rest").contains(app)) {
         throw new InvalidFieldException(
             "app",
-            "must consist of lower-case letters, digits and dashes, begin with a letter, and be"
+            "must consist of lower-case letters, digits, - and _, begin with a letter, and be"
                 + " neither core nor rest; got "
                 + app);
       }
@@ -91,6 +91,8 @@ final class PacketMessages {
   }
 
   record ClearFlowsSent(DatapathId device) {}
+
+  record FailureSent(@Bounds(max = 100) String during, @Bounds(max = 500) String error) {}
 
   /**
    * Returns the message of a packet-in. Written by hand, since the mapper takes several times as

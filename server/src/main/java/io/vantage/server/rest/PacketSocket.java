@@ -24,6 +24,7 @@ import io.vantage.server.remote.Verdict;
 import io.vantage.server.rest.FlowsResource.FlowSent;
 import io.vantage.server.rest.PacketMessages.AnswerSent;
 import io.vantage.server.rest.PacketMessages.ClearFlowsSent;
+import io.vantage.server.rest.PacketMessages.FailureSent;
 import io.vantage.server.rest.PacketMessages.PacketOutSent;
 import io.vantage.server.rest.PacketMessages.SubscribeSent;
 import java.nio.charset.StandardCharsets;
@@ -61,14 +62,22 @@ final class PacketSocket implements Subscriber.Outlet {
 
   private static final Map<String, BiConsumer<PacketSocket, JsonNode>> HANDLERS =
       ImmutableMap.of(
-          "subscribe", handler(SubscribeSent.class, PacketSocket::subscribe),
-          "answer", handler(AnswerSent.class, PacketSocket::answer),
-          "packet-out", handler(PacketOutSent.class, (to, sent) -> to.command(sent.command())),
-          "add-flow", handler(FlowSent.class, PacketSocket::addFlow),
+          "subscribe",
+          handler(SubscribeSent.class, PacketSocket::subscribe),
+          "answer",
+          handler(AnswerSent.class, PacketSocket::answer),
+          "packet-out",
+          handler(PacketOutSent.class, (to, sent) -> to.command(sent.command())),
+          "add-flow",
+          handler(FlowSent.class, PacketSocket::addFlow),
+          "failure",
+          handler(
+              FailureSent.class,
+              (to, sent) -> to.subscriber.orElseThrow().failed(sent.during(), sent.error())),
           "clear-flows",
-              handler(
-                  ClearFlowsSent.class,
-                  (to, sent) -> to.command(new SwitchCommand.ClearRules(sent.device()))));
+          handler(
+              ClearFlowsSent.class,
+              (to, sent) -> to.command(new SwitchCommand.ClearRules(sent.device()))));
 
   private final ApiContext backend;
   private final Session session;

@@ -3,10 +3,12 @@ package io.vantage.server.rest;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
+import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
+import io.vantage.model.PortNumbers;
 import io.vantage.network.NetworkView;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.openapi.Description;
@@ -21,6 +23,8 @@ import java.util.Set;
 @Description("The way of a packet through the rules.")
 record TraceResource(ApiContext backend) {
   private static final String HOST = "IP address, MAC address, or name in Mininet, such as h1.";
+
+  private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
 
   @Description("A flow rule, as text.")
   private record TracedRuleAnswer(
@@ -75,11 +79,20 @@ record TraceResource(ApiContext backend) {
       @Description("The rules that it meets, without those that only pass it on.")
           List<TraceStepAnswer> steps) {
     /** Of several addresses or backends, one that fails is the one to show. */
-    static TracedWayAnswer of(TestTraffic traffic, PacketTracer tracer) {
+    static TracedWayAnswer of(TestTraffic traffic, PacketTracer tracer, List<String> remoteApps) {
       Trace trace = Trace.firstUnlike(Trace.Outcome.ALLOWED, traffic.follow(tracer, false));
+      boolean arrives = trace.outcome() == Trace.Outcome.ALLOWED;
+      boolean dependsOnApps =
+          arrives
+              && !remoteApps.isEmpty()
+              && trace.steps().stream()
+                  .anyMatch(step -> step.rule().actions().contains(TO_CONTROLLER));
+      String condition =
+          ", provided that %s forwards it or passes it on: no rule does, and a trace cannot follow an app's code"
+              .formatted(String.join(" or ", remoteApps));
       return new TracedWayAnswer(
-          trace.outcome() == Trace.Outcome.ALLOWED,
-          trace.reason(),
+          arrives,
+          trace.reason() + (dependsOnApps ? condition : ""),
           trace.hops(),
           trace.steps().stream().map(TraceStepAnswer::of).toList());
     }
@@ -113,12 +126,13 @@ record TraceResource(ApiContext backend) {
     }
     NetworkView view = backend.view();
     boolean forwards =
-        backend.apps().list().entrySet().stream()
-            .filter(app -> app.getValue().run())
-            .anyMatch(
-                app ->
-                    !app.getValue().isBuiltIn()
-                        || BuiltInApps.create(app.getKey()).takesAllPackets());
+        !backend.apps().remote.takingPackets().isEmpty()
+            || backend.apps().list().entrySet().stream()
+                .filter(app -> app.getValue().run())
+                .anyMatch(
+                    app ->
+                        !app.getValue().isBuiltIn()
+                            || BuiltInApps.create(app.getKey()).takesAllPackets());
     return new TraceAnswer(
         exchange(packets, PacketTracer.ofDesiredRules(view, forwards)),
         exchange(
@@ -129,7 +143,8 @@ record TraceResource(ApiContext backend) {
                 device ->
                     new RulesOnSwitches(backend, Set.of(device))
                         .on(device)
-                        .map(FlowCounters::rule))));
+                        .map(FlowCounters::rule)
+                        .map(backend.apps().remote::withOwner))));
   }
 
   private static String required(String name, Optional<String> value) {
@@ -137,12 +152,13 @@ record TraceResource(ApiContext backend) {
   }
 
   private TracedExchangeAnswer exchange(TestTraffic packets, PacketTracer tracer) {
-    TracedWayAnswer there = TracedWayAnswer.of(packets, tracer);
+    List<String> remoteApps = backend.apps().remote.takingPackets();
+    TracedWayAnswer there = TracedWayAnswer.of(packets, tracer, remoteApps);
     Optional<TracedWayAnswer> back =
         packets
             .answers(backend.view().topology())
             .filter(any -> there.arrives)
-            .map(answers -> TracedWayAnswer.of(answers, tracer));
+            .map(answers -> TracedWayAnswer.of(answers, tracer, remoteApps));
     return new TracedExchangeAnswer(
         there.arrives && back.map(TracedWayAnswer::arrives).orElse(true), there, back);
   }
