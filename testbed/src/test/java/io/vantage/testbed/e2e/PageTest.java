@@ -373,7 +373,7 @@ class PageTest {
     browser.await(
         "the rule",
         SOON,
-        "document.getElementById('alert').textContent.includes('must be one of')");
+        "document.getElementById('alert').textContent.includes('unknown strategy')");
   }
 
   @Test
