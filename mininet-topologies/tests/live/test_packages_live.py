@@ -110,10 +110,10 @@ class PackagesTest(unittest.TestCase):
         self.sh("mount -t tmpfs tmpfs /usr/lib/jvm; rm -rf /usr/bin/java /etc/java*; ! command -v java")
         self.type_page("## Tar archive")
         self.sh("cd /opt/vantage/python/src; python3 -c 'import vantage_sdn; vantage_sdn.Client().hosts()'")
-        self.sh("systemctl stop vantage; mv /opt/vantage '/home/student/my tools'")
+        self.sh("systemctl stop vantage; mv /opt/vantage ~student/'my tools'")
 
-        vantage = "env VANTAGE_OPTS=-XX:TieredStopAtLevel=1 '/home/student/my tools/vantage'"
-        self.sh(f"{vantage} warm-up; test -s /home/student/*/target/vantage.jsa")
+        vantage = "env VANTAGE_OPTS=-XX:TieredStopAtLevel=1 ~student/'my tools/vantage'"
+        self.sh(f"{vantage} warm-up; test -s ~student/*/target/vantage.jsa")
         self.assertIn("needs the sources", self.sh(f"{vantage} test", code=1))
         self.sh(f"{STUDENT} {vantage} run >/tmp/run 2>&1 & " + until("grep ^ready /tmp/run"))
         self.sh("kill $(pgrep -u student java); " + until("! pgrep -u student java"))
@@ -149,7 +149,7 @@ class PackagesTest(unittest.TestCase):
     def check_support(self) -> None:
         """It finds the service's files by itself, or says why it cannot."""
         self.assertIn("/var/log/vantage: no permission", self.sh(f"{STUDENT} vantage support --out /tmp/few.zip"))
-        self.sh("touch /home/student/.vantage/logs/own.log; SUDO_USER=student vantage support --out /tmp/all.zip")
+        self.sh("touch ~student/.vantage/logs/own.log; SUDO_USER=student vantage support --out /tmp/all.zip")
         packed = self.sh(f"{STUDENT} python3 -m zipfile -l /tmp/all.zip")
         for name in ("/etc/vantage/vantage.conf", "/var/log/vantage/r1.log", "/own.log", "/flows.json", "/journal.txt"):
             self.assertIn(name, packed)
