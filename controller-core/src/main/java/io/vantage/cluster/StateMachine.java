@@ -23,8 +23,20 @@ public interface StateMachine {
    */
   byte[] apply(long index, long term, long timeMillis, byte[] update);
 
-  /** Writes the complete state. The caller closes the stream. */
-  void snapshot(OutputStream out) throws IOException;
+  /** The complete state at one moment; later updates do not change it. Thread-safe. */
+  @FunctionalInterface
+  interface Image {
+    /** Writes the state; equal states give equal bytes. The caller closes the stream. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Returns the state as it is now. Updates wait meanwhile: leave slow work to the image. */
+  Image capture();
+
+  /** Writes the state as it is now. */
+  default void snapshot(OutputStream out) throws IOException {
+    capture().writeTo(out);
+  }
 
   /**
    * Replaces the complete state with a {@link #snapshot} written by this or another replica.

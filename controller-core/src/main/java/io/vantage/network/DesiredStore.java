@@ -15,10 +15,11 @@ import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent.Change;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -99,9 +100,15 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     return of(device).values().stream().sorted(kind.order()).toList();
   }
 
-  /** Returns all entries by switch, in the same order on all replicas. */
-  Iterable<E> inOrder() {
-    return Iterables.concat(Iterables.transform(new TreeSet<>(entries.keySet()), this::inOrder));
+  /**
+   * Returns all entries as they are now, by switch, in the same order on all replicas. They are
+   * sorted by the thread that iterates.
+   */
+  Iterable<E> capture() {
+    Map<DatapathId, List<E>> now = new TreeMap<>();
+    entries.forEach((device, here) -> now.put(device, new ArrayList<>(here.values())));
+    return Iterables.concat(
+        Iterables.transform(now.values(), here -> here.stream().sorted(kind.order()).toList()));
   }
 
   /** Returns the revision of an entry, or 0 if there is none. */

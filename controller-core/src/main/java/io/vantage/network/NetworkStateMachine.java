@@ -5,7 +5,6 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,8 +58,8 @@ public final class NetworkStateMachine implements StateMachine {
   }
 
   @Override
-  public void snapshot(OutputStream out) throws IOException {
-    Snapshots.write(state, out);
+  public Image capture() {
+    return Snapshots.capture(state);
   }
 
   /**

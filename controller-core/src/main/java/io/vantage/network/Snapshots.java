@@ -10,6 +10,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.TreeBasedTable;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import io.vantage.model.ConnectPoint;
@@ -82,24 +83,30 @@ final class Snapshots {
    */
   record End(long items) {}
 
-  static void write(PartitionState state, OutputStream stream) throws IOException {
+  /** Copies references only: the records are immutable, and are sorted when they are written. */
+  static StateMachine.Image capture(PartitionState state) {
+    Iterable<Object> items = items(state);
+    return out -> write(items, out);
+  }
+
+  private static void write(Iterable<Object> all, OutputStream stream) throws IOException {
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(stream, BUFFER));
     long items = 0;
-    for (Object item : items(state)) {
-      write(item, out);
+    for (Object item : all) {
+      writeItem(item, out);
       items++;
     }
-    write(new End(items), out);
+    writeItem(new End(items), out);
     out.flush();
   }
 
-  private static void write(Object item, DataOutputStream out) throws IOException {
+  private static void writeItem(Object item, DataOutputStream out) throws IOException {
     byte[] bytes = CODEC.encode(item);
     out.writeInt(bytes.length);
     out.write(bytes);
   }
 
-  /** Returns all that a snapshot contains, in order; each part is read when it is reached. */
+  /** Returns all that a snapshot contains, in order. Later changes do not show in it. */
   private static Iterable<Object> items(PartitionState state) {
     long newestMove = state.system.newestMove();
     long newestVersion = state.states.newest();
@@ -113,12 +120,12 @@ final class Snapshots {
             items(state.system.moves(), (device, move) -> move),
             concat(items(state.migration.byDevice, (device, migration) -> items(migration))),
             concat(items(state.topology.devices, (id, device) -> device.items())),
-            state.topology.hosts(),
-            state.flows.inOrder(),
-            state.groups.inOrder(),
-            state.meters.inOrder(),
+            List.copyOf(state.topology.hosts()),
+            state.flows.capture(),
+            state.groups.capture(),
+            state.meters.capture(),
             newestVersion > 0 ? List.of(new States(newestVersion)) : List.of(),
-            state.states.all()));
+            List.copyOf(state.states.all())));
   }
 
   private static <K extends Comparable<K>, V, T> Iterable<T> items(

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -39,6 +42,25 @@ class DeterminismTest {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       machine.snapshot(out);
       return out.toByteArray();
+    }
+  }
+
+  @RepeatedTest(3)
+  void shouldKeepAnImageAsItWasCaptured(RepetitionInfo repetition) throws IOException {
+    RandomCommands commands = new RandomCommands(repetition.getCurrentRepetition());
+    Copy copy = new Copy();
+    Map<StateMachine.Image, byte[]> images = new HashMap<>();
+    for (int index = 1; index <= COMMANDS; index++) {
+      copy.apply(index, NetworkTypes.CODEC.encode(commands.next()));
+      if (index % (COMMANDS / 10) == 0) {
+        images.put(copy.machine.capture(), copy.snapshot());
+      }
+    }
+
+    for (var image : images.entrySet()) {
+      ByteArrayOutputStream later = new ByteArrayOutputStream();
+      image.getKey().writeTo(later);
+      assertThat(later.toByteArray()).isEqualTo(image.getValue());
     }
   }
 

@@ -5,7 +5,6 @@ import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,9 @@ final class BareService extends ReplicatedService {
         }
 
         @Override
-        public void snapshot(OutputStream out) {}
+        public Image capture() {
+          return out -> {};
+        }
 
         @Override
         public void restore(long index, InputStream in) {}

@@ -6,7 +6,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,21 +70,27 @@ final class RecordingMachine implements StateMachine {
   }
 
   @Override
-  public synchronized void snapshot(OutputStream out) throws IOException {
-    DataOutputStream data = new DataOutputStream(out);
-    data.writeLong(lastIndex);
-    data.writeLong(lastTerm);
-    data.writeLong(lastTime);
-    data.writeInt(applied.size());
-    for (String id : applied) {
-      data.writeUTF(id);
-    }
-    data.writeInt(ballast.length);
-    for (int i = 0; i < ballast.length; i++) {
-      ballast[i] = (byte) i;
-    }
-    data.write(ballast);
-    data.flush();
+  public synchronized Image capture() {
+    long[] last = {lastIndex, lastTerm, lastTime};
+    List<String> ids = applied();
+    int ballastBytes = ballast.length;
+    return out -> {
+      DataOutputStream data = new DataOutputStream(out);
+      for (long each : last) {
+        data.writeLong(each);
+      }
+      data.writeInt(ids.size());
+      for (String id : ids) {
+        data.writeUTF(id);
+      }
+      byte[] pattern = new byte[ballastBytes];
+      for (int i = 0; i < pattern.length; i++) {
+        pattern[i] = (byte) i;
+      }
+      data.writeInt(pattern.length);
+      data.write(pattern);
+      data.flush();
+    };
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.vantage.network.Receipt;
 import io.vantage.seer.placement.CommitReport;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,8 +162,8 @@ public final class RequestCounters {
     }
 
     @Override
-    public void snapshot(OutputStream out) throws IOException {
-      machine.snapshot(out);
+    public Image capture() {
+      return machine.capture();
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
 import java.io.InputStream;
-import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
@@ -20,8 +19,8 @@ class HealthTest {
     }
 
     @Override
-    public void snapshot(OutputStream out) {
-      // It has no state.
+    public Image capture() {
+      return out -> {};
     }
 
     @Override
