@@ -1,5 +1,6 @@
 package io.vantage.cluster;
 
+import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +38,40 @@ public interface Cluster extends AutoCloseable {
   PartitionLog partition(PartitionId id);
 
   ClusterMessaging messaging();
+
+  /** Returns the level that all partitions have reached on this replica. */
+  default Level level() {
+    return Collections.min(partitions().values().stream().map(PartitionLog::level).toList());
+  }
+
+  /**
+   * Completes if the cluster is at this level, or reaches it within seconds, as a new one does.
+   * Fails with {@link LevelTooLowException} otherwise.
+   *
+   * @param what what needs it, such as "adding a member"
+   */
+  default CompletableFuture<Void> requireLevel(Level needed, String what) {
+    return Async.until(() -> !level().isBelow(needed), Duration.ofSeconds(3))
+        .thenAccept(
+            reached -> {
+              if (!reached) {
+                throw new LevelTooLowException(what, needed, level());
+              }
+            });
+  }
+
+  /** Asks all members for the highest level that they support; leaves out those that are silent. */
+  default CompletableFuture<Map<ReplicaId, Level>> supportedLevels() {
+    return CompletableFuture.completedFuture(Map.of(local(), Level.SUPPORTED));
+  }
+
+  /**
+   * Raises the level of the system partition; the other partitions follow. This cannot be undone,
+   * and members that do not support the level stop.
+   */
+  default CompletableFuture<Void> raiseLevel(Level level) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /**
    * Sends a request to all other members. Completes when a majority of the cluster, including this

@@ -47,12 +47,18 @@ public interface PartitionLog {
    * fails with {@link java.util.concurrent.TimeoutException} at the proposal deadline; the update
    * may still be committed, but is not resent for much longer, so that it cannot undo later
    * updates. It fails with {@link OverloadedException} immediately if the bounded queue of waiting
-   * updates is full; the update was then not accepted.
+   * updates is full, and with {@link IllegalArgumentException} if it is too large or fails {@link
+   * StateMachine#check}; the update was then not accepted.
    */
   CompletableFuture<Committed> propose(byte[] update);
 
   /** Completes once the local state machine has applied {@code index}; fails by the deadline. */
   CompletableFuture<Void> awaitApplied(long index, Duration deadline);
+
+  /** Returns the level that the local state machine has reached. */
+  default Level level() {
+    return Level.SUPPORTED;
+  }
 
   /** Returns the index of the last log entry that the local state machine has applied. */
   long appliedIndex();

@@ -23,6 +23,17 @@ public interface StateMachine {
    */
   byte[] apply(long index, long term, long timeMillis, byte[] update);
 
+  /**
+   * Checks an update before it is proposed, and again before the leader appends it. Unlike the
+   * other methods, this one is called on any thread, and must not read the state.
+   *
+   * @throws RuntimeException if the bytes are no update of the current level
+   */
+  default void check(byte[] update) {}
+
+  /** Sets the level of the updates and snapshots that follow. The first is {@link Level#V0}. */
+  default void enter(Level level) {}
+
   /** The complete state at one moment; later updates do not change it. Thread-safe. */
   @FunctionalInterface
   interface Image {

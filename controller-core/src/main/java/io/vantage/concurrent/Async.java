@@ -1,11 +1,14 @@
 package io.vantage.concurrent;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** How the parts of a replica create threads, pass tasks to them, and wait for results. */
 public final class Async {
@@ -30,6 +33,18 @@ public final class Async {
     } catch (RejectedExecutionException stopped) {
       // Its owner has ended, and the task with it.
     }
+  }
+
+  /** Completes with true soon after a condition holds, or with false when the time is up. */
+  public static CompletableFuture<Boolean> until(BooleanSupplier condition, Duration limit) {
+    boolean holds = condition.getAsBoolean();
+    if (holds || limit.isNegative()) {
+      return CompletableFuture.completedFuture(holds);
+    }
+    Duration pause = Duration.ofMillis(20);
+    return new CompletableFuture<Void>()
+        .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(later -> until(condition, limit.minus(pause)));
   }
 
   /** Completes when all have; fails if one of them has. */

@@ -2,6 +2,7 @@ package io.vantage.network;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -26,6 +27,11 @@ import java.util.Set;
  * partitions involved in a move, {@link ForPartition} commands to the partition they name.
  */
 public sealed interface NetworkCommand {
+  /** Returns the first level that has this command; below it, every replica refuses it. */
+  default Level since() {
+    return Level.V0;
+  }
+
   /** A command for the system partition. */
   sealed interface ForSystem extends NetworkCommand {}
 

@@ -1,6 +1,8 @@
 package io.vantage.network;
 
 import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Level;
+import io.vantage.cluster.LevelTooLowException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import java.io.IOException;
@@ -27,6 +29,7 @@ public final class NetworkStateMachine implements StateMachine {
   private final List<NetworkEvent> pending = new ArrayList<>();
 
   private volatile PartitionState state;
+  private volatile Level level = Level.V0;
 
   NetworkStateMachine(PartitionId partition, Listeners listeners, SwitchCopies copies) {
     this.partition = partition;
@@ -46,10 +49,31 @@ public final class NetworkStateMachine implements StateMachine {
   }
 
   @Override
+  public void enter(Level newLevel) {
+    level = newLevel;
+  }
+
+  @Override
+  public void check(byte[] update) {
+    decode(update);
+  }
+
+  private NetworkCommand decode(byte[] update) {
+    NetworkCommand command = NetworkTypes.CODEC.decode(update, NetworkCommand.class);
+    if (level.isBelow(command.since())) {
+      throw new LevelTooLowException(command.getClass().getSimpleName(), command.since(), level);
+    }
+    return command;
+  }
+
+  @Override
   public byte[] apply(long index, long term, long timeMillis, byte[] update) {
     CommandResult result;
     try {
-      result = state.apply(NetworkTypes.CODEC.decode(update, NetworkCommand.class), term);
+      result = state.apply(decode(update), term);
+    } catch (IncompatibleUpdateException e) {
+      // From level 1 on, no release can read it at this level. Before, a newer one might.
+      throw level.isBelow(Level.V1) ? e : new IllegalArgumentException(e.getMessage(), e);
     } finally {
       pending.forEach(event -> listeners.tell(partition, index, event));
       pending.clear();

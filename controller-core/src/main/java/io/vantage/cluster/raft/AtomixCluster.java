@@ -8,6 +8,7 @@ import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
@@ -22,6 +23,7 @@ import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,6 +47,7 @@ public final class AtomixCluster implements Cluster {
   final ReplicaMessaging messaging;
   private final ThreadContextFactory sessionThreads;
   private final SortedMap<PartitionId, AtomixPartition> partitions = new TreeMap<>();
+  private final Levels levels;
   private volatile boolean upToDate;
   private boolean closed;
 
@@ -87,6 +90,7 @@ public final class AtomixCluster implements Cluster {
     this.transport = transport;
     directory = ReplicaDirectory.reserve(settings);
     messaging = new ReplicaMessaging(settings);
+    levels = new Levels(this);
     sessionThreads =
         new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
     ReplicaResources shared =
@@ -138,12 +142,25 @@ public final class AtomixCluster implements Cluster {
     // In this order: the engine cannot handle requests before it has its configuration.
     partitions.values().forEach(AtomixPartition::start);
     messaging.open(transport);
-    return all(AtomixPartition::ready).thenRun(() -> upToDate = true);
+    levels.look();
+    return all(AtomixPartition::ready)
+        .thenCompose(ready -> levels.awaitFirst())
+        .thenRun(() -> upToDate = true);
   }
 
   /** Does this in all partitions; completes when it is done in all. */
   private CompletableFuture<Void> all(Function<AtomixPartition, CompletableFuture<Void>> what) {
     return Async.allOf(partitions.values().stream().map(what).toList());
+  }
+
+  @Override
+  public CompletableFuture<Map<ReplicaId, Level>> supportedLevels() {
+    return levels.supported();
+  }
+
+  @Override
+  public CompletableFuture<Void> raiseLevel(Level level) {
+    return engine(PartitionId.SYSTEM).raise(level);
   }
 
   @Override

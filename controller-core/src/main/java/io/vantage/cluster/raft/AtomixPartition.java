@@ -5,6 +5,7 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.Leadership;
+import io.vantage.cluster.Level;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
@@ -13,6 +14,7 @@ import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicaResources;
+import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.raft.storage.EngineThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,14 +121,34 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
 
   @Override
   public CompletableFuture<Committed> propose(byte[] update) {
-    ClusterSettings.Limits limits = replica.settings.limits();
-    int limit = limits.updateBytes() - Batch.PER_UPDATE;
+    int limit = replica.settings.limits().updateBytes() - Batch.PER_UPDATE;
     if (update.length > limit) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
               "an update of %d bytes exceeds the limit of %d, which follows from Limits.entryBytes"
                   .formatted(update.length, limit)));
     }
+    return replica
+        .service
+        .objection(update)
+        .map(why -> CompletableFuture.<Committed>failedFuture(new IllegalArgumentException(why)))
+        .orElseGet(() -> enqueue(update));
+  }
+
+  /** Commits a level, unless the partition has reached it. */
+  CompletableFuture<Void> raise(Level level) {
+    return level().isBelow(level)
+        ? enqueue(ReplicatedService.raise(level)).thenRun(() -> {})
+        : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public Level level() {
+    return replica.service.level;
+  }
+
+  private CompletableFuture<Committed> enqueue(byte[] update) {
+    ClusterSettings.Limits limits = replica.settings.limits();
     RuntimeException end = stopped;
     if (end != null) {
       return CompletableFuture.failedFuture(end);

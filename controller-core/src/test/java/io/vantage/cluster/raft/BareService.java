@@ -1,6 +1,7 @@
 package io.vantage.cluster.raft;
 
 import io.atomix.primitive.service.Commit;
+import io.vantage.cluster.Level;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.ReplicatedService;
@@ -36,6 +37,7 @@ final class BareService extends ReplicatedService {
 
   @Override
   public byte[] apply(Commit<byte[]> commit) {
+    level = Level.SUPPORTED;
     Batch batch = Batch.decode(commit.value());
     List<Batch.Answer.Result> results = new ArrayList<>(batch.updates().size());
     for (int i = 0; i < batch.updates().size(); i++) {

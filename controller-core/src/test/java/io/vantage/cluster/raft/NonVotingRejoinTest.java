@@ -221,7 +221,9 @@ class NonVotingRejoinTest {
             if (answer && from.equals(behind) && subject.equals("raft/p1-append")) {
               answers.incrementAndGet();
             }
-            return !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
+            // A leader whose back-off is reset tries the snapshot again, instead of an append.
+            boolean resets = subject.equals("past/p1") && answers.get() == 0;
+            return !resets && !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
           });
       network.heal();
       Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> answers.get() > 0);

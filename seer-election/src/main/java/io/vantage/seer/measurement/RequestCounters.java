@@ -2,6 +2,7 @@ package io.vantage.seer.measurement;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
+import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.model.DatapathId;
@@ -159,6 +160,16 @@ public final class RequestCounters {
     public byte[] apply(long index, long term, long timeMillis, byte[] update) {
       counter.run();
       return machine.apply(index, term, timeMillis, update);
+    }
+
+    @Override
+    public void check(byte[] update) {
+      machine.check(update);
+    }
+
+    @Override
+    public void enter(Level level) {
+      machine.enter(level);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.vantage.server.rest;
 
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.LevelTooLowException;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -224,7 +225,7 @@ public record ApiContext(
       return Problem.notFound(message);
     } else if (cause instanceof StaleVersionException) {
       return Problem.preconditionFailed(message);
-    } else if (cause instanceof CommandRejectedException) {
+    } else if (cause instanceof CommandRejectedException || cause instanceof LevelTooLowException) {
       return Problem.conflict(message);
     } else if (cause instanceof OverloadedException
         || cause instanceof TooFewReplicasException

@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft.engine;
 
+import io.atomix.primitive.operation.OperationId;
 import io.vantage.cluster.IncompatibleUpdateException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -36,6 +37,20 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
     return out.array();
   }
 
+  /**
+   * Returns the batch in a command of the engine.
+   *
+   * @throws IncompatibleUpdateException if the command is something else
+   */
+  static Batch of(OperationId operation, byte[] value) {
+    if (operation == null
+        || value == null
+        || !ReplicatedService.BATCH.id().equals(operation.id())) {
+      throw new IncompatibleUpdateException("operation " + operation + " is no batch");
+    }
+    return decode(value);
+  }
+
   public static Batch decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
@@ -48,7 +63,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
       long incarnation = in.getLong();
       long sequence = in.getLong();
       int count = in.getInt();
-      List<byte[]> updates = new ArrayList<>(Math.min(count, bytes.length));
+      List<byte[]> updates = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         updates.add(take(in, in.getInt()));
       }
@@ -124,7 +139,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
       }
       long index = in.getLong();
       int count = in.getInt();
-      List<Result> results = new ArrayList<>(count);
+      List<Result> results = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         results.add(new Result(in.get() == 1, take(in, in.getInt())));
       }

@@ -73,6 +73,9 @@ public final class NonVotingRejoin {
   /** Completes when this replica may vote. Thread-safe. */
   public final CompletableFuture<Void> done = new CompletableFuture<>();
 
+  /** Whether this process took part in forming a new cluster. Thread-safe. */
+  public volatile boolean founded;
+
   private long firstAnswerNanos;
   private volatile boolean knowsTerm;
   private boolean diskLost;
@@ -85,6 +88,7 @@ public final class NonVotingRejoin {
     this.others = settings.ids().stream().filter(id -> !id.equals(settings.local())).toList();
     this.diskLost = !guard.remembers();
     if (!replica.uses(Workaround.EMPTY_DISK) || others.isEmpty()) {
+      founded = lastIndex() == 0;
       done.complete(null);
     }
     replica.answer(SUBJECT, (from, payload) -> tell(from));
@@ -165,6 +169,7 @@ public final class NonVotingRejoin {
         lastIndex() == 0 && pasts.values().stream().allMatch(each -> each.lastIndex == 0);
     // A replica with data may answer last; until then, do not take the cluster for a new one.
     if (isNew && haveAnswered(settings.timing().election().multipliedBy(3))) {
+      founded = true;
       admit(0);
       return;
     }

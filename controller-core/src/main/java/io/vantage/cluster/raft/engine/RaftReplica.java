@@ -64,7 +64,7 @@ public final class RaftReplica extends RaftContext {
   public final Recovery recovery;
   final ReplicaResources shared;
   final DiskGuard disk;
-  final ReplicatedService service;
+  public final ReplicatedService service;
   final ApplyManager manager;
   private final Observer observer;
   private final VoteGuard guard;

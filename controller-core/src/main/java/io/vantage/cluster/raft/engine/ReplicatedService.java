@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft.engine;
 
+import com.google.common.collect.Comparators;
+import com.google.common.primitives.Bytes;
 import io.atomix.primitive.operation.OperationId;
 import io.atomix.primitive.service.BackupInput;
 import io.atomix.primitive.service.BackupOutput;
@@ -11,14 +13,19 @@ import io.atomix.primitive.session.SessionId;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Level;
 import io.vantage.cluster.StateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The layer between the engine and a {@link StateMachine}. It unpacks batches, skips those applied
@@ -32,6 +39,11 @@ import java.util.function.Consumer;
 public class ReplicatedService implements PrimitiveService {
   public static final OperationId BATCH = OperationId.command("batch");
 
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedService.class);
+
+  /** An update that raises the level is this, followed by the level in one byte. */
+  private static final byte[] RAISE = "\0level".getBytes(StandardCharsets.US_ASCII);
+
   /** The last batch of a queue and the response to it. */
   private record LastBatch(long incarnation, long sequence, byte[] answer) {}
 
@@ -42,6 +54,12 @@ public class ReplicatedService implements PrimitiveService {
 
   /** The index of the newest update or snapshot in the state. */
   volatile long stateIndex;
+
+  /** The level of the state. Thread-safe. */
+  public volatile Level level = Level.V0;
+
+  /** Describes the last update that was skipped; null if none was. */
+  volatile String skipped;
 
   private long stateTerm;
   private long timeMillis;
@@ -61,6 +79,35 @@ public class ReplicatedService implements PrimitiveService {
     this.onStop = onStop;
   }
 
+  /** Returns the update that raises the level. */
+  public static byte[] raise(Level level) {
+    return Bytes.concat(RAISE, new byte[] {(byte) level.number()});
+  }
+
+  private static boolean isRaise(byte[] update) {
+    return update.length == RAISE.length + 1
+        && Arrays.equals(update, 0, RAISE.length, RAISE, 0, RAISE.length);
+  }
+
+  /** Returns why an update must not enter the log, if that is so. Thread-safe. */
+  public Optional<String> objection(byte[] update) {
+    try {
+      if (isRaise(update)) {
+        new Level(update[RAISE.length]).requireSupported();
+      } else {
+        machine.check(update);
+      }
+      return Optional.empty();
+    } catch (RuntimeException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void enter(Level newLevel) {
+    machine.enter(newLevel);
+    level = newLevel;
+  }
+
   /** Sets the term of the entries that follow. */
   void enterTerm(long newTerm) {
     term = newTerm;
@@ -73,10 +120,7 @@ public class ReplicatedService implements PrimitiveService {
     }
     timeMillis = Math.max(timeMillis, commit.wallClockTime().unixTimestamp());
     try {
-      if (!commit.operation().id().equals(BATCH.id())) {
-        throw new IncompatibleUpdateException("unknown operation " + commit.operation().id());
-      }
-      byte[] answer = apply(commit.index(), Batch.decode(commit.value()));
+      byte[] answer = apply(commit.index(), read(commit));
       stateTerm = term;
       stateIndex = commit.index();
       return answer;
@@ -84,6 +128,23 @@ public class ReplicatedService implements PrimitiveService {
       stop(e);
       throw e;
     }
+  }
+
+  private Batch read(Commit<byte[]> commit) {
+    try {
+      return Batch.of(commit.operation(), commit.value());
+    } catch (IncompatibleUpdateException e) {
+      if (level.isBelow(Level.V1)) {
+        throw e; // a newer release may be able to read it
+      }
+      skip(commit.index(), e);
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private void skip(long index, Throwable cause) {
+    skipped = "skipped an update in entry " + index + ": " + cause.getMessage();
+    LOG.warn("{}", skipped, cause);
   }
 
   private byte[] apply(long index, Batch batch) {
@@ -110,11 +171,16 @@ public class ReplicatedService implements PrimitiveService {
 
   private Batch.Answer.Result applyOne(long index, byte[] update) {
     try {
+      if (isRaise(update)) {
+        enter(Comparators.max(level, new Level(update[RAISE.length]).requireSupported()));
+        return new Batch.Answer.Result(true, new byte[0]);
+      }
       return new Batch.Answer.Result(true, machine.apply(index, term, timeMillis, update));
     } catch (IncompatibleUpdateException e) {
       throw e;
     } catch (RuntimeException | AssertionError e) {
       // Every replica throws the same exception: tell the proposer, but do not stop.
+      skip(index, e);
       return new Batch.Answer.Result(false, e.toString().getBytes(StandardCharsets.UTF_8));
     }
   }
@@ -148,6 +214,7 @@ public class ReplicatedService implements PrimitiveService {
     }
     SnapshotFormat.write(
         output,
+        level,
         out -> {
           out.writeLong(stateIndex);
           out.writeLong(stateTerm);
@@ -179,13 +246,14 @@ public class ReplicatedService implements PrimitiveService {
     }
   }
 
-  private void restore(java.io.DataInputStream in) throws IOException {
+  private void restore(Level snapshotLevel, java.io.DataInputStream in) throws IOException {
     long index = in.readLong();
     long indexTerm = in.readLong();
     if (index > 0 && index == stateIndex && indexTerm == stateTerm) {
       // This is our own snapshot, and the state is already here.
       return;
     }
+    enter(snapshotLevel);
     timeMillis = in.readLong();
     queues.clear();
     int count = in.readInt();

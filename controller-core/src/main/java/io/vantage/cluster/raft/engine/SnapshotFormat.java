@@ -2,7 +2,7 @@ package io.vantage.cluster.raft.engine;
 
 import io.atomix.primitive.service.BackupInput;
 import io.atomix.primitive.service.BackupOutput;
-import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Level;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -17,7 +17,7 @@ import java.util.zip.CRC32;
 
 /**
  * The format of a snapshot in the engine's buffers. The checksum of the chunks reveals a truncated
- * snapshot. Sizes are in bytes.
+ * snapshot. The {@link Level} is added to the mark. Sizes are in bytes.
  *
  * <pre>{@code
  * mark 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
@@ -34,13 +34,13 @@ final class SnapshotFormat {
 
   /** Reads the content; may stop before its end. */
   interface Reader {
-    void read(DataInputStream in) throws IOException;
+    void read(Level level, DataInputStream in) throws IOException;
   }
 
   private SnapshotFormat() {}
 
-  static void write(BackupOutput output, Writer writer) {
-    output.writeInt(MARK);
+  static void write(BackupOutput output, Level level, Writer writer) {
+    output.writeInt(MARK + level.number());
     try (DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(new ChunkOutput(output), CHUNK))) {
       writer.write(out);
@@ -55,13 +55,10 @@ final class SnapshotFormat {
       throw new IllegalStateException(
           "damaged snapshot: it begins with " + Integer.toHexString(mark));
     }
-    if (mark != MARK) {
-      throw new IncompatibleUpdateException(
-          "snapshot of another format: " + Integer.toHexString(mark));
-    }
+    Level level = new Level(mark - MARK).requireSupported();
     try (DataInputStream in = new DataInputStream(new SequenceInputStream(new Chunks(input)))) {
       try {
-        reader.read(in);
+        reader.read(level, in);
       } finally {
         // Read on to the checksum: if it is wrong, the result of the reader does not matter.
         in.transferTo(OutputStream.nullOutputStream());

@@ -6,6 +6,7 @@ import io.atomix.primitive.service.impl.DefaultBackupInput;
 import io.atomix.primitive.service.impl.DefaultBackupOutput;
 import io.atomix.storage.buffer.HeapBuffer;
 import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Level;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
@@ -15,14 +16,14 @@ class SnapshotFormatTest {
   @Test
   void shouldNotTakeDamageForAnotherVersion() {
     HeapBuffer buffer = HeapBuffer.allocate(1024, 1 << 20);
-    SnapshotFormat.write(new DefaultBackupOutput(buffer, null), out -> out.writeInt(1));
+    SnapshotFormat.write(new DefaultBackupOutput(buffer, null), Level.V0, out -> out.writeInt(1));
     buffer.writeInt(CONTENT_AT, 2).rewind();
 
     assertThatThrownBy(
             () ->
                 SnapshotFormat.read(
                     new DefaultBackupInput(buffer, null),
-                    in -> {
+                    (level, in) -> {
                       throw new IncompatibleUpdateException("version " + in.readInt());
                     }))
         .isInstanceOf(UncheckedIOException.class)
