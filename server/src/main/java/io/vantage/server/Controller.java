@@ -66,9 +66,11 @@ public final class Controller implements AutoCloseable {
     /** Exits without another message or write; a restarted replica continues from its log. */
     private static void end(Throwable failure) {
       String cause = Throwables.getRootCause(failure).toString();
-      LOG.error("the disk has failed or is full; stopping this replica: {}", cause, failure);
-      System.err.println("the disk has failed or is full; stopping this replica: " + cause);
-      Runtime.getRuntime().halt(1);
+      LOG.error(
+          "the disk has failed, is full or is gone; stopping this replica: {}", cause, failure);
+      System.err.println(
+          "the disk has failed, is full or is gone; stopping this replica: " + cause);
+      Runtime.getRuntime().halt(Restart.EXIT_CODE);
     }
   }
 

@@ -128,6 +128,7 @@ public final class Node implements AutoCloseable {
       throws InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> LOG.error("thread {} failed", thread.getName(), failure));
+    Restart.ofThisProcess().awaitDisk(settings.dataDirectory());
     Node node = new Node(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(node::stop, "stop"));
     node.start();

@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class AtomixCluster implements Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixCluster.class);
   private static final long CLOSE_SECONDS = 5;
+  private static final long WATCH_MILLIS = 100;
 
   private final ClusterSettings settings;
   private final Transport transport;
@@ -48,6 +50,7 @@ public final class AtomixCluster implements Cluster {
   private final ThreadContextFactory sessionThreads;
   private final SortedMap<PartitionId, AtomixPartition> partitions = new TreeMap<>();
   private final Levels levels;
+  private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
   private volatile boolean upToDate;
   private boolean closed;
 
@@ -55,8 +58,9 @@ public final class AtomixCluster implements Cluster {
    * Opens the logs in the configured directory. The replica joins the cluster on {@link #start()}.
    *
    * @param machines creates the empty state machine of a partition; called once per partition
-   * @param diskFailed called when the disk fails or is full; must end this replica at once, because
-   *     it is unknown what reached the disk. A restarted replica continues with whatever did
+   * @param diskFailed called when the disk fails, is full or is gone; must end this replica at
+   *     once, because it is unknown what reached the disk. A restarted replica continues with
+   *     whatever did
    * @throws java.io.UncheckedIOException if the directory cannot be used
    * @throws IllegalStateException if another process uses the directory
    */
@@ -93,9 +97,12 @@ public final class AtomixCluster implements Cluster {
     levels = new Levels(this);
     sessionThreads =
         new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
+    DiskGuard disk = new DiskGuard(diskFailed);
+    var unused =
+        diskWatch.scheduleWithFixedDelay(
+            disk::checkFiles, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
     ReplicaResources shared =
-        new ReplicaResources(
-            settings, workarounds, messaging, new DiskGuard(diskFailed), sessionThreads);
+        new ReplicaResources(settings, workarounds, messaging, disk, sessionThreads);
     try {
       for (PartitionId id : settings.partitions()) {
         partitions.put(id, new AtomixPartition(id, shared, services, directory.incarnation()));
@@ -174,6 +181,7 @@ public final class AtomixCluster implements Cluster {
       return;
     }
     closed = true;
+    diskWatch.shutdownNow();
     messaging.close();
     try {
       all(AtomixPartition::close).get(CLOSE_SECONDS, TimeUnit.SECONDS);

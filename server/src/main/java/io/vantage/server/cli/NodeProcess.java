@@ -34,26 +34,34 @@ public final class NodeProcess {
 
   private NodeProcess() {}
 
-  /** Returns the command line, with the class path of this process. */
+  /**
+   * Returns the command line, with the class path of this process. The launcher, if there is one,
+   * restarts the replica after a failure of its disk.
+   */
   public static List<String> command(LocalReplica replica) {
-    return command(replica, QUICK_COMPILER);
+    List<String> supervisor =
+        inHome("vantage").map(file -> List.of(file.toString(), "supervise")).orElse(List.of());
+    return command(supervisor, replica, QUICK_COMPILER);
   }
 
   /**
    * Returns the command line with additional JVM options; {@code VANTAGE_NODE_OPTS} overrides them.
    */
-  private static List<String> command(LocalReplica replica, List<String> jvmOptions) {
+  private static List<String> command(
+      List<String> supervisor, LocalReplica replica, List<String> jvmOptions) {
     List<String> command = new ArrayList<>();
     for (String bin : List.of("/usr/bin/setsid", "/bin/setsid")) {
       if (command.isEmpty() && Files.isExecutable(Path.of(bin))) {
         command.add(bin);
       }
     }
+    command.addAll(supervisor);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ALWAYS);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(jvmOptions);
-    classArchive().ifPresent(file -> command.add("-XX:SharedArchiveFile=" + file));
+    // The class archive halves the startup time.
+    inHome("target/vantage.jsa").ifPresent(file -> command.add("-XX:SharedArchiveFile=" + file));
     command.addAll(options(System.getenv("VANTAGE_NODE_OPTS")));
     command.addAll(
         List.of(Main.class.getName(), "node", "--config", replica.configFile().toString()));
@@ -73,15 +81,15 @@ public final class NodeProcess {
    */
   public static List<String> commandWith(
       ProcessHandle user, LocalReplica replica, List<String> jvmOptions) {
-    List<String> command = new ArrayList<>(command(replica, jvmOptions));
+    List<String> command = new ArrayList<>(command(List.of(), replica, jvmOptions));
     command.addAll(List.of("--until-end-of", Long.toString(user.pid())));
     return command;
   }
 
-  /** Returns the launcher's class archive, which halves the startup time. */
-  private static Optional<Path> classArchive() {
+  /** Returns a file of the installation, if it exists. */
+  private static Optional<Path> inHome(String file) {
     return Optional.ofNullable(System.getProperty("vantage.home"))
-        .map(home -> Path.of(home, "target", "vantage.jsa"))
+        .map(home -> Path.of(home, file))
         .filter(Files::isRegularFile);
   }
 }

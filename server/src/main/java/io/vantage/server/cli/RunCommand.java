@@ -3,6 +3,7 @@ package io.vantage.server.cli;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.vantage.server.Node;
+import io.vantage.server.Restart;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
@@ -87,7 +88,9 @@ final class RunCommand extends LocalCommand {
   private Path directory() throws IOException {
     Path runs = LocalCluster.defaultDirectory().resolveSibling("run");
     Path mine = runs.resolve(Integer.toString(port));
-    if (!keep && Files.exists(mine)) {
+    if (Restart.ofThisProcess().count() > 0) {
+      return mine;
+    } else if (!keep && Files.exists(mine)) {
       clear(mine);
     }
     return Files.createDirectories(mine);

@@ -61,7 +61,16 @@ public record LocalReplica(int number, Path directory) {
    * process, which is detected by the start time.
    */
   public Optional<ProcessHandle> process() {
-    return pidFile().process();
+    return pidFile().process().map(LocalReplica::supervised);
+  }
+
+  /** Returns the JVM that a launcher supervises; else the process itself. */
+  private static ProcessHandle supervised(ProcessHandle process) {
+    return process
+        .children()
+        .filter(child -> child.info().command().orElse("").endsWith("/java"))
+        .findFirst()
+        .orElse(process);
   }
 
   /** Starts the process in its own session, so that Ctrl-C here does not reach it. */

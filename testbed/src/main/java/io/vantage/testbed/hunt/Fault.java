@@ -54,6 +54,8 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     FAILING_DISK,
     /** A replica restarts with what its disk held some seconds ago. */
     ROLL_BACK,
+    /** The directory of a running replica is deleted. */
+    VANISH,
     /** A switch loses its rules and reconnects. */
     RESTART_SWITCH,
     /** A cable between two switches is unplugged, and plugged in again. */

@@ -53,7 +53,7 @@ final class Faults {
       case KILL, LOSE_POWER -> kill(one, fault, fault.kind());
       case KILL_LEADER ->
           cluster.leader(partition).ifPresent(leader -> kill(leader, fault, fault.kind()));
-      case WIPE, DAMAGE -> kill(one, fault, cluster.isComplete() ? fault.kind() : Kind.KILL);
+      case WIPE, DAMAGE -> kill(one, fault, world.hasAllDisks() ? fault.kind() : Kind.KILL);
       case BLACKOUT -> blackout(fault);
       case CUT -> {
         ReplicaId peer = other.equals(one) ? next(one) : other;
@@ -120,6 +120,12 @@ final class Faults {
           after(later, () -> rollBack(one, copy));
         }
       }
+      case VANISH -> {
+        if (world.canSpare(one) && world.hasAllDisks()) {
+          story.tell(fault.kind(), "of the directory of " + one);
+          world.deleteDirectory(one);
+        }
+      }
       case RESTART_SWITCH -> {
         story.tell(fault.kind(), device.id().toString());
         device.restart();
@@ -183,7 +189,7 @@ final class Faults {
   }
 
   private void rollBack(ReplicaId id, Map<Path, byte[]> copy) {
-    if (world.canSpare(id) && cluster.isComplete()) {
+    if (world.canSpare(id) && world.hasAllDisks()) {
       story.tell(Kind.ROLL_BACK, id.name());
       world.kill(id, true);
       simulation.disk().restore(cluster.disk(id), copy);
@@ -192,7 +198,7 @@ final class Faults {
   }
 
   private void blackout(Fault fault) {
-    if (story.has(Kind.ROLL_BACK) && !cluster.isComplete()) {
+    if (story.has(Kind.ROLL_BACK) && !world.hasAllDisks()) {
       return; // no replica would remember what the disk held that was rolled back
     }
     story.tell(fault.kind(), "for " + fault.millis() + " ms");

@@ -50,6 +50,7 @@ final class ServiceChecks {
           .forEach(link -> gaps.add("unknown: " + link));
       gaps.addAll(world.hosts.misplaced(view));
     }
+    world.homeless.forEach(id -> gaps.add(id + " runs without its directory"));
     return gaps;
   }
 

@@ -7,14 +7,17 @@ import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.simulated.PlainSwitch;
+import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,6 +43,9 @@ final class World {
   final Hosts hosts;
   private final InvariantChecker witness;
   private final Story story;
+
+  /** Replicas that run although their directories are gone. */
+  final Set<ReplicaId> homeless = new HashSet<>();
 
   World(Simulation simulation, Plan plan, Path directory, InvariantChecker witness, Story story) {
     this.simulation = simulation;
@@ -133,7 +139,7 @@ final class World {
 
   /** Restarts a process whose disk was at fault, as a service manager would. */
   private void ended(ReplicaId id, Throwable error) {
-    if (simulation.disk().isSound(cluster.disk(id))) {
+    if (simulation.disk().isSound(cluster.disk(id)) && !homeless.contains(id)) {
       witness.violation(id + " does not start: " + error);
     } else if (cluster.isRunning(id)) {
       story.tell(id + " ends: " + Throwables.getRootCause(error));
@@ -151,6 +157,17 @@ final class World {
   /** Returns whether a process is running, and a majority would be without it. */
   boolean canSpare(ReplicaId id) {
     return cluster.isRunning(id) && cluster.running().size() - 1 > cluster.ids().size() / 2;
+  }
+
+  /** Returns whether every replica is up to date and has its directory: one may then lose it. */
+  boolean hasAllDisks() {
+    return cluster.isComplete() && homeless.isEmpty();
+  }
+
+  /** Deletes the directory of a running replica. */
+  void deleteDirectory(ReplicaId id) {
+    homeless.add(id);
+    Scratch.delete(cluster.disk(id));
   }
 
   /** Flips a bit in each snapshot on the disk of a replica that is not running. */
@@ -176,6 +193,7 @@ final class World {
   /** Kills a process. */
   void kill(ReplicaId id, boolean announced) {
     checkQueues(id);
+    homeless.remove(id);
     SimulatedReplica replica = cluster.kill(id);
     if (replica.controller() != null) {
       Southbound southbound = replica.controller().southbound();

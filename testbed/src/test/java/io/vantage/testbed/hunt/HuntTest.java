@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,15 +44,12 @@ class HuntTest {
     Process other = hunt(3, answer);
 
     // What a JVM has done before must not matter.
-    List<Hunt.Outcome> outcomes = LongStream.rangeClosed(1, 3).mapToObj(this::live).toList();
+    List<Hunt.Outcome> outcomes = List.of(live(everyKind()), live(2), live(3));
 
     assertThat(outcomes)
         .allSatisfy(
             outcome ->
                 assertThat(outcome.violations()).as("seed %d", outcome.plan().seed()).isEmpty());
-    assertThat(outcomes.stream().flatMap(outcome -> outcome.plan().faults().stream()))
-        .extracting(Fault::kind)
-        .contains(Fault.Kind.values());
     assertThat(outcomes.stream().flatMap(outcome -> outcome.story().stream()))
         .as("events that say what they affect")
         .noneMatch(event -> event.endsWith(" "));
@@ -60,6 +58,16 @@ class HuntTest {
     JsonNode there = new ObjectMapper().readTree(lines.get(lines.size() - 1));
     assertThat(there.path("trace").asText())
         .isEqualTo(String.format("%016x", outcomes.get(2).trace()));
+  }
+
+  private static Plan everyKind() {
+    Fault.Kind[] kinds = Fault.Kind.values();
+    long pause = Plan.LOAD_MILLIS / kinds.length;
+    List<Fault> faults =
+        IntStream.range(0, kinds.length)
+            .mapToObj(i -> new Fault(i * pause, kinds[i], 7 * i, 11 * i, pause / 2))
+            .toList();
+    return Plan.of(1, SIZES).with(faults);
   }
 
   private Process hunt(long seed, Path answer) throws IOException {

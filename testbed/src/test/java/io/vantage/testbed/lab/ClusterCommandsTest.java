@@ -2,11 +2,13 @@ package io.vantage.testbed.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import com.sun.net.httpserver.HttpServer;
+import io.vantage.server.cli.ApiClient;
 import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.Main;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
@@ -15,9 +17,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +32,8 @@ class ClusterCommandsTest {
 
   /** Replicas start slowly on a machine that does much else. */
   private static final String PATIENCE = "--timeout=180";
+
+  private static final String ENTRIES = "apps/test/maps/big/entries";
 
   private record Said(int code, String text) {}
 
@@ -90,11 +96,69 @@ class ClusterCommandsTest {
 
     bringBackAllThree();
 
-    // Also replicas whose files are gone have to stop.
-    MoreFiles.deleteRecursively(
-        directory.resolve("ann/.vantage"), RecursiveDeleteOption.ALLOW_INSECURE);
+    // Also replicas whose configuration is gone have to stop.
+    for (LocalReplica replica : new LocalCluster(Path.of(ours)).replicas()) {
+      Files.delete(replica.configFile());
+    }
     assertThat(type("bob", "cluster", "stop").text())
         .isEqualTo("r1 stopped\nr2 stopped\nr3 stopped\n");
+  }
+
+  @Test
+  void shouldGoOnWithoutALeaderWhoseDiskIsFullOrGoneAndTakeItBack() throws Exception {
+    LocalReplica small = new LocalCluster(directory.resolve("ann/.vantage/cluster")).replica(1);
+    String disk = Files.createDirectories(small.data()).toString();
+    assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk), "may mount a disk");
+    try {
+      assertThat(type("ann", "cluster", "start", "--partitions=1", "--apps=", PATIENCE).code())
+          .isZero();
+
+      assertThat(type("ann", "leader", "transfer", "p1", "r1").code()).isZero();
+      assertThat(run("cp", "/dev/zero", disk + "/filler")).isFalse();
+      IntStream.range(0, 20).forEach(ClusterCommandsTest::write); // more than a log file
+      awaitOutput(small, "MB free");
+      Files.delete(Path.of(disk, "filler"));
+      awaitEntries(small, 20);
+
+      assertThat(type("ann", "leader", "transfer", "p1", "r1").code()).isZero();
+      assertThat(run("umount", "--lazy", disk)).isTrue();
+      awaitOutput(small, "vote is gone"); // without a write
+      write(20);
+      awaitEntries(small, 21);
+    } finally {
+      run("umount", "--lazy", disk);
+    }
+  }
+
+  private static boolean run(String... command) throws IOException, InterruptedException {
+    return new ProcessBuilder(command).start().waitFor() == 0;
+  }
+
+  /** Writes 20 kB at r2; fails if that takes half of a proposal's deadline. */
+  private static void write(int key) {
+    new ApiClient(List.of("http://127.0.0.2:8181"), Duration.ofSeconds(5))
+        .request(
+            "POST",
+            ENTRIES,
+            JsonText.object().put("key", "k" + key).put("value", "x".repeat(20_000)));
+  }
+
+  private static void awaitOutput(LocalReplica replica, String text) {
+    Path output = replica.directory().resolve("../../logs/" + replica.id() + ".out");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(output).content().contains(text));
+  }
+
+  private static void awaitEntries(LocalReplica replica, int count) {
+    ApiClient api = new ApiClient(List.of(replica.url()), Duration.ofSeconds(5));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(
+            () ->
+                api.get("health").path("ready").asBoolean()
+                    && api.get(ENTRIES).path("entries").size() == count);
   }
 
   /** After the first replica, the others die too. */

@@ -38,6 +38,7 @@ public final class VoteGuard implements AutoCloseable {
               StandardOpenOption.CREATE,
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
+      disk.hold(directory.resolve("vote"));
       load(0);
       load(1);
     } catch (IOException e) {

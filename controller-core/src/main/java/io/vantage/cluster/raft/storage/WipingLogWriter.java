@@ -5,10 +5,19 @@ import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.storage.journal.DelegatingJournalWriter;
 import io.atomix.storage.journal.Indexed;
+import io.atomix.storage.journal.JournalSegment;
+import io.atomix.storage.journal.JournalWriter;
 import io.atomix.storage.journal.SegmentedJournal;
 import io.atomix.storage.journal.SegmentedJournalReader;
 import io.atomix.storage.journal.SegmentedJournalWriter;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 
 /**
@@ -21,18 +30,15 @@ public final class WipingLogWriter extends RaftLogWriter {
   private static final EngineField DELEGATE =
       EngineField.of(DelegatingJournalWriter.class, "delegate");
   private static final EngineField SEGMENT =
-      EngineField.of(SegmentedJournalWriter.class, "currentWriter");
+      EngineField.of(SegmentedJournalWriter.class, "currentSegment");
   private static final EngineField JOURNAL =
       EngineField.of(SegmentedJournalWriter.class, "journal");
   private static final EngineField COMMITTED =
       EngineField.of(SegmentedJournal.class, "commitIndex");
   private static final EngineField READERS = EngineField.of(SegmentedJournal.class, "readers");
 
-  private static final byte[] ZEROES = new byte[4096];
-
   private final SegmentedJournalWriter<RaftLogEntry> journal;
   private final DiskGuard disk;
-  private Object segment;
 
   /** Wraps the writer of the log, which remains usable. */
   @SuppressWarnings("unchecked") // declared so by the engine
@@ -45,16 +51,19 @@ public final class WipingLogWriter extends RaftLogWriter {
     super(journal, log);
     this.journal = journal;
     this.disk = disk;
-    disk.watch(this::preallocate);
+    wipe();
   }
 
   @Override
   public <T extends RaftLogEntry> Indexed<T> append(T entry) {
     return disk.watch(
         () -> {
-          Indexed<T> appended = super.append(entry);
-          preallocate();
-          return appended;
+          try {
+            return writer().append(entry);
+          } catch (BufferOverflowException full) {
+            allocateNext();
+            return super.append(entry);
+          }
         });
   }
 
@@ -62,20 +71,25 @@ public final class WipingLogWriter extends RaftLogWriter {
   public void append(Indexed<RaftLogEntry> entry) {
     disk.watch(
         () -> {
-          super.append(entry);
-          preallocate();
+          try {
+            writer().append(entry);
+          } catch (BufferOverflowException full) {
+            allocateNext();
+            super.append(entry);
+          }
         });
   }
 
   /**
-   * Fills a new segment with zeros to allocate its disk space. The engine's files are sparse; if
-   * the disk were full when an entry reaches a hole, there would be no memory behind it.
+   * Creates the file of the next segment with real writes. The engine's files are sparse; if the
+   * disk were full when an entry reaches a hole, there would be no memory behind it, and the JVM
+   * would crash.
    */
-  private void preallocate() {
-    if (segment != SEGMENT.get(journal)) {
-      segment = SEGMENT.get(journal);
-      wipe();
-    }
+  private void allocateNext() {
+    super.flush(); // only the newest file may end in half an entry
+    File file = segment().file().file();
+    String next = file.getName().replaceFirst("\\d+(?=\\.log$)", Long.toString(segment().id() + 1));
+    clear(file.toPath().resolveSibling(next), 0);
   }
 
   @Override
@@ -109,15 +123,30 @@ public final class WipingLogWriter extends RaftLogWriter {
 
   /** Clears the segment from the position of the next entry. */
   private void wipe() {
-    ByteBuffer rest = rest();
-    while (rest.hasRemaining()) {
-      rest.put(ZEROES, 0, Math.min(ZEROES.length, rest.remaining()));
+    Object writer = writer();
+    Object mapped = EngineField.of(writer.getClass(), "writer").get(writer);
+    ByteBuffer buffer = (ByteBuffer) EngineField.of(mapped.getClass(), "buffer").get(mapped);
+    disk.watch(() -> clear(segment().file().file().toPath(), buffer.position()));
+  }
+
+  private void clear(Path file, int from) {
+    ByteBuffer zeros = ByteBuffer.allocate(segment().descriptor().maxSegmentSize() - from);
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      while (zeros.hasRemaining()) {
+        channel.write(zeros, from + zeros.position());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
     }
   }
 
-  private ByteBuffer rest() {
-    Object segment = SEGMENT.get(journal);
-    Object mapped = EngineField.of(segment.getClass(), "writer").get(segment);
-    return ((ByteBuffer) EngineField.of(mapped.getClass(), "buffer").get(mapped)).duplicate();
+  private JournalWriter<RaftLogEntry> writer() {
+    return segment().writer();
+  }
+
+  @SuppressWarnings("unchecked") // declared so by the engine
+  private JournalSegment<RaftLogEntry> segment() {
+    return (JournalSegment<RaftLogEntry>) SEGMENT.get(journal);
   }
 }

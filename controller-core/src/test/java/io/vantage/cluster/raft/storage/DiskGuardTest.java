@@ -19,6 +19,7 @@ import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks that are full or fail. */
 @InVirtualTime
@@ -82,6 +85,24 @@ class DiskGuardTest {
             })
         .hasMessageContaining("space");
     assertThat(failures).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"is gone", "was replaced"})
+  void shouldEndTheReplicaWhoseFilesAreNoLongerInItsDirectory(String fate) throws IOException {
+    try (VoteGuard votes = new VoteGuard(directory, guard)) {
+      votes.claim(1, "r1");
+      guard.checkFiles();
+      assertThat(failures).isEmpty();
+
+      Files.delete(directory.resolve("vote"));
+      if (fate.equals("was replaced")) {
+        Files.createFile(directory.resolve("vote"));
+      }
+      guard.checkFiles();
+
+      assertThat(failures).singleElement().asString().endsWith("vote " + fate);
+    }
   }
 
   @Test
