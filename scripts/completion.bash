@@ -172,6 +172,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replicas" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} topology" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device" ];    then _picocli_vantage; return $?; fi
@@ -199,8 +200,12 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster status" ];    then _picocli_vantage_cluster; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster kill" ];    then _picocli_vantage_cluster; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster restart" ];    then _picocli_vantage_cluster; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster verify" ];    then _picocli_vantage_cluster; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica drain" ];    then _picocli_vantage_replica; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica undrain" ];    then _picocli_vantage_replica; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade finish" ];    then _picocli_vantage_upgrade; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade hold" ];    then _picocli_vantage_upgrade; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade status" ];    then _picocli_vantage_upgrade; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader transfer" ];    then _picocli_vantage_leader; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer explain" ];    then _picocli_vantage_seer; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer status" ];    then _picocli_vantage_seer; return $?; fi
@@ -253,129 +258,139 @@ function _complete_vantage() {
   local cmds15=(replicas)
   local cmds16=(topology)
   local cmds17=(replica)
-  local cmds18=(leader)
-  local cmds19=(seer)
-  local cmds20=(device)
-  local cmds21=(flow)
-  local cmds22=(intent)
-  local cmds23=(app)
-  local cmds24=(policy)
-  local cmds25=(counters)
-  local cmds26=(trace)
-  local cmds27=(events)
-  local cmds28=(doctor)
-  local cmds29=(support)
-  local cmds30=(completion)
-  local cmds31=(demo)
-  local cmds32=(docs)
-  local cmds33=(bench)
-  local cmds34=(evaluate)
-  local cmds35=(experiment)
-  local cmds36=(hunt)
-  local cmds37=(places)
-  local cmds38=(wan)
-  local cmds39=(help)
-  local cmds40=(cluster start)
-  local cmds41=(cluster stop)
-  local cmds42=(cluster status)
-  local cmds43=(cluster kill)
-  local cmds44=(cluster restart)
-  local cmds45=(replica drain)
-  local cmds46=(replica undrain)
-  local cmds47=(leader transfer)
-  local cmds48=(seer explain)
-  local cmds49=(seer status)
-  local cmds50=(seer strategy)
-  local cmds51=(device forget)
-  local cmds52=(device move)
-  local cmds53=(flow add)
-  local cmds54=(flow remove)
-  local cmds55=(intent add)
-  local cmds56=(intent remove)
-  local cmds57=(intent show)
-  local cmds58=(app new)
-  local cmds59=(app dev)
-  local cmds60=(app install)
-  local cmds61=(app log)
-  local cmds62=(app remove)
-  local cmds63=(app settings)
-  local cmds64=(app start)
-  local cmds65=(app stop)
-  local cmds66=(policy test)
-  local cmds67=(bench packet-in)
-  local cmds68=(bench failover)
-  local cmds69=(bench tasks)
-  local cmds70=(bench placement)
-  local cmds71=(bench relay)
-  local cmds72=(experiment run)
-  local cmds73=(wan run)
-  local cmds74=(wan bandwidth)
-  local cmds75=(wan cut)
-  local cmds76=(wan delay)
-  local cmds77=(wan heal)
-  local cmds78=(wan status)
+  local cmds18=(upgrade)
+  local cmds19=(leader)
+  local cmds20=(seer)
+  local cmds21=(device)
+  local cmds22=(flow)
+  local cmds23=(intent)
+  local cmds24=(app)
+  local cmds25=(policy)
+  local cmds26=(counters)
+  local cmds27=(trace)
+  local cmds28=(events)
+  local cmds29=(doctor)
+  local cmds30=(support)
+  local cmds31=(completion)
+  local cmds32=(demo)
+  local cmds33=(docs)
+  local cmds34=(bench)
+  local cmds35=(evaluate)
+  local cmds36=(experiment)
+  local cmds37=(hunt)
+  local cmds38=(places)
+  local cmds39=(wan)
+  local cmds40=(help)
+  local cmds41=(cluster start)
+  local cmds42=(cluster stop)
+  local cmds43=(cluster status)
+  local cmds44=(cluster kill)
+  local cmds45=(cluster restart)
+  local cmds46=(cluster verify)
+  local cmds47=(replica drain)
+  local cmds48=(replica undrain)
+  local cmds49=(upgrade finish)
+  local cmds50=(upgrade hold)
+  local cmds51=(upgrade status)
+  local cmds52=(leader transfer)
+  local cmds53=(seer explain)
+  local cmds54=(seer status)
+  local cmds55=(seer strategy)
+  local cmds56=(device forget)
+  local cmds57=(device move)
+  local cmds58=(flow add)
+  local cmds59=(flow remove)
+  local cmds60=(intent add)
+  local cmds61=(intent remove)
+  local cmds62=(intent show)
+  local cmds63=(app new)
+  local cmds64=(app dev)
+  local cmds65=(app install)
+  local cmds66=(app log)
+  local cmds67=(app remove)
+  local cmds68=(app settings)
+  local cmds69=(app start)
+  local cmds70=(app stop)
+  local cmds71=(policy test)
+  local cmds72=(bench packet-in)
+  local cmds73=(bench failover)
+  local cmds74=(bench tasks)
+  local cmds75=(bench placement)
+  local cmds76=(bench relay)
+  local cmds77=(experiment run)
+  local cmds78=(wan run)
+  local cmds79=(wan bandwidth)
+  local cmds80=(wan cut)
+  local cmds81=(wan delay)
+  local cmds82=(wan heal)
+  local cmds83=(wan status)
 
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_completion; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_support; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_doctor; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_events; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_trace; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_counters; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_policy; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_flow; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_device; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_seer; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_support; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_doctor; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_events; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_trace; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_counters; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_policy; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_app; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_device; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_seer; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_upgrade; return $?; fi
   if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_replica; return $?; fi
   if CompWordsContainsArray "${cmds16[@]}"; then _picocli_vantage_topology; return $?; fi
   if CompWordsContainsArray "${cmds15[@]}"; then _picocli_vantage_replicas; return $?; fi
@@ -404,7 +419,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -524,7 +539,7 @@ function _picocli_vantage_cluster() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="start stop status kill restart"
+  local commands="start stop status kill restart verify"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -978,6 +993,24 @@ function _picocli_vantage_replica() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
   local commands="drain undrain"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `upgrade` subcommand.
+function _picocli_vantage_upgrade() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="finish hold status"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1589,7 +1622,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 
@@ -1770,6 +1803,33 @@ function _picocli_vantage_cluster_restart() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `verify` subcommand.
+function _picocli_vantage_cluster_verify() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `drain` subcommand.
 function _picocli_vantage_replica_drain() {
   # Get completion data
@@ -1817,6 +1877,93 @@ function _picocli_vantage_replica_undrain() {
       return
       ;;
     '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `finish` subcommand.
+function _picocli_vantage_upgrade_finish() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--force' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `hold` subcommand.
+function _picocli_vantage_upgrade_hold() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `status` subcommand.
+function _picocli_vantage_upgrade_status() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
       return
       ;;
   esac

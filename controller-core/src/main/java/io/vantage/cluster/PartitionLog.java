@@ -2,6 +2,7 @@ package io.vantage.cluster;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,6 +59,19 @@ public interface PartitionLog {
   /** Returns the level that the local state machine has reached. */
   default Level level() {
     return Level.SUPPORTED;
+  }
+
+  /**
+   * Has all replicas hash their states at the same index, as they also do from time to time. One
+   * that differs from the majority replaces its state. Fails after a minute without a result.
+   */
+  default CompletableFuture<StateHashes> compareStates() {
+    return CompletableFuture.completedFuture(new StateHashes(appliedIndex(), Map.of()));
+  }
+
+  /** Returns the latest alarm of each kind, for a day. */
+  default List<PartitionAlarm> alarms() {
+    return List.of();
   }
 
   /** Returns the index of the last log entry that the local state machine has applied. */

@@ -2,10 +2,13 @@ package io.vantage.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.StateMachine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
@@ -29,6 +32,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -149,6 +153,43 @@ class NetworkStateMachineTest {
     assertDone(P1, new NetworkCommand.RemoveGroup(A, 1));
     assertDone(P1, new NetworkCommand.RemoveMeter(A, 1));
     assertThat(events).isEmpty();
+  }
+
+  @Test
+  void shouldStopAtAnUnreadableCommandOnlyWhileANewerReleaseMightReadIt() {
+    StateMachine machine = view.stateMachine(P1);
+    byte[] unreadable = {NetworkTypes.VERSION, 127};
+    assertThatThrownBy(() -> machine.check(unreadable)).hasMessageContaining("not known here");
+    assertThatThrownBy(() -> machine.apply(++index, 1, 0, unreadable))
+        .isInstanceOf(IncompatibleUpdateException.class);
+    machine.enter(Level.V1);
+    assertThatThrownBy(() -> machine.apply(++index, 1, 0, unreadable))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /** Whatever it throws on all replicas must be skipped, and leave a state that can be stored. */
+  @Test
+  void shouldGoOnAfterDamagedCommands() throws IOException {
+    Random random = new Random(1);
+    for (PartitionId partition : List.of(PartitionId.SYSTEM, P1)) {
+      StateMachine machine = view.stateMachine(partition);
+      machine.enter(Level.V1);
+      for (int round = 0; round < 100; round++) {
+        for (NetworkCommand command : SampleCommands.all()) {
+          byte[] update = NetworkTypes.CODEC.encode(command);
+          if (random.nextBoolean()) {
+            update[random.nextInt(update.length)] = (byte) random.nextInt();
+          }
+          Throwable thrown = catchThrowable(() -> machine.apply(++index, 1, 0, update));
+          assertThat(thrown instanceof Error || thrown instanceof IncompatibleUpdateException)
+              .as("%s: %s", command, thrown)
+              .isFalse();
+        }
+        byte[] stored = snapshot(partition).toByteArray();
+        machine.restore(index, new ByteArrayInputStream(stored));
+        assertThat(snapshot(partition).toByteArray()).isEqualTo(stored);
+      }
+    }
   }
 
   @Test

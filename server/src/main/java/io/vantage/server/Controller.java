@@ -15,6 +15,7 @@ import io.vantage.network.LocalView;
 import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
 import io.vantage.network.ReplicatedNetwork;
+import io.vantage.network.Upgrade;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.session.SwitchLoop;
@@ -87,6 +88,7 @@ public final class Controller implements AutoCloseable {
   private final ScheduledExecutorService timers = Async.thread("southbound-timers");
   private final MoveDriver moves;
   private final Drain drain;
+  private final SwitchLoop upgradeTimer = new SwitchLoop(timers, "the upgrade");
   private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
 
   /**
@@ -182,6 +184,7 @@ public final class Controller implements AutoCloseable {
         BuiltInApps.running(settings.apps()).stream().map(BuiltInApps::create).toList());
     apps.start(joined);
     drainTimer.every(Drain.INTERVAL, () -> drain.look(joined.isDone()));
+    upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, outside.view())::look);
     return joined;
   }
 
@@ -216,6 +219,7 @@ public final class Controller implements AutoCloseable {
   public void close() {
     closing("SEER", seer::close);
     closing("switch moves", moves::close);
+    closing("the upgrade", upgradeTimer::end);
     closing("the drain", drainTimer::end);
     closing("the southbound", southbound::close);
     closing("app control", apps::close);

@@ -11,6 +11,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
 import io.vantage.network.Topology;
+import io.vantage.network.Upgrade;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.Loans;
 import io.vantage.openflow.connection.OpenFlowServer;
@@ -86,7 +87,7 @@ public final class Node implements AutoCloseable {
             controller.apps(),
             controller.events,
             controller.paths,
-            Set.of(LinkDiscovery.KEY, Drain.KEY));
+            Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY));
   }
 
   private static OpenFlowSettings openflow(NodeSettings settings) {

@@ -7,9 +7,11 @@ import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.Level;
 import io.vantage.cluster.OverloadedException;
+import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.StateHashes;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,34 +124,18 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
 
   @Override
   public CompletableFuture<Committed> propose(byte[] update) {
-    int limit = replica.settings.limits().updateBytes() - Batch.PER_UPDATE;
+    ClusterSettings.Limits limits = replica.settings.limits();
+    int limit = limits.updateBytes() - Batch.PER_UPDATE;
     if (update.length > limit) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
               "an update of %d bytes exceeds the limit of %d, which follows from Limits.entryBytes"
                   .formatted(update.length, limit)));
     }
-    return replica
-        .service
-        .objection(update)
-        .map(why -> CompletableFuture.<Committed>failedFuture(new IllegalArgumentException(why)))
-        .orElseGet(() -> enqueue(update));
-  }
-
-  /** Commits a level, unless the partition has reached it. */
-  CompletableFuture<Void> raise(Level level) {
-    return level().isBelow(level)
-        ? enqueue(ReplicatedService.raise(level)).thenRun(() -> {})
-        : CompletableFuture.completedFuture(null);
-  }
-
-  @Override
-  public Level level() {
-    return replica.service.level;
-  }
-
-  private CompletableFuture<Committed> enqueue(byte[] update) {
-    ClusterSettings.Limits limits = replica.settings.limits();
+    Optional<String> objection = replica.service.objection(update);
+    if (objection.isPresent()) {
+      return CompletableFuture.failedFuture(new IllegalArgumentException(objection.get()));
+    }
     RuntimeException end = stopped;
     if (end != null) {
       return CompletableFuture.failedFuture(end);
@@ -164,6 +151,18 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     queues.offer(update, future);
     failIfStopped(future);
     return future;
+  }
+
+  /** Commits a level, unless the partition has reached it. */
+  CompletableFuture<Void> raise(Level level) {
+    return level().isBelow(level)
+        ? propose(ReplicatedService.raise(level)).thenRun(() -> {})
+        : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public Level level() {
+    return replica.service.level;
   }
 
   @Override
@@ -189,6 +188,18 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     return stopped()
         .map(cause -> "it has stopped here: " + cause.getMessage())
         .or(replica.recovery::fault);
+  }
+
+  @Override
+  public CompletableFuture<StateHashes> compareStates() {
+    return replica.comparison.request();
+  }
+
+  @Override
+  public List<PartitionAlarm> alarms() {
+    return Stream.of(replica.comparison.alarm, replica.service.skipped)
+        .filter(alarm -> alarm != null && alarm.isActive())
+        .toList();
   }
 
   @Override

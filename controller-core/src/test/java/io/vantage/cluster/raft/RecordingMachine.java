@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -22,6 +23,7 @@ final class RecordingMachine implements StateMachine {
   private long lastTerm;
   private long lastTime;
   private volatile String unknown = "none";
+  private volatile boolean checks = true;
   private int restores;
 
   static byte[] update(String id) {
@@ -33,6 +35,23 @@ final class RecordingMachine implements StateMachine {
     byte[] head = update(id);
     System.arraycopy(head, 0, update, 0, head.length);
     return update;
+  }
+
+  /** Makes this copy differ from the others, as a defect in a release would. */
+  synchronized void diverge() {
+    applied.add("only here");
+  }
+
+  /** Makes this copy propose what the others take for garbage. */
+  void checkNothing() {
+    checks = false;
+  }
+
+  @Override
+  public void check(byte[] update) {
+    if (checks && Arrays.equals(update, update("garbage"))) {
+      throw new IllegalArgumentException("that is garbage");
+    }
   }
 
   /** Makes this copy too old for an update. */

@@ -1,5 +1,6 @@
 package io.vantage.server.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.local.LocalCluster;
@@ -13,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +37,28 @@ import picocli.CommandLine.Parameters;
       ClusterCommand.Status.class
     })
 final class ClusterCommand {
+  @Command(
+      description = {
+        "Compares the states of all replicas by their hashes; fails if they differ.",
+        "A replica that differs from the majority replaces its state, and raises an alarm."
+      })
+  static int verify(@Mixin RequestOptions api) {
+    JsonNode answer =
+        api.request("POST", "comparisons", JsonText.object(), UpgradeCommand.PATIENCE);
+    List<String> lines = new ArrayList<>();
+    for (JsonNode each : answer.path("comparisons")) {
+      List<JsonNode> replicas = each.path("replicas").valueStream().toList();
+      lines.add(
+          JsonText.fill("{partition} at {index}: ", each)
+              + (each.path("equal").asBoolean() ? "equal; " : "DIFFERENT; ")
+              + replicas.stream()
+                  .map(it -> it.path("id").asText() + " " + it.path("hash").asText("no answer"))
+                  .collect(Collectors.joining(", ")));
+    }
+    api.print(answer, String.join("\n", lines));
+    return answer.findValuesAsText("equal").contains("false") ? ExitCode.FAILED : ExitCode.OK;
+  }
+
   @Command(description = "Kills one replica with SIGKILL to simulate a crash.")
   static void kill(
       @Mixin DirectoryOption directory,

@@ -56,6 +56,7 @@ public final class Main implements Runnable {
           .put("cluster", ClusterCommand.class)
           .putAll(Maps.toMap(Lists.names(), name -> Lists.class))
           .put("replica", ReplicaCommand.class)
+          .put("upgrade", UpgradeCommand.class)
           .put("leader", LeaderCommand.class)
           .put("seer", SeerCommand.class)
           .put("device", DeviceCommand.class)

@@ -2,6 +2,8 @@ package io.vantage.server.rest;
 
 import io.vantage.apps.statistics.Alarm;
 import io.vantage.apps.statistics.Statistics;
+import io.vantage.cluster.PartitionAlarm;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.network.StateEntry;
@@ -20,7 +22,9 @@ record StatisticsResource(ApiContext backend) {
     ERRORS,
     FLAPS,
     UNREACHABLE,
-    NO_MAJORITY
+    NO_MAJORITY,
+    STATE_DIFFERS,
+    UPDATE_SKIPPED
   }
 
   @Description("An alarm about a port, a switch or the cluster.")
@@ -47,6 +51,9 @@ record StatisticsResource(ApiContext backend) {
           .filter(backend.isSilent())
           .map(id -> alarm(Optional.empty(), Trouble.UNREACHABLE, id + " does not answer"))
           .forEach(alarms::add);
+      for (PartitionLog log : backend.cluster().partitions().values()) {
+        log.alarms().forEach(alarm -> alarms.add(raised(log, alarm)));
+      }
     }
     for (DatapathId each : devices) {
       unreachable(each)
@@ -73,6 +80,15 @@ record StatisticsResource(ApiContext backend) {
 
   private static AlarmAnswer alarm(Optional<DatapathId> device, Trouble kind, String what) {
     return new AlarmAnswer(device, Optional.empty(), kind, Optional.empty(), what);
+  }
+
+  private static AlarmAnswer raised(PartitionLog log, PartitionAlarm alarm) {
+    return new AlarmAnswer(
+        Optional.empty(),
+        Optional.empty(),
+        Trouble.valueOf(alarm.kind().name()),
+        Optional.of(alarm.since()),
+        "partition " + log.id() + ": " + alarm.what());
   }
 
   private static AlarmAnswer raised(StateEntry entry) {

@@ -1,6 +1,7 @@
 package io.vantage.testbed.hunt;
 
 import com.google.common.base.Throwables;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
 import io.vantage.testbed.simulated.SimulatedReplica;
@@ -168,6 +169,7 @@ final class Hunt {
                     .lost(replica.controller().network().view())
                     .forEach(what -> witness.violation(replica.id() + " has lost " + what)));
     world.cluster.running().forEach(this::checkBounds);
+    world.cluster.running().stream().filter(SimulatedReplica::isReady).forEach(this::checkAlarms);
   }
 
   /**
@@ -177,9 +179,22 @@ final class Hunt {
   private void serve() {
     world.hosts.join();
     world.cluster.running().forEach(callers::callAll);
+    SimulatedReplica any = world.cluster.running().iterator().next();
+    any.call(
+        0,
+        controller ->
+            controller.cluster().partitions().values().forEach(PartitionLog::compareStates));
     simulation.sleep(ANSWERS);
     callers.checkAnswers();
     isServedWithin(NEW_HOSTS);
+  }
+
+  /** A state that differed, or an update that was skipped, is a defect: nothing here causes it. */
+  private void checkAlarms(SimulatedReplica replica) {
+    for (PartitionLog log : replica.controller().cluster().partitions().values()) {
+      log.alarms()
+          .forEach(it -> witness.violation(replica.id() + " " + log.id() + ": " + it.what()));
+    }
   }
 
   private void checkBounds(SimulatedReplica replica) {

@@ -75,6 +75,12 @@ public final class ApplyManager extends RaftServiceManager {
       term = entryTerm;
       executor().execute(() -> service.enterTerm(entryTerm));
     }
+    CompletableFuture<T> applied = restoreAndApply(entry);
+    replica.comparison.handedOver(entry);
+    return applied;
+  }
+
+  private <T> CompletableFuture<T> restoreAndApply(Indexed<? extends RaftLogEntry> entry) {
     Snapshot before = replica.getSnapshotStore().getCurrentSnapshot();
     if (before == null || before.index() != entry.index() - 1) {
       return super.apply(entry);

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.partition.impl.RaftServerCommunicator;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
@@ -21,7 +20,6 @@ import io.atomix.protocols.raft.protocol.PollResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.atomix.protocols.raft.protocol.VoteRequest;
 import io.atomix.protocols.raft.protocol.VoteResponse;
-import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.storage.VoteGuard;
@@ -37,6 +35,7 @@ import java.util.function.Function;
  */
 public final class PartitionProtocol extends RaftServerCommunicator {
   private final AtomicLong installTerm = new AtomicLong();
+  private final EngineMessages messages;
   private volatile RaftReplica replica;
   private volatile VoteGuard guard;
   private volatile AppendHandler appends;
@@ -49,13 +48,20 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile long heardNanos;
 
   PartitionProtocol(PartitionId partition, ReplicaMessaging messaging) {
-    super(partition.name(), Serializer.using(RaftNamespaces.RAFT_PROTOCOL), messaging);
+    this(partition, messaging, new EngineMessages());
+  }
+
+  private PartitionProtocol(
+      PartitionId partition, ReplicaMessaging messaging, EngineMessages messages) {
+    super(partition.name(), messages, messaging);
+    this.messages = messages;
   }
 
   /** Completes the construction. Must be called before any request arrives. */
   void bind(RaftReplica newReplica, VoteGuard newGuard) {
     replica = newReplica;
     guard = newGuard;
+    messages.term = newReplica::getTerm;
     appends = new AppendHandler(newReplica);
     window = new AppendWindow(newReplica);
   }
@@ -82,7 +88,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
           replica.maintenance.commandCame();
           return replica.waitQueue.pass(() -> handler.apply(request));
         };
-    super.registerCommandHandler(commands);
+    super.registerCommandHandler(request -> CommandCheck.pass(request, replica.service, commands));
   }
 
   @Override

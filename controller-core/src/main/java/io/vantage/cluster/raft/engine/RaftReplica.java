@@ -62,6 +62,7 @@ public final class RaftReplica extends RaftContext {
   public final NonVotingRejoin rejoin;
   public final Compactor compactor;
   public final Recovery recovery;
+  public final StateComparison comparison;
   final ReplicaResources shared;
   final DiskGuard disk;
   public final ReplicatedService service;
@@ -127,6 +128,7 @@ public final class RaftReplica extends RaftContext {
     rejoin = new NonVotingRejoin(this, guard);
     compactor = new Compactor(this);
     recovery = new Recovery(this);
+    comparison = new StateComparison(this);
     leadership = new Leadership(partition, getTerm(), Optional.empty());
     // The engine refuses requests until it has caught up; those that wait are retried then.
     addStateChangeListener(state -> observer.leadershipChanged());
@@ -158,6 +160,7 @@ public final class RaftReplica extends RaftContext {
     getCluster().bootstrap(getMembershipService().getMembers().stream().map(Member::id).toList());
     rejoin.begin();
     recovery.start();
+    comparison.start();
     if (uses(Workaround.COMPACT)) {
       compactor.start();
     }

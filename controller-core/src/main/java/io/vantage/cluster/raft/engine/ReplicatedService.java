@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft.engine;
 
+import static io.vantage.cluster.PartitionAlarm.Kind.UPDATE_SKIPPED;
+
 import com.google.common.collect.Comparators;
 import com.google.common.primitives.Bytes;
 import io.atomix.primitive.operation.OperationId;
@@ -14,9 +16,11 @@ import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.Level;
+import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.StateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +51,7 @@ public class ReplicatedService implements PrimitiveService {
   /** The last batch of a queue and the response to it. */
   private record LastBatch(long incarnation, long sequence, byte[] answer) {}
 
-  private final StateMachine machine;
+  final StateMachine machine;
   private final boolean requestIds;
   private final Consumer<Throwable> onStop;
   private final SortedMap<String, LastBatch> queues = new TreeMap<>();
@@ -58,8 +62,8 @@ public class ReplicatedService implements PrimitiveService {
   /** The level of the state. Thread-safe. */
   public volatile Level level = Level.V0;
 
-  /** Describes the last update that was skipped; null if none was. */
-  volatile String skipped;
+  /** The last update that was skipped; null if none was. Thread-safe. */
+  public volatile PartitionAlarm skipped;
 
   private long stateTerm;
   private long timeMillis;
@@ -143,8 +147,9 @@ public class ReplicatedService implements PrimitiveService {
   }
 
   private void skip(long index, Throwable cause) {
-    skipped = "skipped an update in entry " + index + ": " + cause.getMessage();
-    LOG.warn("{}", skipped, cause);
+    String what = "skipped an update in entry " + index + ": " + cause.getMessage();
+    LOG.warn("{}", what, cause);
+    skipped = new PartitionAlarm(UPDATE_SKIPPED, Instant.ofEpochMilli(timeMillis), what);
   }
 
   private byte[] apply(long index, Batch batch) {

@@ -1,0 +1,175 @@
+package io.vantage.cluster.raft.engine;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Registration;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.pool.KryoPool;
+import com.esotericsoftware.kryo.serializers.CollectionSerializer;
+import com.esotericsoftware.kryo.serializers.MapSerializer;
+import io.atomix.primitive.service.ServiceConfig;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.protocols.raft.protocol.CloseSessionRequest;
+import io.atomix.protocols.raft.protocol.ConfigureRequest;
+import io.atomix.protocols.raft.protocol.InstallRequest;
+import io.atomix.protocols.raft.protocol.KeepAliveRequest;
+import io.atomix.protocols.raft.protocol.OpenSessionRequest;
+import io.atomix.protocols.raft.protocol.PollRequest;
+import io.atomix.protocols.raft.protocol.PollResponse;
+import io.atomix.protocols.raft.protocol.QueryRequest;
+import io.atomix.protocols.raft.protocol.VoteRequest;
+import io.atomix.protocols.raft.protocol.VoteResponse;
+import io.atomix.utils.serializer.Serializer;
+import io.atomix.utils.serializer.serializers.ImmutableListSerializer;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
+
+/**
+ * The engine's encoding of its messages, with a decoder that does not trust them. It allocates no
+ * more than the bytes can hold, and refuses absurd terms and requests that no replica sends.
+ * Thread-safe.
+ */
+final class EngineMessages implements Serializer {
+  /**
+   * Largest step from this replica's term to that of a message. Terms never fall, and after the
+   * largest one no leader could be elected. A replica that starts learns any term from the others.
+   */
+  static final long TERM_STEP = 1 << 20;
+
+  private static final int DEPTH = 16;
+  private static final int TYPE_IDS = 1000;
+  private static final KryoPool DECODERS = new KryoPool.Builder(EngineMessages::decoder).build();
+
+  /** Returns this replica's term. */
+  volatile LongSupplier term = () -> 0;
+
+  @Override
+  public <T> byte[] encode(T message) {
+    return RaftNamespaces.RAFT_PROTOCOL.serialize(message);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // the engine knows what it expects
+  public <T> T decode(byte[] bytes) {
+    Object message = DECODERS.run(kryo -> kryo.readClassAndObject(new BoundedInput(bytes)));
+    long theirs = termOf(message);
+    long own = term.getAsLong();
+    checkArgument(
+        theirs >= 0 && theirs - own <= TERM_STEP, "absurd term %s; this one is %s", theirs, own);
+    checkArgument(isUsed(message), "no replica sends this %s", message.getClass().getSimpleName());
+    return (T) message;
+  }
+
+  private static long termOf(Object message) {
+    if (message instanceof AppendRequest append) {
+      return append.term();
+    } else if (message instanceof AppendResponse response) {
+      return response.term();
+    } else if (message instanceof VoteRequest vote) {
+      return vote.term();
+    } else if (message instanceof VoteResponse response) {
+      return response.term();
+    } else if (message instanceof PollRequest poll) {
+      return poll.term();
+    } else if (message instanceof PollResponse response) {
+      return response.term();
+    } else if (message instanceof InstallRequest install) {
+      return install.term();
+    }
+    return message instanceof ConfigureRequest configure ? configure.term() : 0;
+  }
+
+  /** The others would enter the log, and could delete the service or make a second one. */
+  private static boolean isUsed(Object message) {
+    if (message instanceof OpenSessionRequest open) {
+      return ServiceType.NAME.equals(open.serviceName())
+          && ServiceType.NAME.equals(open.serviceType())
+          && Arrays.equals(
+              open.serviceConfig(), ServiceType.SERIALIZER.encode(new ServiceConfig()));
+    } else if (message instanceof KeepAliveRequest alive) {
+      return alive.sessionIds().length == alive.commandSequenceNumbers().length
+          && alive.sessionIds().length == alive.eventIndexes().length;
+    }
+    return !(message instanceof CloseSessionRequest || message instanceof QueryRequest);
+  }
+
+  private static Kryo decoder() {
+    Kryo kryo = RaftNamespaces.RAFT_PROTOCOL.create();
+    kryo.setMaxDepth(DEPTH);
+    for (int id = 0; id < TYPE_IDS; id++) {
+      Registration type = kryo.getRegistration(id);
+      if (type != null && !(type.getSerializer() instanceof Sized) && hasLength(type)) {
+        type.setSerializer(new Sized(type));
+      }
+    }
+    return kryo;
+  }
+
+  private static boolean hasLength(Registration type) {
+    return type.getType().isArray()
+        || type.getSerializer() instanceof CollectionSerializer
+        || type.getSerializer() instanceof MapSerializer
+        || Sized.hasFixedLength(type);
+  }
+
+  /** Checks the length with which an array or a collection begins. */
+  private static final class Sized extends com.esotericsoftware.kryo.Serializer<Object> {
+    private final com.esotericsoftware.kryo.Serializer<Object> plain;
+    private final boolean fixed;
+
+    @SuppressWarnings("unchecked")
+    Sized(Registration type) {
+      plain = type.getSerializer();
+      fixed = hasFixedLength(type);
+      setAcceptsNull(plain.getAcceptsNull());
+    }
+
+    /** The engine's own serializers write a length of four bytes. */
+    static boolean hasFixedLength(Registration type) {
+      return type.getSerializer().getClass().getPackage()
+          == ImmutableListSerializer.class.getPackage();
+    }
+
+    @Override
+    public Object read(Kryo kryo, Input in, Class<Object> type) {
+      int start = in.position();
+      requireRoom(in, (fixed ? in.readInt() : in.readVarInt(true)) & 0xffff_ffffL);
+      in.setPosition(start);
+      return plain.read(kryo, in, type);
+    }
+
+    @Override
+    public void write(Kryo kryo, Output out, Object value) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  /** Checks the lengths of strings, which Kryo reads without a serializer. */
+  private static final class BoundedInput extends Input {
+    BoundedInput(byte[] bytes) {
+      super(bytes);
+    }
+
+    /** The first byte has a flag for "has a length", one for "continues", and six bits of it. */
+    @Override
+    public String readString() {
+      int start = position();
+      int first = readByte();
+      if ((first & 0xc0) == 0xc0) {
+        requireRoom(this, (readVarInt(true) & 0xffff_ffffL) << 6);
+      }
+      setPosition(start);
+      return super.readString();
+    }
+  }
+
+  /** Some lengths are written plus one, so that zero can stand for null. */
+  private static void requireRoom(Input in, long length) {
+    int left = in.limit() - in.position();
+    checkArgument(length - 1 <= left, "a length of %s is declared; %s bytes follow", length, left);
+  }
+}

@@ -1,0 +1,136 @@
+package io.vantage.network;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Level;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last step of a rolling upgrade: raising the {@link Level}. Until then, any replica can go
+ * back to the release before. The leader of the system partition takes this step by itself once all
+ * members have supported a higher level for {@link #GRACE}, unless the upgrade is held.
+ */
+public final class Upgrade {
+  private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
+
+  /** Configuration key of the level at which the cluster is held. */
+  public static final String KEY = "upgrade-hold";
+
+  /** Time between two calls of {@link #look}. */
+  public static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  public static final Duration GRACE = Duration.ofHours(1);
+
+  private final Cluster cluster;
+  private final NetworkView view;
+
+  /** Looks in a row at which all members supported a higher level. */
+  private final AtomicLong looks = new AtomicLong();
+
+  public Upgrade(Cluster cluster, NetworkView view) {
+    this.cluster = cluster;
+    this.view = view;
+  }
+
+  /** Finishes the upgrade if it is due; must be called periodically. Never blocks. */
+  public void look() {
+    if (!cluster.level().isBelow(Level.SUPPORTED) || isHeld(cluster, view)) {
+      looks.set(0);
+      return;
+    }
+    var unused =
+        cluster
+            .supportedLevels()
+            .thenCompose(levels -> isDue(levels) ? finish(cluster, false) : completedFuture(null))
+            .exceptionally(
+                error -> {
+                  LOG.warn("the upgrade cannot be finished yet: {}", error.getMessage());
+                  return null;
+                });
+  }
+
+  private boolean isDue(Map<ReplicaId, Level> levels) {
+    if (obstacle(cluster, levels, false).isPresent()) {
+      looks.set(0);
+      return false;
+    }
+    return looks.incrementAndGet() > GRACE.dividedBy(INTERVAL)
+        && cluster.partition(PartitionId.SYSTEM).isSettledLeader();
+  }
+
+  /** Returns whether the level rises only on request. */
+  public static boolean isHeld(Cluster cluster, NetworkView view) {
+    return String.valueOf(cluster.level().number()).equals(view.configuration().get(KEY));
+  }
+
+  /** Keeps the current level until {@link #finish} is called. */
+  public static CompletableFuture<Receipt> hold(Cluster cluster, Network network) {
+    String level = String.valueOf(cluster.level().number());
+    return network.change(() -> new NetworkCommand.SetConfiguration(KEY, level));
+  }
+
+  /**
+   * Raises the level to that of this release, and completes when all partitions have it. Fails with
+   * {@link CommandRejectedException} if a member does not support it, or if states differ.
+   *
+   * @param force whether to go on although members do not answer
+   */
+  public static CompletableFuture<Void> finish(Cluster cluster, boolean force) {
+    if (!cluster.level().isBelow(Level.SUPPORTED)) {
+      return completedFuture(null);
+    }
+    return cluster
+        .supportedLevels()
+        .thenAccept(levels -> obstacle(cluster, levels, force).ifPresent(Upgrade::refuse))
+        .thenCompose(
+            all ->
+                Async.allOf(
+                    cluster.partitions().values().stream().map(Upgrade::requireEqual).toList()))
+        .thenCompose(equal -> cluster.raiseLevel(Level.SUPPORTED))
+        .thenCompose(
+            raised -> Async.until(() -> !cluster.level().isBelow(Level.SUPPORTED), INTERVAL))
+        .thenAccept(all -> LOG.info("the cluster is at {}", cluster.level()));
+  }
+
+  /** Returns why the members cannot go to the level of this release; empty if they can. */
+  public static Optional<String> obstacle(
+      Cluster cluster, Map<ReplicaId, Level> levels, boolean force) {
+    List<String> obstacles = new ArrayList<>();
+    for (ReplicaId member : cluster.ids()) {
+      Level level = levels.get(member);
+      if (level == null && !force) {
+        obstacles.add(member + " does not answer");
+      } else if (level != null && level.isBelow(Level.SUPPORTED)) {
+        obstacles.add(member + " still runs an older release");
+      }
+    }
+    return obstacles.stream().reduce((a, b) -> a + "; " + b);
+  }
+
+  private static CompletableFuture<Void> requireEqual(PartitionLog log) {
+    return log.compareStates()
+        .thenAccept(
+            hashes -> {
+              if (!hashes.areEqual()) {
+                refuse("the states of partition " + log.id() + " differ; see 'vantage alarms'");
+              }
+            });
+  }
+
+  private static void refuse(String why) {
+    throw new CommandRejectedException("cannot raise the level: " + why);
+  }
+}
