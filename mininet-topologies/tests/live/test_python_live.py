@@ -51,9 +51,13 @@ class ExamplesTest(LiveTest):
         return [rule for rule in rules if "dl_dst" in rule]
 
     def ping_all(self) -> None:
-        answer = self.net.do("pingall", attempts=10)
-        self.assertEqual(answer["received"], 12, json.dumps(answer))
-        self.assertTrue(self.forwarding_rules())
+        def leaves_rules() -> bool:
+            answer = self.net.do("pingall", attempts=10)
+            self.assertEqual(answer["received"], 12, json.dumps(answer))
+            return bool(self.forwarding_rules())
+
+        # The examples clear their rules at each event of a link or host, and one may come after the last ping.
+        eventually(leaves_rules, "the pings leave rules")
 
     def link(self, up: bool) -> None:
         self.net.do("link", a="s1", b="s2", up=up)
