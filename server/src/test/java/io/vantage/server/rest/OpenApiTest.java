@@ -52,6 +52,10 @@ class OpenApiTest {
       drainReplica         | 409 | PUT    /api/v1/replicas/r1/drain
       drainReplica         | 404 | PUT    /api/v1/replicas/r9/drain
       undrainReplica       | 200 | DELETE /api/v1/replicas/r1/drain
+      getUpgrade           | 200 | GET    /api/v1/upgrade
+      holdUpgrade          | 200 | PUT    /api/v1/upgrade/hold
+      finishUpgrade        | 200 | POST   /api/v1/upgrade/finish?force=true
+      compareStates        | 200 | POST   /api/v1/comparisons
       listMembers          | 200 | GET    /api/v1/members
       listPartitions       | 200 | GET    /api/v1/partitions?limit=2&offset=1
       getPartition         | 200 | GET    /api/v1/partitions/p1
