@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** A replica's cluster: static members, one {@link PartitionLog} per partition, and messaging. */
 public interface Cluster extends AutoCloseable {
@@ -26,7 +27,7 @@ public interface Cluster extends AutoCloseable {
     return ids().stream().filter(id -> !id.equals(local())).toList();
   }
 
-  /** Returns every partition, {@link PartitionId#SYSTEM} first. */
+  /** Returns every partition, {@link PartitionId#SYSTEM} first; the map shows later ones too. */
   SortedMap<PartitionId, PartitionLog> partitions();
 
   /**
@@ -36,6 +37,20 @@ public interface Cluster extends AutoCloseable {
    *     exist
    */
   PartitionLog partition(PartitionId id);
+
+  /**
+   * Registers a listener for the number of data partitions; it must not block. It is called once
+   * the number is known, which an empty disk must learn from the others, and after each change.
+   * Until then, {@link #partitions} has the configured ones.
+   */
+  default void onPartitionCount(Consumer<PartitionCount> listener) {
+    listener.accept(PartitionCount.of(partitions().size() - 1));
+  }
+
+  /** Calls {@link PartitionLog#onLeadership} of every partition, including later ones. */
+  default void onLeadership(Consumer<Leadership> listener) {
+    partitions().values().forEach(log -> log.onLeadership(listener));
+  }
 
   ClusterMessaging messaging();
 

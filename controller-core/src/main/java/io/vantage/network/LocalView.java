@@ -3,6 +3,7 @@ package io.vantage.network;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Comparator.comparingInt;
 
+import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -34,32 +37,59 @@ public final class LocalView implements NetworkView {
           .thenComparingLong(FlowEntry::revision);
 
   final SwitchCopies copies;
+  private final Listeners listeners;
   private final SortedMap<PartitionId, NetworkStateMachine> machines;
-  private final List<PartitionId> dataPartitions;
+  private final AtomicReference<Shown> shown;
   private final NetworkStateMachine system;
   private final Function<NetworkListener, Subscription> subscriber;
 
   /**
-   * @param partitions all partitions of the cluster, including {@link PartitionId#SYSTEM}
+   * The data partitions that this replica has opened.
+   *
+   * @param first how many of them hold the state of apps
+   * @param guessed the same, as the settings have it
+   * @param known whether the cluster has told {@code first}
+   */
+  private record Shown(List<PartitionId> data, int first, int guessed, boolean known) {}
+
+  /**
+   * @param partitions those of a new cluster, including {@link PartitionId#SYSTEM}
    */
   public LocalView(Collection<PartitionId> partitions) {
-    Listeners listeners = new Listeners();
+    listeners = new Listeners();
     copies = new SwitchCopies();
-    machines = new TreeMap<>();
-    for (PartitionId partition : partitions) {
-      machines.put(partition, new NetworkStateMachine(partition, listeners, copies));
-    }
-    dataPartitions = machines.keySet().stream().filter(id -> !id.isSystem()).toList();
+    machines = new ConcurrentSkipListMap<>();
+    partitions.forEach(this::open);
+    List<PartitionId> data = machines.keySet().stream().filter(id -> !id.isSystem()).toList();
+    shown = new AtomicReference<>(new Shown(data, data.size(), data.size(), false));
     system = stateMachine(PartitionId.SYSTEM);
     subscriber = listeners::add;
   }
 
   private LocalView(LocalView same, Function<NetworkListener, Subscription> subscriber) {
+    this.listeners = same.listeners;
     this.machines = same.machines;
-    this.dataPartitions = same.dataPartitions;
+    this.shown = same.shown;
     this.system = same.system;
     this.copies = same.copies;
     this.subscriber = subscriber;
+  }
+
+  /** Returns the {@link #stateMachine} of a partition; creates it if the partition is new. */
+  public NetworkStateMachine open(PartitionId partition) {
+    return machines.computeIfAbsent(
+        partition, id -> new NetworkStateMachine(id, listeners, copies));
+  }
+
+  /** Shows the partitions of the cluster, which has opened them all. */
+  void show(PartitionCount count) {
+    shown.set(new Shown(count.ids(), count.first(), shown.get().guessed, true));
+  }
+
+  /** Returns whether a command may have been addressed by wrong settings, before {@link #show}. */
+  boolean isMisaddressed(NetworkCommand.ForKey command) {
+    Shown now = shown.get();
+    return now.first != now.guessed && !partitionOf(command.key()).equals(command.partition());
   }
 
   /**
@@ -111,7 +141,9 @@ public final class LocalView implements NetworkView {
       return Optional.of(holder.get().partition());
     }
     PartitionId assigned = assignments().get(device);
-    if (assigned != null && machines.get(assigned).state().topology.hasTraceOf(device)) {
+    if (assigned != null && !dataPartitions().contains(assigned)) {
+      return foundAt(device); // it was just added, and is not open here yet
+    } else if (assigned != null && machines.get(assigned).state().topology.hasTraceOf(device)) {
       return Optional.of(assigned);
     }
     return foundAt(device).or(() -> Optional.ofNullable(assigned));
@@ -159,13 +191,22 @@ public final class LocalView implements NetworkView {
 
   @Override
   public Optional<StateEntry> state(StateKey key) {
-    return stateMachine(key.partitionAmong(dataPartitions)).state().states.get(key);
+    return shown.get().known
+        ? stateMachine(partitionOf(key)).state().states.get(key)
+        : machines.values().stream()
+            .flatMap(machine -> machine.state().states.get(key).stream())
+            .findFirst();
+  }
+
+  @Override
+  public PartitionId partitionOf(StateKey key) {
+    return key.partitionAmong(shown.get().first);
   }
 
   @Override
   public SortedMap<String, StateEntry> states(String app, String collection) {
     SortedMap<String, StateEntry> all = new TreeMap<>();
-    for (PartitionId partition : dataPartitions) {
+    for (PartitionId partition : dataPartitions()) {
       stateMachine(partition)
           .state()
           .states
@@ -177,7 +218,7 @@ public final class LocalView implements NetworkView {
 
   @Override
   public List<PartitionId> dataPartitions() {
-    return dataPartitions;
+    return shown.get().data;
   }
 
   @Override

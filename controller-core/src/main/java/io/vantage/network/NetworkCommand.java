@@ -56,6 +56,11 @@ public sealed interface NetworkCommand {
     PartitionId partition();
   }
 
+  /** A command for one entry, which must go to {@link NetworkView#partitionOf(StateKey)}. */
+  sealed interface ForKey extends ForPartition {
+    StateKey key();
+  }
+
   /**
    * Puts an entry of an app's state.
    *
@@ -63,7 +68,7 @@ public sealed interface NetworkCommand {
    *     otherwise the result is {@link CommandResult.Stale}
    */
   record PutState(PartitionId partition, StateKey key, String value, long expected)
-      implements ForPartition {
+      implements ForKey {
     /** The entry may have any version, or not exist. */
     public static final long ANY_VERSION = -1;
 
@@ -72,10 +77,10 @@ public sealed interface NetworkCommand {
   }
 
   /** Removes an entry of an app's state if it has the expected version; see {@link PutState}. */
-  record RemoveState(PartitionId partition, StateKey key, long expected) implements ForPartition {}
+  record RemoveState(PartitionId partition, StateKey key, long expected) implements ForKey {}
 
   /** Adds to a counter, which starts at 0. */
-  record AddToCounter(PartitionId partition, StateKey key, long delta) implements ForPartition {}
+  record AddToCounter(PartitionId partition, StateKey key, long delta) implements ForKey {}
 
   /** Removes all of an app's state from a partition. */
   record ForgetState(PartitionId partition, String app) implements ForPartition {}

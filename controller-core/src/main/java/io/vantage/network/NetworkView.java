@@ -60,7 +60,13 @@ public interface NetworkView {
   /** Returns all entries of one collection of an app, by key. */
   SortedMap<String, StateEntry> states(String app, String collection);
 
-  /** Returns the data partitions, in order. */
+  /**
+   * Returns the partition that owns an entry of an app's state, which never changes. Keys are
+   * spread by hash over the partitions that the cluster began with.
+   */
+  PartitionId partitionOf(StateKey key);
+
+  /** Returns the data partitions, in order; more may be added. */
   List<PartitionId> dataPartitions();
 
   /** Registers a listener; closing the returned handle ends the subscription. */

@@ -32,6 +32,7 @@ public final class ReplicatedNetwork implements Network {
   private final Cluster cluster;
   private final LocalView view;
   private final Duration patience;
+  private final StartGate gate;
   private final Map<DatapathId, DeviceCommandQueue> queues = new ConcurrentHashMap<>();
 
   /**
@@ -48,7 +49,13 @@ public final class ReplicatedNetwork implements Network {
     this.cluster = cluster;
     this.view = view;
     this.patience = patience;
+    this.gate = new StartGate(patience);
     view.subscribe(this::onEvent);
+    cluster.onPartitionCount(
+        count -> {
+          view.show(count);
+          gate.open();
+        });
   }
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
@@ -77,7 +84,7 @@ public final class ReplicatedNetwork implements Network {
                 .formatted(command.getClass().getSimpleName(), update.length, MAX_BYTES));
       }
       CompletableFuture<Receipt> answer = new CompletableFuture<>();
-      propose(command, update)
+      gate.pass(() -> propose(command, update))
           .thenApply(ReplicatedNetwork::receipt)
           .whenComplete(
               (receipt, error) -> {
@@ -101,6 +108,11 @@ public final class ReplicatedNetwork implements Network {
     } else if (command instanceof NetworkCommand.BeginMove move) {
       requirePartition(move.device(), move.to());
     } else if (command instanceof NetworkCommand.ForPartition forPartition) {
+      if (command instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
+        throw new CommandRejectedException(
+            "entry %s belongs to partition %s, not %s; send the change again"
+                .formatted(entry.key().key(), view.partitionOf(entry.key()), entry.partition()));
+      }
       return cluster.partition(forPartition.partition()).propose(update);
     } else if (command instanceof NetworkCommand.ForMove) {
       throw new IllegalArgumentException(

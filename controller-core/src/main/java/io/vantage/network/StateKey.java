@@ -1,7 +1,6 @@
 package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
-import java.util.List;
 
 /**
  * The key of an entry in an app's replicated state.
@@ -38,15 +37,10 @@ public record StateKey(String app, String collection, String key) implements Com
     }
   }
 
-  /**
-   * Returns the partition that owns the entry, which never changes and is the same on all replicas.
-   * Keys are spread over the data partitions by hash, so that they do not all wait for one leader.
-   *
-   * @param data the data partitions of the cluster, in order
-   */
-  public PartitionId partitionAmong(List<PartitionId> data) {
+  /** Returns the partition of this key among so many; the result must never change. */
+  PartitionId partitionAmong(int count) {
     int hash = (app + '\n' + collection + '\n' + key).hashCode();
-    return data.get(Math.floorMod(hash ^ (hash >>> 16), data.size()));
+    return PartitionId.data(1 + Math.floorMod(hash ^ (hash >>> 16), count));
   }
 
   @Override

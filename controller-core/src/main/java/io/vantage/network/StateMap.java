@@ -46,7 +46,7 @@ public record StateMap(Network network, String app, String name) {
   public CompletableFuture<Boolean> compareAndSet(
       String key, long expected, Optional<String> value) {
     StateKey where = key(key);
-    PartitionId partition = where.partitionAmong(network.view().dataPartitions());
+    PartitionId partition = network.view().partitionOf(where);
     NetworkCommand command =
         value.isPresent()
             ? new PutState(partition, where, value.get(), expected)

@@ -81,9 +81,7 @@ final class PacketRouter {
 
   void start() {
     dispatcher.cluster.messaging().handle(SUBJECT, this::received);
-    for (PartitionLog log : dispatcher.cluster.partitions().values()) {
-      log.onLeadership(leadership -> retry());
-    }
+    dispatcher.cluster.onLeadership(leadership -> retry());
   }
 
   /** Returns the log of a switch's partition, once the switch has been assigned. */

@@ -244,7 +244,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
       @Override
       public CompletableFuture<Long> add(long summand) {
-        PartitionId partition = key.partitionAmong(view.dataPartitions());
+        PartitionId partition = view.partitionOf(key);
         return answer(
             commit(new NetworkCommand.AddToCounter(partition, key, summand))
                 .thenApply(Receipt::value));

@@ -122,7 +122,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             (device, lender) -> loans.borrow(device, lender),
             this.timers);
     this.subscription = view.subscribe(this::onEvent);
-    cluster.partitions().forEach((id, log) -> log.onLeadership(leader -> leadershipChanged(id)));
+    cluster.onLeadership(now -> leadershipChanged(now.partition()));
     this.timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
     this.timers.every(Reach.INTERVAL, reach::tell);
     this.timers.every(CHECK_INTERVAL, this::check);

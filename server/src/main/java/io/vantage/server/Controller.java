@@ -107,10 +107,9 @@ public final class Controller implements AutoCloseable {
             settings.timing(),
             environment.limits());
     LocalView view = new LocalView(membership.partitions());
-    this.events = RecentEvents.of(view, membership.partitions());
+    this.events = RecentEvents.of(view);
     RequestCounters traffic = new RequestCounters();
-    this.cluster =
-        openCluster(membership, environment, id -> traffic.counted(id, view.stateMachine(id)));
+    this.cluster = openCluster(membership, environment, id -> traffic.counted(id, view.open(id)));
     events.follow(cluster);
     Network plain = new ReplicatedNetwork(cluster, view);
     Network network = traffic.fromInside(plain, cluster);

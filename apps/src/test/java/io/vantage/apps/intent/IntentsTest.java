@@ -88,7 +88,7 @@ class IntentsTest {
   }
 
   private PartitionId partition(StateKey key) {
-    return key.partitionAmong(fabric.network().view().dataPartitions());
+    return fabric.network().view().partitionOf(key);
   }
 
   private void put(String key, Intent intent) {

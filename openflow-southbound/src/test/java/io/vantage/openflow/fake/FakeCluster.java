@@ -110,7 +110,7 @@ public final class FakeCluster {
   public final class Member implements Cluster {
     private final ReplicaId id;
     private final LocalView view = new LocalView(partitions);
-    private final Network network = new ReplicatedNetwork(this, view);
+    private final Network network;
     private final TreeMap<PartitionId, Log> logs = new TreeMap<>();
     private final Messages messaging = new Messages(this);
     private boolean reachable = true;
@@ -118,6 +118,7 @@ public final class FakeCluster {
     private Member(ReplicaId id) {
       this.id = id;
       partitions.forEach(p -> logs.put(p, new Log(p, this, view.stateMachine(p))));
+      network = new ReplicatedNetwork(this, view);
     }
 
     public Network network() {

@@ -121,9 +121,7 @@ public final class Seer implements AutoCloseable {
     cluster.messaging().handle(Agent.SUBJECT, this::received);
     cluster.messaging().handle(TransferRequestHandler.SUBJECT, transfers::received);
     cluster.messaging().handle(Handover.SUBJECT, handover::received);
-    for (PartitionLog log : cluster.partitions().values()) {
-      log.onLeadership(now -> execute("a leadership", () -> leadershipChanged(now)));
-    }
+    cluster.onLeadership(now -> execute("a leadership", () -> leadershipChanged(now)));
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
         failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);

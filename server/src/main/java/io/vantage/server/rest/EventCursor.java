@@ -40,6 +40,7 @@ final class EventCursor {
   /**
    * Selects the events for a subscriber.
    *
+   * @param partitions may grow
    * @param device if present, only events about this switch pass
    */
   record Filter(Set<EventType> types, Set<PartitionId> partitions, Optional<DatapathId> device) {
@@ -65,7 +66,7 @@ final class EventCursor {
 
     Source(PartitionId partition, Optional<EventPosition> from) {
       this.partition = partition;
-      this.log = recent.logs.get(partition);
+      this.log = recent.log(partition);
       EventLog.Entry newest = log.newest();
       this.last = from.isPresent() ? EventLog.Entry.NONE : newest;
       this.begun = newest.number;
@@ -174,8 +175,25 @@ final class EventCursor {
     }
   }
 
+  /** Follows a partition that was added meanwhile from its first event. */
+  private void followPartitions() {
+    Set<PartitionId> now = new TreeSet<>(filter.partitions());
+    sources.removeIf(source -> !now.contains(source.partition)); // it was only configured
+    seen.keySet().retainAll(now);
+    for (PartitionId id : now) {
+      if (!seen.containsKey(id)) {
+        Source added = new Source(id, Optional.of(EventPosition.START));
+        added.begun = 0;
+        sources.add(added);
+      }
+    }
+  }
+
   /** Writes some of the next events; returns whether there may be more. */
   boolean write(ByteArrayOutputStream out) {
+    if (filter.partitions().size() != sources.size()) {
+      followPartitions();
+    }
     boolean more = false;
     for (Source source : sources) {
       more |= !overrun && source.write(out);

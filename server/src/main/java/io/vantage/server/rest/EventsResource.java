@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
@@ -59,6 +60,7 @@ final class EventsResource implements AutoCloseable {
   private final RecentEvents recent;
   private final Cluster cluster;
   private final Limits limits;
+  private volatile PartitionCount partitions = PartitionCount.of(0);
   final List<EventStream> streams = new CopyOnWriteArrayList<>();
   private final AtomicBoolean called = new AtomicBoolean();
 
@@ -70,6 +72,7 @@ final class EventsResource implements AutoCloseable {
     this.recent = backend.events();
     this.cluster = backend.cluster();
     this.limits = limits;
+    cluster.onPartitionCount(count -> partitions = count);
     long check = limits.heartbeat().toMillis() / 8;
     thread.scheduleWithFixedDelay(this::call, check, check, TimeUnit.MILLISECONDS);
     recent.wake(this::call);
@@ -98,7 +101,7 @@ final class EventsResource implements AutoCloseable {
               "ID of the last event seen, as browsers send it on reconnection; overrides from.")
           Optional<String> last)
       throws IOException {
-    Set<PartitionId> known = recent.logs.keySet();
+    Set<PartitionId> known = cluster.partitions().keySet();
     if (partition.isPresent() && !known.contains(partition.get())) {
       throw Problem.badRequest(
           "partition", "no partition '%s'; %s".formatted(partition.get(), Problem.listed(known)));
@@ -121,8 +124,20 @@ final class EventsResource implements AutoCloseable {
 
   private SortedMap<PartitionId, EventPosition> parse(String name, String id) {
     try {
-      return EventPosition.parseId(id, recent.logs.keySet());
+      SortedMap<PartitionId, EventPosition> seen =
+          EventPosition.parseId(id, cluster.partitions().keySet());
+      PartitionCount count = partitions;
+      // An ID of all earlier partitions is older than an added one, and than all its events.
+      if (seen.size() > count.first() && seen.containsKey(PartitionId.SYSTEM)) {
+        count.ids().stream()
+            .skip(count.first())
+            .forEach(added -> seen.putIfAbsent(added, EventPosition.START));
+      }
+      return seen;
     } catch (IllegalArgumentException e) {
+      if (!cluster.isUpToDate()) { // it may not know all partitions yet
+        throw Problem.unavailable(name + " " + e.getMessage());
+      }
       throw Problem.badRequest(name, String.valueOf(e.getMessage()));
     }
   }

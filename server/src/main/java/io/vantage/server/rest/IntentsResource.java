@@ -189,6 +189,6 @@ record IntentsResource(ApiContext backend) {
   }
 
   private PartitionId partition(StateKey key) {
-    return key.partitionAmong(backend.view().dataPartitions());
+    return backend.view().partitionOf(key);
   }
 }

@@ -6,9 +6,8 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
-import java.util.Collection;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The latest events of every partition. They are kept even without subscribers, so that a
@@ -22,37 +21,38 @@ public final class RecentEvents implements NetworkListener {
   /** Number of events kept for each partition. */
   public static final int KEPT = 10_000;
 
-  final SortedMap<PartitionId, EventLog> logs = new TreeMap<>();
+  private final Map<PartitionId, EventLog> logs = new ConcurrentHashMap<>();
+  private final int kept;
   private volatile Runnable reader = () -> {};
 
-  RecentEvents(Collection<PartitionId> partitions, int kept) {
-    partitions.forEach(id -> logs.put(id, new EventLog(id, kept)));
+  RecentEvents(int kept) {
+    this.kept = kept;
   }
 
-  /**
-   * Subscribes to a view permanently.
-   *
-   * @param partitions all partitions of the cluster
-   */
-  public static RecentEvents of(NetworkView view, Collection<PartitionId> partitions) {
-    RecentEvents events = new RecentEvents(partitions, KEPT);
+  /** Subscribes to a view permanently. */
+  public static RecentEvents of(NetworkView view) {
+    RecentEvents events = new RecentEvents(KEPT);
     var unused = view.subscribe(events);
     return events;
   }
 
   /** Subscribes to leadership changes, too. */
   public void follow(Cluster cluster) {
-    cluster.partitions().values().forEach(log -> log.onLeadership(this::onLeadership));
+    cluster.onLeadership(this::onLeadership);
+  }
+
+  EventLog log(PartitionId partition) {
+    return logs.computeIfAbsent(partition, id -> new EventLog(id, kept));
   }
 
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    logs.get(partition).add(index, event);
+    log(partition).add(index, event);
     reader.run();
   }
 
   void onLeadership(Leadership leadership) {
-    logs.get(leadership.partition()).add(leadership);
+    log(leadership.partition()).add(leadership);
     reader.run();
   }
 

@@ -41,7 +41,7 @@ class EventCursorTest {
   private static final int KEPT = 20;
   private static final int BEHIND = 16;
 
-  private final RecentEvents recent = new RecentEvents(PARTITIONS, KEPT);
+  private final RecentEvents recent = new RecentEvents(KEPT);
 
   @Test
   void shouldTellWhatHappensFromNowOnWithTheVectorOfAllPartitions() {
@@ -60,7 +60,7 @@ class EventCursorTest {
 
   @Test
   void shouldGoOnAfterAnIdAtAnotherReplica() {
-    RecentEvents other = new RecentEvents(PARTITIONS, KEPT);
+    RecentEvents other = new RecentEvents(KEPT);
     List<String> told = new ArrayList<>();
     for (int index = 1; index <= 10; index++) {
       link(P1, index, 1);

@@ -117,7 +117,7 @@ class EventsClusterTest {
             .withDataPartitions(2)
             .given();
     LocalView view = new LocalView(settings.partitions());
-    RecentEvents events = RecentEvents.of(view, settings.partitions());
+    RecentEvents events = RecentEvents.of(view);
     AtomixCluster cluster = new AtomixCluster(settings, wires, view::stateMachine, failure -> {});
     events.follow(cluster);
     ReplicatedNetwork network = new ReplicatedNetwork(cluster, view);

@@ -138,10 +138,7 @@ class IntentApiTest {
     StateKey where = new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), "web");
     api.submit(
         new PutState(
-            where.partitionAmong(api.view.dataPartitions()),
-            where,
-            "{\"type\":\"tunnel\"}",
-            PutState.ANY_VERSION));
+            api.view.partitionOf(where), where, "{\"type\":\"tunnel\"}", PutState.ANY_VERSION));
 
     assertThat(api.get("/api/v1/intents").path("total").asInt()).isEqualTo(1);
     Answer answer = api.send("GET", "/api/v1/intents/web", "");

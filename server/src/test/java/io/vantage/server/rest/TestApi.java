@@ -133,7 +133,7 @@ public final class TestApi implements AutoCloseable {
   TestApi(int eventsKept, EventsResource.Limits eventLimits) {
     List<PartitionId> partitions = SingleReplicaCluster.partitionIds(2);
     view = new LocalView(partitions);
-    RecentEvents events = new RecentEvents(partitions, eventsKept);
+    RecentEvents events = new RecentEvents(eventsKept);
     view.subscribe(events);
     cluster = new SingleReplicaCluster(new ReplicaId("r1"), 2, view::stateMachine);
     events.follow(cluster);
@@ -308,7 +308,7 @@ public final class TestApi implements AutoCloseable {
   /** Raises an alarm like the statistics app, about port 2 of the first switch. */
   public void raiseAlarm(String kind) {
     StateKey key = new StateKey("statistics", "map.alarms", S1 + "/2/" + kind);
-    PartitionId partition = key.partitionAmong(view.dataPartitions());
+    PartitionId partition = view.partitionOf(key);
     submit(new PutState(partition, key, "1000 7 changes within 60 s", PutState.ANY_VERSION));
   }
 
@@ -320,7 +320,7 @@ public final class TestApi implements AutoCloseable {
             .version();
     IntentStatus status = new IntentStatus(state, "", version, List.of());
     StateKey key = new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), intent);
-    PartitionId partition = key.partitionAmong(view.dataPartitions());
+    PartitionId partition = view.partitionOf(key);
     submit(new PutState(partition, key, new IntentJson().write(status), PutState.ANY_VERSION));
   }
 

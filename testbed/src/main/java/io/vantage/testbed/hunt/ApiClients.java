@@ -129,7 +129,7 @@ final class ApiClients {
     Network network = replica.controller().network();
     String name = replica.id() + "-" + replica.process() + "-" + caller;
     StateKey key = new StateKey(InvariantChecker.APP, StateKey.ofMap(MAP), name);
-    PartitionId partition = key.partitionAmong(network.view().dataPartitions());
+    PartitionId partition = network.view().partitionOf(key);
     long value = asked.merge(key, 1L, Long::sum);
     witness.asked(key, value);
     return network

@@ -88,12 +88,12 @@ final class InvariantChecker {
     Controller controller = replica.controller();
     NetworkView view = controller.network().view();
     view.subscribe(new Log(replica.id(), partition -> counts(view, partition))::onEvent);
-    controller.cluster().partitions().values().forEach(log -> log.onLeadership(this::leads));
+    controller.cluster().onLeadership(this::leads);
   }
 
   private static Map<StateKey, Long> counts(NetworkView view, PartitionId partition) {
     return view.states(APP, StateKey.ofMap(ApiClients.MAP)).values().stream()
-        .filter(entry -> entry.key().partitionAmong(view.dataPartitions()).equals(partition))
+        .filter(entry -> view.partitionOf(entry.key()).equals(partition))
         .collect(Collectors.toMap(StateEntry::key, ApiClients::number));
   }
 

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class HuntTest {
   private static final List<Integer> SIZES = List.of(3, 5);
 
+  /** Jackson reads the clock when it is loaded, which must not happen in a simulation. */
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   @TempDir private Path directory;
 
   private Hunt.Outcome live(long seed) {
@@ -55,7 +58,7 @@ class HuntTest {
         .noneMatch(event -> event.endsWith(" "));
     assertThat(other.waitFor(3, TimeUnit.MINUTES)).isTrue();
     List<String> lines = Files.readAllLines(answer); // logs of the tests may stand before it
-    JsonNode there = new ObjectMapper().readTree(lines.get(lines.size() - 1));
+    JsonNode there = JSON.readTree(lines.get(lines.size() - 1));
     assertThat(there.path("trace").asText())
         .isEqualTo(String.format("%016x", outcomes.get(2).trace()));
   }

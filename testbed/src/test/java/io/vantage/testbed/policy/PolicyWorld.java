@@ -229,7 +229,7 @@ final class PolicyWorld {
     boolean goes =
         (next.removeIf(intent -> intent.port() == port) && random.nextBoolean()) || to.equals(from);
     StateKey key = new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), "i" + number);
-    PartitionId partition = key.partitionAmong(view().dataPartitions());
+    PartitionId partition = view().partitionOf(key);
     if (!goes) {
       next.add(new Redirect(from, port, to));
     }

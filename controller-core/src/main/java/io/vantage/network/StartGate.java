@@ -1,0 +1,76 @@
+package io.vantage.network;
+
+import io.vantage.cluster.Committed;
+import io.vantage.cluster.OverloadedException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Holds commands back, in order, until a replica with an empty disk has learnt the cluster's
+ * partitions. Those in its settings may be wrong; an entry in the wrong partition would never be
+ * found again. Thread-safe.
+ */
+final class StartGate {
+  private static final int MAX_WAITING = 10_000;
+
+  private final Duration patience;
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private volatile boolean open;
+
+  private record Waiting(
+      Supplier<CompletableFuture<Committed>> proposal, CompletableFuture<Committed> answer) {
+    void send() {
+      if (!answer.isDone()) {
+        CompletableFuture.completedFuture(proposal)
+            .thenCompose(Supplier::get)
+            .whenComplete(
+                (committed, error) -> {
+                  if (error == null) {
+                    answer.complete(committed);
+                  } else {
+                    answer.completeExceptionally(error);
+                  }
+                });
+      }
+    }
+  }
+
+  StartGate(Duration patience) {
+    this.patience = patience;
+  }
+
+  /** Makes a proposal once the gate is open; fails by the deadline. */
+  CompletableFuture<Committed> pass(Supplier<CompletableFuture<Committed>> proposal) {
+    if (!open) {
+      synchronized (this) {
+        if (!open) {
+          return keep(proposal);
+        }
+      }
+    }
+    return proposal.get();
+  }
+
+  private CompletableFuture<Committed> keep(Supplier<CompletableFuture<Committed>> proposal) {
+    while (!waiting.isEmpty() && waiting.element().answer.isDone()) {
+      waiting.remove();
+    }
+    if (waiting.size() >= MAX_WAITING) {
+      throw new OverloadedException(MAX_WAITING + " commands wait until this replica has joined");
+    }
+    CompletableFuture<Committed> answer = new CompletableFuture<>();
+    waiting.add(new Waiting(proposal, answer));
+    return answer.orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  synchronized void open() {
+    while (!waiting.isEmpty()) {
+      waiting.remove().send();
+    }
+    open = true;
+  }
+}
