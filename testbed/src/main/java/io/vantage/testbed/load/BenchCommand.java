@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       BenchPacketInCommand.class,
       BenchFailoverCommand.class,
+      BenchRestartCommand.class,
       BenchTasksCommand.class,
       BenchPlacementCommand.class
     })
