@@ -44,11 +44,12 @@ public interface PartitionLog {
    * Commits an update exactly once, from any replica, even across leader changes and lost sessions.
    * While no leader is known, the update waits.
    *
-   * <p>The future completes once the replica that serves the request has applied the update. It
-   * fails with {@link java.util.concurrent.TimeoutException} at the proposal deadline; the update
-   * may still be committed, but is not resent for much longer, so that it cannot undo later
-   * updates. It fails with {@link OverloadedException} immediately if the bounded queue of waiting
-   * updates is full, and with {@link IllegalArgumentException} if it is too large or fails {@link
+   * <p>The future completes once the replica that serves the request has applied the update,
+   * perhaps on an apply or network thread: what depends on it must not block. It fails with {@link
+   * java.util.concurrent.TimeoutException} at the proposal deadline; the update may still be
+   * committed, but is not resent for much longer, so that it cannot undo later updates. It fails
+   * with {@link OverloadedException} immediately if the bounded queue of waiting updates is full,
+   * and with {@link IllegalArgumentException} if it is too large or fails {@link
    * StateMachine#check}; the update was then not accepted.
    */
   CompletableFuture<Committed> propose(byte[] update);

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -39,7 +40,10 @@ import org.slf4j.LoggerFactory;
  *                        +-----+ resend
  * }</pre>
  *
- * <p>All methods run on the partition thread unless noted.
+ * <p>Thread-safe. To spare an update hand-overs, the thread that has news does the work, under this
+ * queue's lock: the Raft thread sends a batch, and the thread that has the answer completes the
+ * futures. Proposers never take the lock. Deadlines are left to the partition thread, since the
+ * Raft thread may hang in a flush.
  */
 final class ProposalQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalQueue.class);
@@ -81,12 +85,13 @@ final class ProposalQueue {
   }
 
   private final String name;
-  final QueueSession session;
+  private final QueueSession session;
   private final ClusterSettings.Timing timing;
   private final RaftReplica replica;
-  private final ThreadContext thread;
   private final Runnable wakeLater;
-  private final AtomicBoolean pumping = new AtomicBoolean();
+
+  /** Whether a batch is in flight or about to be, so that a new update needs to wake nobody. */
+  private final AtomicBoolean busy = new AtomicBoolean();
 
   /** Updates that are in no batch yet, in order; any thread adds to them. */
   private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
@@ -98,8 +103,6 @@ final class ProposalQueue {
   /** Smoothed response time; read by any thread. */
   private volatile long answerNanos;
 
-  private volatile boolean idle = true;
-
   /**
    * @param incarnation larger than at any earlier start of this replica
    * @param wakeLater ensures that {@link #tick} is called soon
@@ -110,42 +113,68 @@ final class ProposalQueue {
     this.incarnation = incarnation;
     this.timing = replica.settings.timing();
     this.replica = replica;
-    this.thread = thread;
     this.wakeLater = wakeLater;
-    this.session = new QueueSession(replica, thread, wakeLater, this::sessionOpened);
+    this.session =
+        new QueueSession(
+            replica, task -> thread.execute(() -> locked(task)), wakeLater, this::sessionOpened);
   }
 
-  /** Queues an update; its future completes on the partition thread. Thread-safe. */
+  private synchronized void locked(Runnable task) {
+    task.run();
+  }
+
+  /** Opens the session ahead of the first update. */
+  synchronized void prepare() {
+    session.prepare();
+  }
+
+  /** Returns what keeps the session alive, if there is one. */
+  synchronized Optional<QueueSession.Progress> progress() {
+    return session.isOpen()
+        ? Optional.of(new QueueSession.Progress(session.id, session.acknowledged))
+        : Optional.empty();
+  }
+
+  /** Queues an update. */
   void offer(byte[] update, CompletableFuture<Committed> future) {
     waiting.add(new Proposal(update, System.nanoTime() + timing.proposal().toNanos(), future));
-    if (pumping.compareAndSet(false, true)) {
+    wake();
+  }
+
+  private void wake() {
+    if (busy.compareAndSet(false, true)) {
       if (hasLowLatency()) {
-        thread.execute(this::pump);
+        replica.getThreadContext().execute(this::pump);
       } else {
-        thread.schedule(LINGER, this::pump);
+        replica.getThreadContext().schedule(LINGER, this::pump);
       }
+      wakeLater.run();
     }
   }
 
-  /** Returns whether responses come soon, so that waiting for one costs little. Thread-safe. */
+  /** Returns whether responses come soon, so that waiting for one costs little. */
   boolean hasLowLatency() {
     return answerNanos < FAR_NANOS;
   }
 
-  /** Returns whether the queue has nothing to do. Thread-safe; the result is soon out of date. */
+  /** Returns whether the queue has nothing to do; the result is soon out of date. */
   boolean isIdle() {
-    return idle && !pumping.get();
+    return !busy.get();
   }
 
-  private void pump() {
-    pumping.set(false);
-    if (flight == null && !waiting.isEmpty()) {
-      flight = nextFlight(takeBatch());
-      dispatch();
+  private synchronized void pump() {
+    if (flight != null) {
+      return;
     }
-    idle = flight == null;
-    if (!idle) {
+    if (!waiting.isEmpty()) {
+      flight = nextFlight(takeBatch());
       wakeLater.run();
+      dispatch();
+      return;
+    }
+    busy.set(false);
+    if (!waiting.isEmpty()) { // it came in between, and has woken nobody
+      wake();
     }
   }
 
@@ -199,11 +228,16 @@ final class ProposalQueue {
         .protocol()
         .submit(request)
         .whenComplete(
-            (response, error) ->
-                thread.execute(() -> answered(sent, request, attempt, response, error)));
+            (response, error) -> {
+              try {
+                answered(sent, request, attempt, response, error);
+              } catch (RuntimeException e) { // nobody else would see it
+                LOG.error("{} queue {}: cannot handle an answer", replica.partition, name, e);
+              }
+            });
   }
 
-  private void answered(
+  private synchronized void answered(
       InFlightBatch sent,
       CommandRequest request,
       int attempt,
@@ -245,7 +279,7 @@ final class ProposalQueue {
   }
 
   /** Opens a new session, through which the batch in flight is sent again. */
-  void loseSession() {
+  synchronized void loseSession() {
     session.forget();
     if (flight != null) {
       flight.request = null;
@@ -289,7 +323,7 @@ final class ProposalQueue {
   }
 
   /** Resends the batch in flight, since a new leader is known or has settled. */
-  void leadershipChanged() {
+  synchronized void leadershipChanged() {
     session.leadershipChanged();
     if (flight != null && session.isOpen()) {
       flight.pauseNanos = SHORTEST_PAUSE_NANOS;
@@ -303,7 +337,7 @@ final class ProposalQueue {
    *
    * @return whether there is anything left to handle
    */
-  boolean tick(long now) {
+  synchronized boolean tick(long now) {
     while (!waiting.isEmpty() && waiting.peek().isLate(now)) {
       expire(waiting.poll());
     }
@@ -347,7 +381,7 @@ final class ProposalQueue {
   }
 
   /** Fails all pending updates. */
-  void fail(RuntimeException cause) {
+  synchronized void fail(RuntimeException cause) {
     List<Proposal> pending = new ArrayList<>(flight == null ? List.of() : flight.proposals);
     flight = null;
     for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {

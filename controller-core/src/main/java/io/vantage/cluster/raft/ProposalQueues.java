@@ -62,7 +62,7 @@ final class ProposalQueues {
         });
   }
 
-  /** Queues an update; its future completes on the partition thread. Thread-safe. */
+  /** Queues an update. Thread-safe. */
   void offer(byte[] update, CompletableFuture<Committed> future) {
     int number = Long.hashCode(Thread.currentThread().getId());
     Caller caller = callers[Math.floorMod(number, CALLERS)];
@@ -93,7 +93,7 @@ final class ProposalQueues {
 
   /** Opens the sessions that are needed first. */
   void prepare() {
-    homes.forEach(queue -> queue.session.prepare());
+    homes.forEach(ProposalQueue::prepare);
   }
 
   /** Ensures that the queues handle their deadlines soon. Thread-safe. */
@@ -116,12 +116,13 @@ final class ProposalQueues {
   }
 
   private void keepAlive() {
-    List<ProposalQueue> open = all.stream().filter(queue -> queue.session.isOpen()).toList();
+    List<QueueSession.Progress> open =
+        all.stream().flatMap(queue -> queue.progress().stream()).toList();
     if (open.isEmpty() || replica.getRole() == RaftServer.Role.INACTIVE) {
       return;
     }
-    long[] sessions = open.stream().mapToLong(queue -> queue.session.id).toArray();
-    long[] acknowledged = open.stream().mapToLong(queue -> queue.session.acknowledged).toArray();
+    long[] sessions = open.stream().mapToLong(QueueSession.Progress::id).toArray();
+    long[] acknowledged = open.stream().mapToLong(QueueSession.Progress::acknowledged).toArray();
     // If a session has expired nevertheless, its queue learns so from the answer to its next batch.
     var unused = replica.protocol().submit(new KeepAliveRequest(sessions, acknowledged, sessions));
   }

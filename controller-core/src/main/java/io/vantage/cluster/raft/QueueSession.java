@@ -7,27 +7,30 @@ import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
-import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.raft.engine.ServiceType;
+import java.util.concurrent.Executor;
 
 /**
  * A queue's session with the state machine. Attempts to open one back off exponentially: a response
  * that comes too late has still opened a session, and every open session costs every replica time
  * with each command.
  *
- * <p>All methods run on the partition thread.
+ * <p>All methods run under the lock of the queue.
  */
 final class QueueSession {
   private static final long SHORTEST_PAUSE_NANOS = 20_000_000;
   private static final long LONGEST_PAUSE_NANOS = 2_000_000_000;
   private static final long NONE = 0;
 
+  /** A session, and the sequence number of its last command that was answered. */
+  record Progress(long id, long acknowledged) {}
+
   private final RaftReplica replica;
   private final ClusterSettings.Timing timing;
-  private final ThreadContext thread;
+  private final Executor locked;
   private final Runnable wakeLater;
   private final Runnable onOpen;
 
@@ -46,13 +49,14 @@ final class QueueSession {
   private long pauseNanos = SHORTEST_PAUSE_NANOS;
 
   /**
+   * @param locked runs a task under the lock
    * @param wakeLater ensures that {@link #tick} is called soon
    * @param onOpen called when a session is open
    */
-  QueueSession(RaftReplica replica, ThreadContext thread, Runnable wakeLater, Runnable onOpen) {
+  QueueSession(RaftReplica replica, Executor locked, Runnable wakeLater, Runnable onOpen) {
     this.replica = replica;
     this.timing = replica.settings.timing();
-    this.thread = thread;
+    this.locked = locked;
     this.wakeLater = wakeLater;
     this.onOpen = onOpen;
   }
@@ -114,7 +118,7 @@ final class QueueSession {
     replica
         .protocol()
         .submit(request)
-        .whenComplete((response, error) -> thread.execute(() -> opened(response, error)));
+        .whenComplete((response, error) -> locked.execute(() -> opened(response, error)));
   }
 
   private void opened(OpenSessionResponse response, Throwable error) {

@@ -105,6 +105,7 @@ public final class CommitBenchmark {
                   "--add-opens=java.base/java.util=ALL-UNNAMED",
                   "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED",
                   "-XX:TieredStopAtLevel=1", // else the compiler is what is measured
+                  "-XX:CompileThresholdScaling=0.1",
                   "-XX:+UseSerialGC",
                   "-Xms512m",
                   "-cp",

@@ -399,7 +399,9 @@ class ProposalTest {
               .orElseThrow();
       cluster.log(away, P1).propose(RecordingMachine.update("before")).join();
       List<Long> old =
-          cluster.at(away).engine(P1).queues.all.stream().map(queue -> queue.session.id).toList();
+          cluster.at(away).engine(P1).queues.all.stream()
+              .map(queue -> queue.progress().map(QueueSession.Progress::id).orElse(0L))
+              .toList();
       network.isolate(away, cluster.ids());
       CompletableFuture<Committed> waiting =
           cluster.log(away, P1).propose(RecordingMachine.update("during"));

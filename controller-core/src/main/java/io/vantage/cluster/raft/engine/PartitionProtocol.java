@@ -3,6 +3,8 @@ package io.vantage.cluster.raft.engine;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.atomix.cluster.MemberId;
+import io.atomix.protocols.raft.RaftError;
+import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.partition.impl.RaftServerCommunicator;
 import io.atomix.protocols.raft.protocol.AppendRequest;
@@ -40,6 +42,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile VoteGuard guard;
   private volatile AppendHandler appends;
   private volatile AppendWindow window;
+  private volatile CommitNotices notices;
   private volatile Function<CommandRequest, CompletableFuture<CommandResponse>> commands;
   private volatile Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> opens;
   private volatile Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>> keepAlives;
@@ -64,12 +67,27 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     messages.term = newReplica::getTerm;
     appends = new AppendHandler(newReplica);
     window = new AppendWindow(newReplica);
+    notices = new CommitNotices(newReplica, super::append);
   }
 
   // ---- requests that need a leader; those of local queues take the same way
 
+  /** Thread-safe. Another leader is asked directly: the engine would pass its answer on late. */
   public CompletableFuture<CommandResponse> submit(CommandRequest request) {
-    return commands.apply(request);
+    return replica.waitQueue.pass(
+        () -> {
+          DefaultRaftMember leader = replica.getLeader();
+          return leader == null || leader.memberId().equals(replica.localMemberId())
+              ? commands.apply(request)
+              : command(leader.memberId(), request).exceptionally(error -> noLeader());
+        });
+  }
+
+  private static CommandResponse noLeader() {
+    return CommandResponse.builder()
+        .withStatus(Status.ERROR)
+        .withError(RaftError.Type.NO_LEADER)
+        .build();
   }
 
   public CompletableFuture<OpenSessionResponse> submit(OpenSessionRequest request) {
@@ -86,9 +104,15 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     commands =
         request -> {
           replica.maintenance.commandCame();
-          return replica.waitQueue.pass(() -> handler.apply(request));
+          return handler.apply(request);
         };
-    super.registerCommandHandler(request -> CommandCheck.pass(request, replica.service, commands));
+    Function<CommandRequest, CompletableFuture<CommandResponse>> log =
+        request -> replica.waitQueue.pass(() -> commands.apply(request));
+    super.registerCommandHandler(
+        request -> {
+          notices.proposed(request);
+          return CommandCheck.pass(request, replica.service, log);
+        });
   }
 
   @Override
@@ -207,10 +231,19 @@ public final class PartitionProtocol extends RaftServerCommunicator {
 
   // ---- entries
 
+  /** Called on the Raft thread when this leader's commit index has grown. */
+  void committed() {
+    notices.committed();
+  }
+
   /** Called by the engine on the Raft thread, where the response completes too. */
   @Override
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
     AppendRequest told = replica.knowsCommitted() ? request : AppendHandler.withoutCommit(request);
+    if (!told.entries().isEmpty()) {
+      replica.flushSoon();
+    }
+    notices.sent(to, told);
     return window
         .send(to, told, () -> super.append(to, told))
         .thenApply(

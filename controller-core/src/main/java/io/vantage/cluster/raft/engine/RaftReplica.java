@@ -391,7 +391,25 @@ public final class RaftReplica extends RaftContext {
   @Override
   public long setCommitIndex(long index) {
     flushNew();
-    return disk.watch(() -> super.setCommitIndex(index));
+    long before = disk.watch(() -> super.setCommitIndex(index));
+    if (index > before && getRole() == RaftServer.Role.LEADER) {
+      protocol().committed();
+    }
+    return before;
+  }
+
+  /**
+   * Flushes a leader's entries once they are on their way to all followers, while those write
+   * theirs. This only saves time: {@link #setCommitIndex} flushes whatever is left.
+   */
+  void flushSoon() {
+    getThreadContext()
+        .execute(
+            () -> {
+              if (!closed) {
+                flushNew();
+              }
+            });
   }
 
   /** Flushes new entries before this replica acknowledges them: power loss loses none. */

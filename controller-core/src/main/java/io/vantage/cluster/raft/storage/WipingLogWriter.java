@@ -37,6 +37,9 @@ public final class WipingLogWriter extends RaftLogWriter {
       EngineField.of(SegmentedJournal.class, "commitIndex");
   private static final EngineField READERS = EngineField.of(SegmentedJournal.class, "readers");
 
+  /** Linux caches a larger write in one piece, and would flush all of it with each entry. */
+  private static final int PAGE = 4096;
+
   private final SegmentedJournalWriter<RaftLogEntry> journal;
   private final DiskGuard disk;
 
@@ -130,11 +133,12 @@ public final class WipingLogWriter extends RaftLogWriter {
   }
 
   private void clear(Path file, int from) {
-    ByteBuffer zeros = ByteBuffer.allocate(segment().descriptor().maxSegmentSize() - from);
+    int size = segment().descriptor().maxSegmentSize();
+    ByteBuffer zeros = ByteBuffer.allocate(PAGE);
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      while (zeros.hasRemaining()) {
-        channel.write(zeros, from + zeros.position());
+      for (int at = from; at < size; ) {
+        at += channel.write(zeros.clear().limit(Math.min(PAGE - at % PAGE, size - at)), at);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
