@@ -228,6 +228,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} policy test" ];    then _picocli_vantage_policy; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench packet-in" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench failover" ];    then _picocli_vantage_bench; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench restart" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench tasks" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench placement" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench relay" ];    then _picocli_vantage_bench; return $?; fi
@@ -314,27 +315,29 @@ function _complete_vantage() {
   local cmds71=(policy test)
   local cmds72=(bench packet-in)
   local cmds73=(bench failover)
-  local cmds74=(bench tasks)
-  local cmds75=(bench placement)
-  local cmds76=(bench relay)
-  local cmds77=(experiment run)
-  local cmds78=(wan run)
-  local cmds79=(wan bandwidth)
-  local cmds80=(wan cut)
-  local cmds81=(wan delay)
-  local cmds82=(wan heal)
-  local cmds83=(wan status)
+  local cmds74=(bench restart)
+  local cmds75=(bench tasks)
+  local cmds76=(bench placement)
+  local cmds77=(bench relay)
+  local cmds78=(experiment run)
+  local cmds79=(wan run)
+  local cmds80=(wan bandwidth)
+  local cmds81=(wan cut)
+  local cmds82=(wan delay)
+  local cmds83=(wan heal)
+  local cmds84=(wan status)
 
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_bench_restart; return $?; fi
   if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_bench_failover; return $?; fi
   if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
   if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_policy_test; return $?; fi
@@ -1406,7 +1409,7 @@ function _picocli_vantage_bench() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="packet-in failover tasks placement relay"
+  local commands="packet-in failover restart tasks placement relay"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -2736,6 +2739,42 @@ function _picocli_vantage_bench_failover() {
       ;;
     '--heartbeat')
       return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `restart` subcommand.
+function _picocli_vantage_bench_restart() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'--rules' '--batch' '--dir'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--rules')
+      return
+      ;;
+    '--batch')
+      return
+      ;;
+    '--dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
   esac
 
