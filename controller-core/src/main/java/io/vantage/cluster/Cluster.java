@@ -5,17 +5,41 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** A replica's cluster: static members, one {@link PartitionLog} per partition, and messaging. */
+/** A replica's cluster: members, one {@link PartitionLog} per partition, and messaging. */
 public interface Cluster extends AutoCloseable {
   ReplicaId local();
 
-  /** Returns all members, in the order of the configuration. */
+  /**
+   * Returns the members at this moment, in the order in which they were added. They include one
+   * that joins or leaves, and always this replica.
+   */
   List<Replica> members();
+
+  /** Returns the members as the cluster stores them, and their change in progress. */
+  default Roster roster() {
+    return Roster.of(members());
+  }
+
+  /** Returns why this replica takes no part in the cluster, such as that it was removed. */
+  default Optional<String> exclusion() {
+    return Optional.empty();
+  }
+
+  /**
+   * Begins a change of members, or cancels the one in progress. Completes when a majority knows of
+   * it; the cluster then finishes it by itself, which {@link #roster} shows. Repeating a change has
+   * no further effect. Fails with {@link MemberChangeException} if it is refused, and with {@link
+   * java.util.concurrent.TimeoutException} if the outcome is unknown.
+   */
+  default CompletableFuture<Void> changeMembers(MemberChange change) {
+    return CompletableFuture.failedFuture(new MemberChangeException("these members are fixed"));
+  }
 
   /** Returns the IDs of all members, in the same order. */
   default List<ReplicaId> ids() {

@@ -12,16 +12,18 @@ import java.util.stream.Stream;
 
 /**
  * The settings that a replica needs to join the cluster. Every replica of a cluster needs the same
- * members, partitions and {@link Limits}.
+ * partitions and {@link Limits}.
  *
  * @param local this replica, one of {@code members}
- * @param members all replicas; static
+ * @param members the founders of a new cluster; later, where to find the stored members
+ * @param joins whether this replica never founds a cluster, but waits until one adds it
  * @param dataPartitions number of data partitions, besides the system partition
  * @param directory directory of this replica's logs; used by one process at a time
  */
 public record ClusterSettings(
     ReplicaId local,
     List<Replica> members,
+    boolean joins,
     int dataPartitions,
     Path directory,
     Timing timing,
@@ -38,6 +40,17 @@ public record ClusterSettings(
         dataPartitions >= 0 && dataPartitions <= 1000,
         "data partitions must be 0..1000, not %s",
         dataPartitions);
+  }
+
+  /** Creates the settings of a founder. */
+  public ClusterSettings(
+      ReplicaId local,
+      List<Replica> members,
+      int dataPartitions,
+      Path directory,
+      Timing timing,
+      Limits limits) {
+    this(local, members, false, dataPartitions, directory, timing, limits);
   }
 
   /** Returns the IDs of the members. */

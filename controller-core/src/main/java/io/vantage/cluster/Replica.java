@@ -2,6 +2,8 @@ package io.vantage.cluster;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.net.HostAndPort;
+
 /**
  * A member of the cluster.
  *
@@ -12,5 +14,10 @@ public record Replica(ReplicaId id, String host, int port) {
   public Replica {
     checkArgument(host != null && !host.isBlank(), "replica %s needs a host", id);
     checkArgument(port >= 1 && port <= 65535, "replica %s: port %s not in 1..65535", id, port);
+  }
+
+  /** Returns {@code host:port}, with brackets around an IPv6 address. */
+  public String address() {
+    return HostAndPort.fromParts(host, port).toString();
   }
 }

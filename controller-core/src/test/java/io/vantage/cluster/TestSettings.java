@@ -17,7 +17,26 @@ public record TestSettings(ClusterSettings given) {
   private TestSettings with(int dataPartitions, Timing timing, Limits limits) {
     return new TestSettings(
         new ClusterSettings(
-            given.local(), given.members(), dataPartitions, given.directory(), timing, limits));
+            given.local(),
+            given.members(),
+            given.joins(),
+            dataPartitions,
+            given.directory(),
+            timing,
+            limits));
+  }
+
+  /** For a replica that waits to be added. */
+  public TestSettings joining() {
+    return new TestSettings(
+        new ClusterSettings(
+            given.local(),
+            given.members(),
+            true,
+            given.dataPartitions(),
+            given.directory(),
+            given.timing(),
+            given.limits()));
   }
 
   public TestSettings withDataPartitions(int number) {

@@ -9,10 +9,12 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Level;
+import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Roster;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.cluster.raft.engine.ReplicaResources;
@@ -24,6 +26,7 @@ import io.vantage.concurrent.Async;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,6 +55,7 @@ public final class AtomixCluster implements Cluster {
   private final Levels levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
   private volatile boolean upToDate;
+  private final MemberRequests memberRequests;
   private boolean closed;
 
   /**
@@ -111,6 +115,8 @@ public final class AtomixCluster implements Cluster {
       close();
       throw e instanceof StorageException ? new IllegalStateException(e.getMessage(), e) : e;
     }
+    AtomixPartition system = engine(PartitionId.SYSTEM);
+    memberRequests = new MemberRequests(system.replica, system.reconfiguration);
   }
 
   @Override
@@ -120,7 +126,23 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public List<Replica> members() {
-    return settings.members();
+    return messaging.peers.members();
+  }
+
+  @Override
+  public Roster roster() {
+    return messaging.peers.roster();
+  }
+
+  @Override
+  public Optional<String> exclusion() {
+    return messaging.peers.exclusion();
+  }
+
+  @Override
+  public CompletableFuture<Void> changeMembers(MemberChange change) {
+    return requireLevel(Level.V1, "changing members")
+        .thenCompose(reached -> memberRequests.submit(change));
   }
 
   @Override
@@ -172,7 +194,9 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public boolean isUpToDate() {
-    return upToDate && partitions.values().stream().noneMatch(log -> log.fault().isPresent());
+    return upToDate
+        && exclusion().isEmpty()
+        && partitions.values().stream().noneMatch(log -> log.fault().isPresent());
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.vantage.cluster.StateHashes;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.engine.Reconfiguration;
 import io.vantage.cluster.raft.engine.ReplicaResources;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.raft.storage.EngineThread;
@@ -42,6 +43,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   final RaftReplica replica;
   private final LeadershipTransfer transfers;
   private final FailoverElection failover;
+  final Reconfiguration reconfiguration;
   final ProposalQueues queues;
   private final AppliedWaiters waiters;
   private final AtomicInteger queued = new AtomicInteger();
@@ -60,6 +62,8 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     thread = new EngineThread("partition-" + shared.settings().local() + "-" + id, shared.disk());
     replica = new RaftReplica(id, shared, services.make(id, this::stop), this);
     transfers = new LeadershipTransfer(replica);
+    Duration longestPause = shared.settings().timing().election();
+    reconfiguration = new Reconfiguration(replica, target -> transfer(target, longestPause));
     failover = new FailoverElection(replica);
     queues = new ProposalQueues(replica, thread, incarnation);
     waiters = new AppliedWaiters(replica, thread);

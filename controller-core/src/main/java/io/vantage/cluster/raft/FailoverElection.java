@@ -6,8 +6,8 @@ import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.EngineMembers;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.StaticMembership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +38,6 @@ import java.util.stream.Stream;
 final class FailoverElection {
   private final RaftReplica replica;
   private final ClusterSettings settings;
-  private final List<ReplicaId> members;
 
   /** The preferred successors, best first. */
   volatile List<ReplicaId> preferred = List.of();
@@ -46,26 +45,26 @@ final class FailoverElection {
   FailoverElection(RaftReplica replica) {
     this.replica = replica;
     this.settings = replica.settings;
-    this.members = settings.ids().stream().sorted().toList();
     replica.messaging.onEnded(gone -> replica.getThreadContext().execute(() -> ended(gone)));
   }
 
   /** Sets the preferred successors, best first. Thread-safe. */
   void prefer(List<ReplicaId> replicas) {
-    preferred = replicas.stream().filter(members::contains).toList();
+    preferred = replicas.stream().filter(replica.voters.ids()::contains).toList();
   }
 
   private void ended(ReplicaId gone) {
     Leadership last = replica.leadership();
-    if (last.isLedBy(gone)) {
-      List<ReplicaId> survivors = new ArrayList<>(members);
+    if (last.isLedBy(gone) && replica.voters.ids().contains(settings.local())) {
+      List<ReplicaId> survivors = new ArrayList<>(replica.voters.ids());
+      Collections.sort(survivors);
       survivors.remove(gone);
       Collections.rotate(survivors, -settings.partitions().indexOf(replica.partition));
       List<ReplicaId> turns =
           Stream.of(preferred, survivors)
               .flatMap(List::stream)
               .distinct()
-              .filter(id -> !id.equals(gone))
+              .filter(survivors::contains)
               .toList();
       round(
           new Vacancy(last, turns.indexOf(settings.local()), turns.size()),
@@ -116,7 +115,7 @@ final class FailoverElection {
     boolean votedForAnother =
         replica.getTerm() > vacancy.last.term()
             && vote != null
-            && !vote.equals(StaticMembership.idOf(settings.local()));
+            && !vote.equals(EngineMembers.idOf(settings.local()));
     Leadership now = replica.leadership();
     return replica.isClosed()
         || votedForAnother

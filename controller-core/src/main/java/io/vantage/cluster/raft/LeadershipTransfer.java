@@ -16,9 +16,9 @@ import io.vantage.cluster.TransferOutcome.AlreadyThere;
 import io.vantage.cluster.TransferOutcome.Moved;
 import io.vantage.cluster.TransferOutcome.Reason;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.raft.engine.EngineMembers;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
-import io.vantage.cluster.raft.engine.StaticMembership;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +60,7 @@ final class LeadershipTransfer {
 
   /** Starts a transfer from any replica. Thread-safe. */
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit) {
-    if (!settings.ids().contains(target)) {
+    if (messaging.peers.roster().find(target).isEmpty()) {
       return completedFuture(new Aborted(id, Reason.UNKNOWN_TARGET, target + " is not a member"));
     }
     CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
@@ -185,13 +185,15 @@ final class LeadershipTransfer {
       requested = System.nanoTime();
       term = replica.getTerm();
       role = replica.getRaftRole();
-      member = replica.getCluster().getMemberState(StaticMembership.idOf(target));
+      member = replica.getCluster().getMemberState(EngineMembers.idOf(target));
       if (role.role() != RaftServer.Role.LEADER || !replica.isSettled()) {
         abort(Reason.NO_LEADER, local + " does not lead or has not settled");
       } else if (target.equals(local)) {
         finish(new AlreadyThere(id, local, term));
       } else if (member == null) {
         abort(Reason.UNKNOWN_TARGET, target + " is not a member");
+      } else if (!replica.voters.mayTakeOver(target)) {
+        abort(Reason.TARGET_REFUSED, target + " is joining or leaving the cluster");
       } else {
         await();
       }

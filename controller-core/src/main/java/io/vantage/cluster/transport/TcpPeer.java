@@ -54,7 +54,7 @@ final class TcpPeer {
   private record Open(PeerFrame.Request frame, CompletableFuture<byte[]> answer) {}
 
   private final ReplicaId local;
-  private final Replica remote;
+  final Replica remote;
   private final Function<Replica, InetSocketAddress> resolver;
   private final EventLoop loop;
   private final Runnable ended;

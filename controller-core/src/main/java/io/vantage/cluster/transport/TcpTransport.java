@@ -22,11 +22,11 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,23 +73,36 @@ public final class TcpTransport implements Transport {
     private final ReplicaId local;
     private final Receiver receiver;
     private final EventLoopGroup loops;
-    private final Map<ReplicaId, TcpPeer> peers = new HashMap<>();
+    private final Map<ReplicaId, TcpPeer> peers = new ConcurrentHashMap<>();
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     Node(ReplicaId local, List<Replica> members, Receiver receiver, EventLoopGroup loops) {
       this.local = local;
       this.receiver = receiver;
       this.loops = loops;
-      for (Replica member : members) {
-        peers.put(
-            member.id(),
-            new TcpPeer(
-                local,
-                member,
-                replica -> new InetSocketAddress(replica.host(), replica.port()),
-                loops.next(),
-                () -> receiver.ended(member.id())));
+      update(members);
+    }
+
+    @Override
+    public synchronized void update(List<Replica> members) {
+      if (loops.isShuttingDown()) {
+        return;
       }
+      for (TcpPeer peer : peers.values()) {
+        if (!members.contains(peer.remote)) {
+          peers.remove(peer.remote.id()).close();
+        }
+      }
+      members.forEach(member -> peers.computeIfAbsent(member.id(), id -> peer(member)));
+    }
+
+    private TcpPeer peer(Replica member) {
+      return new TcpPeer(
+          local,
+          member,
+          replica -> new InetSocketAddress(replica.host(), replica.port()),
+          loops.next(),
+          () -> receiver.ended(member.id()));
     }
 
     void listen(Replica self) {
@@ -182,8 +195,9 @@ public final class TcpTransport implements Transport {
 
       @Override
       public void channelInactive(ChannelHandlerContext context) {
-        if (from != null) {
-          peers.get(from).callerLeft();
+        TcpPeer peer = from == null ? null : peers.get(from);
+        if (peer != null) {
+          peer.callerLeft();
         }
       }
 
@@ -192,7 +206,7 @@ public final class TcpTransport implements Transport {
           throw new IllegalStateException("first frame is no greeting");
         }
         ReplicaId caller = new ReplicaId(hello.from());
-        if (!hello.to().equals(local.name()) || !peers.containsKey(caller)) {
+        if (!hello.to().equals(local.name())) {
           throw new IllegalStateException(
               hello.from() + " calls " + hello.to() + ", this is " + local);
         }

@@ -22,6 +22,9 @@ public interface Transport {
     CompletableFuture<byte[]> request(
         ReplicaId to, String subject, byte[] payload, Duration deadline);
 
+    /** Replaces the replicas that requests can be sent to; never blocks. */
+    default void update(List<Replica> members) {}
+
     /** Leaves the network; pending requests fail. */
     @Override
     void close();

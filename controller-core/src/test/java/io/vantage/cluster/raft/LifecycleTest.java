@@ -203,15 +203,16 @@ class LifecycleTest {
   }
 
   @Test
-  void shouldRefuseADirectoryOfAClusterWithOtherMembers() {
+  void shouldKeepItsStoredMembersWhenOthersAreConfigured() {
     Replica one = new Replica(LocalCluster.id(1), "127.0.0.1", 1);
     Replica two = new Replica(LocalCluster.id(2), "127.0.0.1", 2);
     try (InMemoryNetwork network = new InMemoryNetwork(1)) {
-      try (AtomixCluster alone = open(List.of(one), network)) {
-        alone.start().join();
+      for (List<Replica> configured : List.of(List.of(one), List.of(one, two))) {
+        try (AtomixCluster cluster = open(configured, network)) {
+          cluster.start().orTimeout(10, TimeUnit.SECONDS).join();
+          assertThat(cluster.members()).containsExactly(one);
+        }
       }
-      assertThatThrownBy(() -> open(List.of(one, two), network))
-          .hasMessageContaining("members must be these, not r1, r2");
     }
   }
 

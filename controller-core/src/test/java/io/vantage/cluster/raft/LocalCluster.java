@@ -44,6 +44,7 @@ final class LocalCluster implements AutoCloseable {
   private final Map<ReplicaId, AtomixCluster> running = new LinkedHashMap<>();
   private final Map<ReplicaId, Map<PartitionId, RecordingMachine>> machines = new LinkedHashMap<>();
   private final List<Replica> members = new ArrayList<>();
+  private final int port = freePort();
   private final Path directory;
   private final Transport transport;
   private final Set<Workaround> workarounds;
@@ -60,9 +61,8 @@ final class LocalCluster implements AutoCloseable {
     this.transport = transport;
     this.workarounds = workarounds;
     this.adjust = adjust;
-    int port = freePort();
     for (int number = 1; number <= size; number++) {
-      members.add(new Replica(id(number), "127.0.0." + (10 + number), port));
+      members.add(address(id(number)));
     }
   }
 
@@ -133,12 +133,23 @@ final class LocalCluster implements AutoCloseable {
     return this;
   }
 
-  /** Starts one replica, on the directory it had before. */
+  Replica address(ReplicaId replica) {
+    int number = Integer.parseInt(replica.name().substring(1));
+    return new Replica(replica, "127.0.0." + (10 + number), port);
+  }
+
+  /** Starts one replica, on the directory it had before; one that is no founder waits to join. */
   CompletableFuture<Void> launch(ReplicaId replica) {
     Map<PartitionId, RecordingMachine> own = new ConcurrentHashMap<>();
     machines.put(replica, own);
-    ClusterSettings settings =
-        adjust.apply(TestSettings.lan(replica, members, directory.resolve(replica.name()))).given();
+    boolean joins = !ids().contains(replica);
+    List<Replica> configured = new ArrayList<>(members);
+    if (joins) {
+      configured.add(address(replica));
+    }
+    TestSettings given =
+        adjust.apply(TestSettings.lan(replica, configured, directory.resolve(replica.name())));
+    ClusterSettings settings = (joins ? given.joining() : given).given();
     Consumer<Throwable> onDiskFailure = failure -> diskFailures.put(replica, failure);
     boolean requestIds = workarounds.contains(Workaround.REQUEST_IDS);
     AtomixCluster.Services recording =

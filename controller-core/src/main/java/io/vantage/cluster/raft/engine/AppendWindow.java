@@ -132,7 +132,9 @@ final class AppendWindow {
                     follower.uncounted--;
                     follower.heartbeat &= !heartbeat;
                   }
-                  if (request.term() != replica.getTerm() || (uncounted && knownTrouble)) {
+                  if (request.term() != replica.getTerm()
+                      || replica.getCluster().getMemberState(to) != state
+                      || (uncounted && knownTrouble)) {
                     // The engine starts to count anew in each term that it leads in. It backs off
                     // for longer with each failure, and expects no more than two at once.
                     return;

@@ -28,6 +28,7 @@ public final class LeaderMaintenance {
   public final LongAdder resubmittedCommands = new LongAdder();
 
   private final AtomicBoolean soon = new AtomicBoolean();
+  private Runnable duty = () -> {};
   private Scheduled timer;
   private long clockAheadMillis;
   private long openIndex;
@@ -39,14 +40,31 @@ public final class LeaderMaintenance {
 
   public void begin() {
     clockAheadMillis = clockAhead();
-    if (replica.uses(Workaround.REOPEN_READER)) {
-      for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
-        RaftLogReader opened = member.getLogReader();
-        READER.set(member, new ReopeningLogReader(replica.getLog(), replica.disk, opened));
-      }
-    }
+    replica.getCluster().getRemoteMemberStates().forEach(this::serve);
     Duration pause = replica.getHeartbeatInterval();
-    timer = replica.getThreadContext().schedule(pause, pause, this::look);
+    timer =
+        replica
+            .getThreadContext()
+            .schedule(
+                pause,
+                pause,
+                () -> {
+                  look();
+                  duty.run();
+                });
+  }
+
+  /** Prepares for sending entries to a follower. */
+  void serve(RaftMemberContext member) {
+    if (replica.uses(Workaround.REOPEN_READER)) {
+      RaftLogReader opened = member.getLogReader();
+      READER.set(member, new ReopeningLogReader(replica.getLog(), replica.disk, opened));
+    }
+  }
+
+  /** Sets a further duty, done once per heartbeat. Must be called before the start. */
+  void onHeartbeat(Runnable newDuty) {
+    duty = newDuty;
   }
 
   /** Schedules a check soon, since a new command may get stuck on this leader. Thread-safe. */

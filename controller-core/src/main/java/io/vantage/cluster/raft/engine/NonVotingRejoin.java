@@ -7,6 +7,7 @@ import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.raft.storage.VoteGuard;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,8 @@ public final class NonVotingRejoin {
   private final RaftReplica replica;
   private final VoteGuard guard;
   private final ClusterSettings settings;
-  private final List<ReplicaId> others;
+  private final Voters voters;
+  private final Peers peers;
   private final Map<ReplicaId, Past> pasts = new HashMap<>();
 
   /** Index up to which each other replica is known to have had committed entries on its disk. */
@@ -85,9 +88,10 @@ public final class NonVotingRejoin {
     this.replica = replica;
     this.guard = guard;
     this.settings = replica.settings;
-    this.others = settings.ids().stream().filter(id -> !id.equals(settings.local())).toList();
+    this.voters = replica.voters;
+    this.peers = replica.messaging.peers;
     this.diskLost = !guard.remembers();
-    if (!replica.uses(Workaround.EMPTY_DISK) || others.isEmpty()) {
+    if (!replica.uses(Workaround.EMPTY_DISK) || voters.ids().equals(List.of(settings.local()))) {
       founded = lastIndex() == 0;
       done.complete(null);
     }
@@ -136,10 +140,18 @@ public final class NonVotingRejoin {
       return;
     }
     boolean waits = !done.isDone() && !knowsTerm;
-    replica.getThreadContext().schedule(waits ? settings.timing().heartbeat() : PAUSE, this::ask);
-    for (ReplicaId other : others) {
-      replica
-          .ask(other, SUBJECT, new byte[0])
+    Duration soon =
+        peers.exclusion().isEmpty() ? settings.timing().heartbeat() : settings.timing().election();
+    replica.getThreadContext().schedule(waits ? soon : PAUSE, this::ask);
+    // The stored members may all have been replaced while this replica was away.
+    for (Replica each : waits ? peers.addresses() : peers.members()) {
+      ReplicaId other = each.id();
+      if (other.equals(settings.local())) {
+        continue;
+      }
+      voters
+          .exchange(other)
+          .thenCompose(exchanged -> replica.ask(other, SUBJECT, new byte[0]))
           .thenAcceptAsync(
               answer -> heard(other, CODEC.decode(answer, Past.class)), replica.getThreadContext());
     }
@@ -165,17 +177,23 @@ public final class NonVotingRejoin {
       }
       return;
     }
+    boolean isVoter = voters.ids().contains(settings.local());
     boolean isNew =
-        lastIndex() == 0 && pasts.values().stream().allMatch(each -> each.lastIndex == 0);
+        isVoter
+            && !voters.now().hasChanged()
+            && lastIndex() == 0
+            && pasts.values().stream().allMatch(each -> each.lastIndex == 0);
     // A replica with data may answer last; until then, do not take the cluster for a new one.
     if (isNew && haveAnswered(settings.timing().election().multipliedBy(3))) {
       founded = true;
       admit(0);
       return;
     }
-    int members = settings.members().size();
-    long admitted = pasts.values().stream().filter(Past::admitted).count();
-    int needed = Math.min(others.size(), (members + 1) / 2);
+    int members = voters.ids().size();
+    long admitted = answersOfVoters().filter(Past::admitted).count();
+    // If voters change, only a majority of the last known ones is sure to know of later ones.
+    int enough = peers.system().hasChanged() ? members / 2 + 1 : (members + 1) / 2;
+    int needed = Math.min(voters.others().size(), enough);
     if (!isNew && !told) {
       told = true;
       LOG.info(
@@ -185,9 +203,24 @@ public final class NonVotingRejoin {
           settings.local(),
           needed);
     }
-    if (admitted >= needed) {
+    boolean isPair = isVoter && members == 2;
+    // One of a pair may have added a voter without the other's knowledge.
+    boolean heardAll =
+        !isPair
+            || pasts
+                .keySet()
+                .containsAll(
+                    peers
+                        .roster()
+                        .change()
+                        .joining()
+                        .map(Replica::id)
+                        .filter(id -> !id.equals(settings.local()))
+                        .stream()
+                        .toList());
+    if (admitted >= Math.max(needed, 1) && heardAll) {
       knowsTerm = true;
-      if (members == 2) {
+      if (isPair) {
         // The other one has all that was ever committed, and cannot lead without this vote.
         admit(replica.getTerm());
       }
@@ -197,14 +230,29 @@ public final class NonVotingRejoin {
   /** Returns whether all others have answered or, after a while, enough for a majority. */
   private boolean haveAnswered(Duration patience) {
     boolean late = System.nanoTime() - firstAnswerNanos > patience.toNanos();
-    return pasts.size() == others.size()
-        || (late && 1 + pasts.size() > settings.members().size() / 2);
+    long answers = answersOfVoters().count();
+    int own = voters.ids().contains(settings.local()) ? 1 : 0;
+    return answers == voters.others().size() || (late && own + answers > voters.ids().size() / 2);
+  }
+
+  private Stream<Past> answersOfVoters() {
+    return voters.others().stream().filter(pasts::containsKey).map(pasts::get);
   }
 
   /** Handles an append; fails it while this replica cannot tell whether its leader is outdated. */
   CompletableFuture<AppendResponse> follow(
       AppendRequest request, Supplier<CompletableFuture<AppendResponse>> handling) {
-    held.merge(StaticMembership.replicaOf(request.leader()), request.commitIndex(), Math::max);
+    ReplicaId leader = EngineMembers.replicaOf(request.leader());
+    if (!voters.hasMet(leader)) { // it may have told the members to an earlier process only
+      return voters
+          .exchange(leader)
+          .thenCompose(
+              met ->
+                  CompletableFuture.failedFuture(
+                      new IllegalStateException(
+                          settings.local() + " had to ask for the members first")));
+    }
+    held.merge(leader, request.commitIndex(), Math::max);
     if (done.isDone()) {
       return handling.get();
     }

@@ -11,6 +11,8 @@ import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.CommandResponse;
+import io.atomix.protocols.raft.protocol.ConfigureRequest;
+import io.atomix.protocols.raft.protocol.ConfigureResponse;
 import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.atomix.protocols.raft.protocol.KeepAliveRequest;
@@ -155,7 +157,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
     super.registerPollHandler(
         request -> {
-          ReplicaId candidate = StaticMembership.replicaOf(request.candidate());
+          ReplicaId candidate = EngineMembers.replicaOf(request.candidate());
           replica.getThreadContext().execute(() -> replica.resetBackOff(candidate));
           if (!replica.rejoin.done.isDone() || hearsLeader()) {
             return completedFuture(refusal(request));
@@ -229,6 +231,23 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     return new VoteResponse(Status.OK, null, term, false);
   }
 
+  // ---- members
+
+  /**
+   * Called by the engine before it sends a follower anything else, in each term and after each
+   * change of members. The follower learns them from {@link Voters}; its engine ignores index 0.
+   */
+  @Override
+  public CompletableFuture<ConfigureResponse> configure(MemberId to, ConfigureRequest request) {
+    ConfigureRequest ignored =
+        new ConfigureRequest(
+            request.term(), request.leader().id(), 0, request.timestamp(), request.members());
+    return replica
+        .voters
+        .exchange(EngineMembers.replicaOf(to))
+        .thenCombine(super.configure(to, ignored), (exchanged, response) -> response);
+  }
+
   // ---- entries
 
   /** Called on the Raft thread when this leader's commit index has grown. */
@@ -239,6 +258,9 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   /** Called by the engine on the Raft thread, where the response completes too. */
   @Override
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
+    if (replica.getCluster().getMemberState(to) == null) {
+      return new CompletableFuture<>(); // it was removed, but the engine would serve it for ever
+    }
     AppendRequest told = replica.knowsCommitted() ? request : AppendHandler.withoutCommit(request);
     if (!told.entries().isEmpty()) {
       replica.flushSoon();
@@ -248,7 +270,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         .send(to, told, () -> super.append(to, told))
         .thenApply(
             response -> {
-              replica.rejoin.note(StaticMembership.replicaOf(to), told, response);
+              replica.rejoin.note(EngineMembers.replicaOf(to), told, response);
               if (replica.uses(Workaround.LOST_SNAPSHOT)) {
                 sendLostSnapshotAgain(to, response);
               }

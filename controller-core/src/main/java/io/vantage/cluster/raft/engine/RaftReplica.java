@@ -1,8 +1,5 @@
 package io.vantage.cluster.raft.engine;
 
-import static com.google.common.base.Preconditions.checkState;
-
-import io.atomix.cluster.Member;
 import io.atomix.cluster.MemberId;
 import io.atomix.primitive.impl.DefaultPrimitiveTypeRegistry;
 import io.atomix.protocols.raft.RaftServer;
@@ -16,7 +13,6 @@ import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
-import io.atomix.protocols.raft.storage.system.Configuration;
 import io.atomix.protocols.raft.utils.LoadMonitor;
 import io.atomix.storage.journal.Indexed;
 import io.atomix.utils.concurrent.ThreadContext;
@@ -35,8 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The engine's replica of one partition, with workarounds for the engine's defects. All methods run
@@ -59,6 +53,7 @@ public final class RaftReplica extends RaftContext {
   public final ReplicaMessaging messaging;
   public final LeaderMaintenance maintenance;
   public final LeaderWaitQueue waitQueue;
+  public final Voters voters;
   public final NonVotingRejoin rejoin;
   public final Compactor compactor;
   public final Recovery recovery;
@@ -89,8 +84,8 @@ public final class RaftReplica extends RaftContext {
       Observer observer) {
     super(
         partition.name(),
-        StaticMembership.idOf(shared.settings().local()),
-        new StaticMembership(shared.settings()),
+        EngineMembers.idOf(shared.settings().local()),
+        new EngineMembers.Alone(shared.settings().local()),
         new PartitionProtocol(partition, shared.messaging()),
         shared.open(partition),
         new DefaultPrimitiveTypeRegistry(List.of(new ServiceType(service))),
@@ -103,7 +98,6 @@ public final class RaftReplica extends RaftContext {
     this.service = service;
     this.observer = observer;
     disk = shared.disk();
-    requireMembers();
     ClusterSettings.Timing timing = settings.timing();
     setElectionTimeout(timing.election());
     setHeartbeatInterval(timing.heartbeat());
@@ -125,6 +119,7 @@ public final class RaftReplica extends RaftContext {
     manager = new ApplyManager(this, applyThread);
     maintenance = new LeaderMaintenance(this);
     waitQueue = new LeaderWaitQueue(this);
+    voters = new Voters(this);
     rejoin = new NonVotingRejoin(this, guard);
     compactor = new Compactor(this);
     recovery = new Recovery(this);
@@ -136,28 +131,9 @@ public final class RaftReplica extends RaftContext {
     protocol().bind(this, guard);
   }
 
-  /** The engine would ignore other members than those at the first start, or half obey them. */
-  private void requireMembers() {
-    Configuration stored = getCluster().getConfiguration();
-    if (stored == null) {
-      return;
-    }
-    String known = names(stored.members().stream().map(member -> member.memberId().id()));
-    String asked = names(settings.members().stream().map(member -> member.id().name()));
-    checkState(
-        known.equals(asked),
-        "it belongs to a cluster of %s, and these cannot change: members must be these, not %s",
-        known,
-        asked);
-  }
-
-  private static String names(Stream<String> members) {
-    return members.sorted().collect(Collectors.joining(", "));
-  }
-
   /** Joins the partition. Thread-safe. */
   public void start() {
-    getCluster().bootstrap(getMembershipService().getMembers().stream().map(Member::id).toList());
+    voters.start();
     rejoin.begin();
     recovery.start();
     comparison.start();
@@ -263,7 +239,7 @@ public final class RaftReplica extends RaftContext {
 
   /** Returns whether this replica may lead: it has a vote and has not lost its state. */
   public boolean mayLead() {
-    return rejoin.done.isDone() && !recovery.lost;
+    return rejoin.done.isDone() && voters.ids().contains(settings.local()) && !recovery.lost;
   }
 
   /** Returns whether the log has an entry with this index and term. */
@@ -280,7 +256,7 @@ public final class RaftReplica extends RaftContext {
 
   /** Resets a leader's back-off towards a replica that has just shown signs of life. */
   void resetBackOff(ReplicaId other) {
-    RaftMemberContext member = getCluster().getMemberState(StaticMembership.idOf(other));
+    RaftMemberContext member = getCluster().getMemberState(EngineMembers.idOf(other));
     if (member != null) {
       member.resetFailureCount();
     }
@@ -294,7 +270,7 @@ public final class RaftReplica extends RaftContext {
     long term = getTerm();
     disk.watch(() -> super.setLeader(leader));
     boolean forgotten = vote != null && getLastVotedFor() == null && term == getTerm();
-    if (forgotten && uses(Workaround.KEEP_VOTE)) {
+    if (forgotten && getCluster().getMember(vote) != null && uses(Workaround.KEEP_VOTE)) {
       super.setLastVotedFor(vote);
     }
     publish();
@@ -315,7 +291,7 @@ public final class RaftReplica extends RaftContext {
   private void publish() {
     DefaultRaftMember leader = getLeader();
     Optional<ReplicaId> id =
-        Optional.ofNullable(leader).map(m -> StaticMembership.replicaOf(m.memberId()));
+        Optional.ofNullable(leader).map(m -> EngineMembers.replicaOf(m.memberId()));
     Leadership now = new Leadership(partition, getTerm(), id);
     if (!now.equals(leadership)) {
       leadership = now;
@@ -329,10 +305,16 @@ public final class RaftReplica extends RaftContext {
     if (retired && role != RaftServer.Role.INACTIVE) {
       return;
     }
+    if (role == RaftServer.Role.CANDIDATE && !voters.ids().contains(settings.local())) {
+      return; // the engine takes a replica that knows no other voter for the only one
+    }
     boolean led = getRole() == RaftServer.Role.LEADER;
     boolean changes = getRole() != role;
     if (changes) {
       settleIndex = Long.MAX_VALUE;
+    }
+    if (changes && role == RaftServer.Role.LEADER) {
+      voters.lead();
     }
     try {
       disk.watch(() -> super.transition(role));

@@ -65,7 +65,7 @@ public final class Recovery {
 
   /** Returns whether there may be a leader that can help. */
   public boolean isPossible() {
-    return replica.uses(Workaround.LOST_STATE) && replica.settings.members().size() > 1;
+    return replica.uses(Workaround.LOST_STATE) && !replica.voters.others().isEmpty();
   }
 
   /**
@@ -73,7 +73,7 @@ public final class Recovery {
    * election: as leader, this replica would make followers begin their logs where its own begins.
    */
   public void start() {
-    if (!isPossible()) {
+    if (!replica.uses(Workaround.LOST_STATE)) {
       return;
     }
     replica.getThreadContext().execute(this::checkBeginning);
@@ -82,7 +82,7 @@ public final class Recovery {
 
   private void checkBeginning() {
     long first = replica.getLogReader().getFirstIndex();
-    if (replica.snapshotIndex() < first - 1) {
+    if (isPossible() && replica.snapshotIndex() < first - 1) {
       begin(new IllegalStateException("no snapshot holds what was before entry " + first));
     }
   }
@@ -130,7 +130,7 @@ public final class Recovery {
     } else if (fault != null && replica.getLastApplied() > restored) {
       LOG.info("{}: the state follows its log again", replica.partition);
       fault = null;
-    } else {
+    } else if (isPossible()) {
       watch();
     }
   }
@@ -211,8 +211,8 @@ public final class Recovery {
 
   /** Sends this leader's snapshot to a replica that needs it, or takes one that is new enough. */
   private byte[] give(ReplicaId to, long needed) {
-    RaftMemberContext member = replica.getCluster().getMemberState(StaticMembership.idOf(to));
-    if (!replica.isSettled()) {
+    RaftMemberContext member = replica.getCluster().getMemberState(EngineMembers.idOf(to));
+    if (!replica.isSettled() || member == null) {
       return new byte[0];
     }
     long snapshot = replica.snapshotIndex();

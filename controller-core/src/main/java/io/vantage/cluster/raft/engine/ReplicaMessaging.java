@@ -33,14 +33,24 @@ public final class ReplicaMessaging
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();
   private final ClusterSettings settings;
+  public final Peers peers;
   private volatile Transport.Endpoint endpoint;
 
   public ReplicaMessaging(ClusterSettings settings) {
     this.settings = settings;
+    peers = new Peers(settings);
+    peers.onChange(this::updateAddresses);
   }
 
   public void open(Transport transport) {
-    endpoint = transport.open(settings.local(), settings.members(), this);
+    endpoint = transport.open(settings.local(), peers.addresses(), this);
+    updateAddresses();
+  }
+
+  private synchronized void updateAddresses() {
+    if (endpoint != null) {
+      endpoint.update(peers.addresses());
+    }
   }
 
   public void close() {
@@ -52,6 +62,10 @@ public final class ReplicaMessaging
 
   @Override
   public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
+    // Strangers may learn who the members are: that is how one finds out that it was removed.
+    if (!peers.admits(from) && !subject.startsWith(Voters.SUBJECT + "/")) {
+      return CompletableFuture.failedFuture(new IllegalStateException(from + " is not a member"));
+    }
     Handler handler = handlers.get(subject);
     if (handler == null) {
       return CompletableFuture.failedFuture(new IllegalStateException("no handler for " + subject));
@@ -110,7 +124,7 @@ public final class ReplicaMessaging
       MemberId to,
       Duration timeout) {
     return requestInternal(
-            StaticMembership.replicaOf(to),
+            EngineMembers.replicaOf(to),
             ENGINE + subject,
             encoder.apply(message),
             timeout != null ? timeout : deadlineOf(subject))

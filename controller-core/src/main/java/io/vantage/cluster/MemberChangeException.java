@@ -1,0 +1,10 @@
+package io.vantage.cluster;
+
+/** A change of members was refused; nothing has changed. */
+public final class MemberChangeException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public MemberChangeException(String reason) {
+    super(reason);
+  }
+}

@@ -1,0 +1,61 @@
+package io.vantage.cluster.raft.engine;
+
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Roster;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One version of a partition's voters. It is not part of the log, so it is neither truncated nor
+ * compacted; of two versions, that of the later term wins (ADR 39).
+ *
+ * @param cluster tells this log from those of other clusters; 0 while it is unknown
+ * @param term of the leader that wrote it
+ * @param version 0 if it comes from the settings, 1 from the first leader, then counting
+ * @param agreed whether a majority of the voters has it, so that every later leader does
+ * @param roster counts only in the system partition
+ */
+record Membership(
+    long cluster, long term, long version, boolean agreed, List<ReplicaId> voters, Roster roster) {
+  Membership {
+    voters = List.copyOf(voters);
+  }
+
+  static Membership configured(List<ReplicaId> voters, Roster roster) {
+    return new Membership(0, 0, 0, true, voters, roster);
+  }
+
+  /** Returns whether a change of members has ever been begun. */
+  boolean hasChanged() {
+    return version > 1;
+  }
+
+  boolean isNewerThan(Membership other) {
+    return term != other.term ? term > other.term : version > other.version;
+  }
+
+  boolean isOfAnotherCluster(Membership other) {
+    return cluster != 0 && other.cluster != 0 && cluster != other.cluster;
+  }
+
+  boolean hasVoters(List<ReplicaId> these) {
+    return Set.copyOf(voters).equals(Set.copyOf(these));
+  }
+
+  Membership inCluster(long id) {
+    return new Membership(id, term, version, agreed, voters, roster);
+  }
+
+  /** Returns this version as that of a new leader, which supersedes what others left unfinished. */
+  Membership inTerm(long newTerm) {
+    return new Membership(cluster, newTerm, Math.max(version, 1), agreed, voters, roster);
+  }
+
+  Membership next(long newTerm, List<ReplicaId> newVoters, Roster newRoster) {
+    return new Membership(cluster, newTerm, version + 1, false, newVoters, newRoster);
+  }
+
+  Membership asAgreed() {
+    return new Membership(cluster, term, version + 1, true, voters, roster);
+  }
+}
