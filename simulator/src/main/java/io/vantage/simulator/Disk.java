@@ -133,7 +133,7 @@ public final class Disk {
    */
   void flush(Object handle) throws IOException {
     Region region = handles.get(handle);
-    if (region == null) {
+    if (region == null || Files.isDirectory(region.file)) {
       return;
     }
     Path file = region.file;

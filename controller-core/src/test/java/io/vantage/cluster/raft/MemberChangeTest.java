@@ -1,6 +1,5 @@
 package io.vantage.cluster.raft;
 
-import io.vantage.cluster.raft.engine.Voters;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 import static io.vantage.cluster.raft.LocalCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,17 +11,16 @@ import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.Voters;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -169,7 +167,9 @@ class MemberChangeTest {
     assertThat(cluster.at(1).ids()).containsExactly(id(1), id(4), id(5));
   }
 
-  /** A second step could otherwise lead to a majority that has no replica in common with the first. */
+  /**
+   * A second step could otherwise lead to a majority that has no replica in common with the first.
+   */
   @Test
   void shouldNotTakeASecondStepBeforeAnEntryAfterTheFirstIsCommitted() {
     start(3);

@@ -350,7 +350,10 @@ class WorkaroundTest {
       cluster.log(other, P1).propose(RecordingMachine.update("second")).join();
       cluster.agreed(P1);
       cluster.stop(late);
-      network.cut(late, other);
+      network.filter(
+          (from, to, subject, answer, payload) ->
+              subject.startsWith("members/")
+                  || !List.of(from, to).containsAll(List.of(late, other)));
       cluster.launch(late);
 
       // Not before the third one has told it of its past.
@@ -360,7 +363,7 @@ class WorkaroundTest {
           .until(() -> append(cluster, late, other, emptyFirstAppend(other, oldTerm, 1)) != null);
 
       append(cluster, late, other, emptyFirstAppend(other, term(cluster, other), 50));
-      network.heal();
+      network.filter((from, to, subject, answer, payload) -> true);
       cluster.agreed(P1);
       RaftReplica replica = cluster.at(late).engine(P1).replica;
       assertThat(replica.isCaughtUp()).isFalse();

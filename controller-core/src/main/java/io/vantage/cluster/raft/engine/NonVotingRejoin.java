@@ -151,7 +151,7 @@ public final class NonVotingRejoin {
       }
       voters
           .exchange(other)
-          .thenCompose(exchanged -> replica.ask(other, SUBJECT, new byte[0]))
+          .thenCombine(replica.ask(other, SUBJECT, new byte[0]), (exchanged, answer) -> answer)
           .thenAcceptAsync(
               answer -> heard(other, CODEC.decode(answer, Past.class)), replica.getThreadContext());
     }
