@@ -38,7 +38,9 @@ public interface Cluster extends AutoCloseable {
    * java.util.concurrent.TimeoutException} if the outcome is unknown.
    */
   default CompletableFuture<Void> changeMembers(MemberChange change) {
-    return CompletableFuture.failedFuture(new MemberChangeException("these members are fixed"));
+    return change.equals(MemberChange.NONE)
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(new MemberChangeException("these members are fixed"));
   }
 
   /** Returns the IDs of all members, in the same order. */

@@ -102,6 +102,7 @@ public final class Controller implements AutoCloseable {
         new ClusterSettings(
             settings.replica(),
             settings.members(),
+            settings.joins(),
             settings.partitions(),
             settings.dataDirectory(),
             settings.timing(),

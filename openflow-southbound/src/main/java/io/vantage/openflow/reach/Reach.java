@@ -195,6 +195,11 @@ public final class Reach {
 
   /** Reports everything to the others; must be called every {@link #INTERVAL}. */
   public void tell() {
+    for (ReplicaId id : List.copyOf(known.keySet())) {
+      if (!cluster.ids().contains(id)) { // it was removed
+        known.remove(id).keySet().forEach(news);
+      }
+    }
     byte[] message = CODEC.encode(new Report(own));
     for (ReplicaId id : cluster.others()) {
       cluster

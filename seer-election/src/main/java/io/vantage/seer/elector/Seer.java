@@ -86,6 +86,7 @@ public final class Seer implements AutoCloseable {
   private OptionalLong latestTerm = OptionalLong.empty();
   private double listeningSince;
   private String refusedStrategy = "";
+  private List<ReplicaId> members = List.of();
   private volatile String strategy = SeerSettings.OFF;
 
   /**
@@ -210,6 +211,9 @@ public final class Seer implements AutoCloseable {
   private void followConfiguration() {
     String wanted =
         view.configuration().getOrDefault(SeerSettings.STRATEGY_KEY, settings.strategy());
+    if (!members.equals(cluster.ids())) {
+      followMembers();
+    }
     if (wanted.equals(strategy) || wanted.equals(refusedStrategy)) {
       return;
     }
@@ -231,6 +235,16 @@ public final class Seer implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       refusedStrategy = wanted;
       LOG.warn("SEER: {}; {} goes on", e.getMessage(), strategy);
+    }
+  }
+
+  /** Begins anew with the same strategy: each is made for certain members. */
+  private void followMembers() {
+    members = cluster.ids();
+    inbox.setMembers(Set.copyOf(members));
+    placement.retain(members);
+    if (!isOff()) {
+      placement.use(strategies.apply(strategy));
     }
   }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -85,8 +86,6 @@ public final class Agent {
         new Measurements(
             traffic, id -> cluster.partition(id).leadership().isLedBy(cluster.local()));
     this.thread = Async.thread("seer-agent-" + cluster.local());
-    cluster.members().forEach(member -> peers.put(member.id(), new Peer()));
-    peers.remove(cluster.local());
   }
 
   /**
@@ -131,6 +130,10 @@ public final class Agent {
     }
     sentNanos = now;
     measurements.load(now / 1e6, load.sample());
+    List<ReplicaId> others = cluster.others();
+    others.forEach(id -> peers.computeIfAbsent(id, added -> new Peer()));
+    peers.keySet().retainAll(others);
+    measurements.retain(others);
     noteWaiting(now);
     noteElector();
     byte[] telemetry = codec.encode(measurements.take(now / 1e6));

@@ -8,6 +8,7 @@ import io.vantage.seer.placement.Observation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -71,6 +72,11 @@ final class Measurements {
   void forget(DatapathId device) {
     switchRtts.remove(device);
     requests.packetIns.forget(device);
+  }
+
+  /** Forgets the round trips to all other replicas. */
+  void retain(List<ReplicaId> peers) {
+    replicaRtts.keySet().retainAll(peers);
   }
 
   /** Records a sample of the load of this replica. */

@@ -29,7 +29,7 @@ public final class TelemetryInbox {
   /** Unread messages per replica: ten seconds of them, at the usual rate. */
   private static final int MOST = 100;
 
-  private final Set<ReplicaId> members;
+  private Set<ReplicaId> members;
   private final Set<PartitionId> partitions;
   private final Map<ReplicaId, Map<DatapathId, Posted>> switches = new HashMap<>();
   private final ListMultimap<ReplicaId, TelemetryMessage> bySender = LinkedListMultimap.create();
@@ -38,6 +38,12 @@ public final class TelemetryInbox {
   public TelemetryInbox(Set<ReplicaId> members, Set<PartitionId> partitions) {
     this.members = members;
     this.partitions = partitions;
+  }
+
+  /** Sets the members; on the thread that reads. */
+  public void setMembers(Set<ReplicaId> now) {
+    members = now;
+    switches.keySet().retainAll(now);
   }
 
   private record Posted(SwitchReading reading, double atMillis) {}

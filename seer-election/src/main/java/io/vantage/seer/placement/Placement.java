@@ -50,6 +50,11 @@ public final class Placement {
     records.clear();
   }
 
+  /** Forgets the observations of all other replicas. */
+  public void retain(List<ReplicaId> members) {
+    newest.keySet().retainAll(members);
+  }
+
   /** Forgets all but the track record, before a time in which nothing is decided. */
   public void beginAgain() {
     TrackRecord record = savings.record(0);

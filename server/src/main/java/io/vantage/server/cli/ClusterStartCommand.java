@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
           + " that they had."
     })
 final class ClusterStartCommand extends LocalCommand {
-  private static final int POLL_MILLIS = 150;
+  static final int POLL_MILLIS = 150;
 
   @Mixin private DirectoryOption directory;
 
@@ -126,13 +126,14 @@ final class ClusterStartCommand extends LocalCommand {
   }
 
   /**
-   * Returns whether replicas have ended without being stopped and no option asks for a new start.
+   * Returns whether replicas have ended without being stopped, or members have changed, and no
+   * option asks for a new start.
    */
-  private boolean hasCrashed(LocalCluster cluster) {
+  private boolean hasCrashed(LocalCluster cluster) throws IOException {
     return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "over-wan")
             .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption)
         && !cluster.stopped().isEmpty()
-        && (cluster.isCurrent() || !cluster.running().isEmpty());
+        && (cluster.isCurrent() || cluster.hasChanged() || !cluster.running().isEmpty());
   }
 
   private List<LocalReplica> setUp(LocalCluster cluster, LocalClusterPlan plan) throws IOException {
@@ -152,9 +153,10 @@ final class ClusterStartCommand extends LocalCommand {
     Optional<String> shape = cluster.shape();
     if (shape.isPresent() && !plan.shape().equals(shape.get())) {
       throw CliException.failed(
-          "%s holds data of a cluster with %s; start it with the same numbers, or delete its data"
-              + " with --clean",
-          cluster.directory(), shape.get());
+          "%s holds data of a cluster with %s; start it %s, or delete its data with --clean",
+          cluster.directory(),
+          shape.get(),
+          cluster.hasChanged() ? "without options" : "with the same numbers");
     } else if (shape.isPresent()) {
       out()
           .printf(

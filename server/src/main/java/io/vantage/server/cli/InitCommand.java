@@ -112,6 +112,10 @@ final class InitCommand extends LocalCommand {
     for (String word : words) {
       try {
         Replica member = member(word);
+        checkArgument(
+            !isOfOneMachine(member.host()),
+            "other machines cannot reach this address; 'vantage cluster start' runs all replicas on one"
+                + " machine");
         checkArgument(seen.add(member.id().name()), "two replicas are named %s", member.id());
         checkArgument(
             seen.add(member.host() + " " + member.port()), "another replica has this address");
@@ -123,7 +127,10 @@ final class InitCommand extends LocalCommand {
     return members;
   }
 
-  private static Replica member(String word) {
+  /**
+   * Reads NAME=HOST[:PORT]; throws {@link IllegalArgumentException} with the rule that it breaks.
+   */
+  static Replica member(String word) {
     int equals = word.indexOf('=');
     checkArgument(equals >= 0, "must be NAME=HOST, for example r1=192.0.2.1");
     Matcher place = PLACE.matcher(word.substring(equals + 1));
@@ -132,10 +139,6 @@ final class InitCommand extends LocalCommand {
         InetAddresses.isInetAddress(host) || InternetDomainName.isValid(host),
         "HOST must be an IP address or a host name, for example 192.0.2.1, [2001:db8::1] or"
             + " c1.example.org");
-    checkArgument(
-        !isOfOneMachine(host),
-        "other machines cannot reach this address; 'vantage cluster start' runs all replicas on one"
-            + " machine");
     int port = place.group(2) == null ? LocalReplica.RAFT_PORT : Integer.parseInt(place.group(2));
     return new Replica(new ReplicaId(word.substring(0, equals)), host, port);
   }

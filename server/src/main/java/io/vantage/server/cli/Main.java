@@ -55,6 +55,7 @@ public final class Main implements Runnable {
           .put("node", RunCommand.class)
           .put("cluster", ClusterCommand.class)
           .putAll(Maps.toMap(Lists.names(), name -> Lists.class))
+          .put("member", MemberCommand.class)
           .put("replica", ReplicaCommand.class)
           .put("upgrade", UpgradeCommand.class)
           .put("leader", LeaderCommand.class)

@@ -77,7 +77,12 @@ public record RunningReplica(String id, String url, long process, Path data, Jso
       boolean sameSwitches =
           newcomer.openflow().port() == LocalReplica.OPENFLOW_PORT
               && (bind.equals("0.0.0.0") || members.findValuesAsText("host").contains(bind));
-      if (sameSwitches && !Set.copyOf(members.findValuesAsText("id")).equals(own)) {
+      boolean sameCluster =
+          newcomer.joins()
+              || LocalCluster.containing(newcomer.dataDirectory())
+                  .filter(replica::isOf)
+                  .isPresent();
+      if (sameSwitches && !sameCluster && !Set.copyOf(members.findValuesAsText("id")).equals(own)) {
         throw conflictError(List.of(replica));
       }
     }

@@ -15,7 +15,8 @@ import org.slf4j.event.Level;
 /**
  * The settings of a node; {@code reference.conf} explains each key.
  *
- * @param members all replicas, including this one
+ * @param members the founders, or where to find the members; including this replica
+ * @param joins whether this replica waits until a cluster adds it
  * @param partitions number of data partitions
  * @param timing timeouts of the consensus protocol
  * @param transferTimeout after which a leadership transfer is aborted
@@ -26,6 +27,7 @@ import org.slf4j.event.Level;
 public record NodeSettings(
     ReplicaId replica,
     List<Replica> members,
+    boolean joins,
     Path dataDirectory,
     int partitions,
     Timing timing,

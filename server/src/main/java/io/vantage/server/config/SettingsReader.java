@@ -96,6 +96,16 @@ public final class SettingsReader {
         .render(ConfigRenderOptions.concise().setFormatted(true).setJson(false));
   }
 
+  /** Returns the values in a file as {@link #text} takes them. */
+  public static Map<String, Object> values(Path file) {
+    Map<String, Object> values = new TreeMap<>();
+    ConfigFactory.parseFile(file.toFile())
+        .getConfig(ROOT)
+        .entrySet()
+        .forEach(each -> values.put(each.getKey(), each.getValue().unwrapped()));
+    return values;
+  }
+
   private NodeSettings read(Supplier<Config> values, String source) {
     try {
       Config own = values.get();
@@ -132,6 +142,11 @@ public final class SettingsReader {
     if (membersAreValid && !names.contains(replica)) {
       values.reject("replica", "must be one of the members: " + String.join(", ", names));
     }
+    boolean joins = values.choice("join", new TreeMap<>(Map.of("true", true, "false", false)));
+    values.require(
+        !joins || !values.text("partitions").equals("auto"),
+        "partitions",
+        "must be the cluster's number, not auto, with join = true");
     int partitions =
         values.text("partitions").equals("auto")
             ? Math.max(1, members.size())
@@ -140,6 +155,7 @@ public final class SettingsReader {
     return new NodeSettings(
         new ReplicaId(problems.isEmpty() ? replica : "none"),
         members,
+        joins,
         base.resolve(values.name("data-directory")).normalize(),
         partitions,
         timing(values.section("cluster")),

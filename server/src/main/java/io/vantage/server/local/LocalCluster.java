@@ -2,6 +2,7 @@ package io.vantage.server.local;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.vantage.server.config.SettingsReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -26,6 +29,8 @@ public record LocalCluster(Path directory) {
 
   /** The apps that replicas run unless told otherwise. */
   public static final List<String> DEFAULT_APPS = List.of("forwarding", "intents");
+
+  private static final String CHANGED = "changed members";
 
   public LocalCluster {
     directory = directory.toAbsolutePath().normalize();
@@ -116,7 +121,7 @@ public record LocalCluster(Path directory) {
 
   /** Returns whether the replicas are connected through {@link RelayAddresses}. */
   public boolean isOverWan() throws IOException {
-    return Files.readString(replica(1).configFile()).contains(RelayAddresses.CONTROL_URL);
+    return Files.readString(replicas().get(0).configFile()).contains(RelayAddresses.CONTROL_URL);
   }
 
   /** Records the process that the replicas were started for, which stops them when it ends. */
@@ -158,6 +163,54 @@ public record LocalCluster(Path directory) {
     return replicas;
   }
 
+  /** Sets up a replica like the others, which waits until the cluster adds it. */
+  public LocalReplica setUpJoining(int number) throws IOException {
+    LocalReplica added = replica(number);
+    Map<String, Object> values = SettingsReader.values(replicas().get(0).configFile());
+    values.putAll(
+        Map.of(
+            "replica",
+            added.id(),
+            "join",
+            true,
+            "openflow.bind",
+            added.host(),
+            "http.bind",
+            added.host()));
+    Files.createDirectories(added.directory());
+    Files.writeString(added.configFile(), SettingsReader.text(values));
+    listMembers();
+    return added;
+  }
+
+  /** Stops a replica that is no member, and deletes its files. */
+  public void discard(LocalReplica replica) throws IOException {
+    replica.stop(Duration.ofSeconds(10));
+    delete(replica);
+    listMembers();
+  }
+
+  /** Makes every configuration file list the replicas that are set up. */
+  private void listMembers() throws IOException {
+    Files.writeString(planFile(), CHANGED);
+    List<?> members =
+        replicas().stream()
+            .map(
+                each ->
+                    Map.of("id", each.id(), "host", each.host(), "port", LocalReplica.RAFT_PORT))
+            .toList();
+    for (LocalReplica replica : replicas()) {
+      Map<String, Object> values = SettingsReader.values(replica.configFile());
+      values.put("members", members);
+      Files.writeString(replica.configFile(), SettingsReader.text(values));
+    }
+  }
+
+  /** Returns whether no plan describes this cluster any more: it starts as it is configured. */
+  public boolean hasChanged() throws IOException {
+    return shape().equals(Optional.of(CHANGED));
+  }
+
   /** Returns the {@link LocalClusterPlan#shape} of the existing data; empty if there is none. */
   public Optional<String> shape() throws IOException {
     return Files.isRegularFile(planFile())
@@ -172,13 +225,17 @@ public record LocalCluster(Path directory) {
   /** Deletes everything that the replicas have written below the directory, and nothing else. */
   public void clean() throws IOException {
     for (LocalReplica replica : replicas()) {
-      if (Files.exists(replica.data())) { // first: without its configuration, it would be forgotten
-        MoreFiles.deleteRecursively(replica.data(), RecursiveDeleteOption.ALLOW_INSECURE);
-      }
-      MoreFiles.deleteRecursively(replica.directory(), RecursiveDeleteOption.ALLOW_INSECURE);
+      delete(replica);
     }
     Files.deleteIfExists(planFile());
     ownerFile().delete();
+  }
+
+  private static void delete(LocalReplica replica) throws IOException {
+    if (Files.exists(replica.data())) { // first: without its configuration, it would be forgotten
+      MoreFiles.deleteRecursively(replica.data(), RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+    MoreFiles.deleteRecursively(replica.directory(), RecursiveDeleteOption.ALLOW_INSECURE);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.LevelTooLowException;
+import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -139,6 +140,9 @@ public record ApiContext(
    * them only while a partition has no leader, and blocks for a few seconds at most.
    */
   Optional<String> outage() {
+    if (cluster.exclusion().isPresent()) {
+      return cluster.exclusion();
+    }
     if (cluster.partitions().values().stream()
         .allMatch(log -> log.leadership().leader().isPresent())) {
       return Optional.empty();
@@ -225,7 +229,9 @@ public record ApiContext(
       return Problem.notFound(message);
     } else if (cause instanceof StaleVersionException) {
       return Problem.preconditionFailed(message);
-    } else if (cause instanceof CommandRejectedException || cause instanceof LevelTooLowException) {
+    } else if (cause instanceof CommandRejectedException
+        || cause instanceof MemberChangeException
+        || cause instanceof LevelTooLowException) {
       return Problem.conflict(message);
     } else if (cause instanceof OverloadedException
         || cause instanceof TooFewReplicasException

@@ -9,6 +9,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Roster;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.TransferOutcome.AlreadyThere;
 import io.vantage.cluster.TransferOutcome.Moved;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Replicas with their health as each one reports it, and partitions with their leaders and
@@ -175,8 +177,15 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
 
   private HealthAnswer health() {
     Health health = backend.health().get();
-    List<String> warnings = backend.access().warning().stream().toList();
+    List<String> warnings =
+        Stream.of(backend.access().warning(), changeOfMembers()).flatMap(Optional::stream).toList();
     return new HealthAnswer(health.ready(), backend.cluster().local(), health.reasons(), warnings);
+  }
+
+  private Optional<String> changeOfMembers() {
+    return Optional.of(backend.cluster().roster())
+        .filter(Roster::isChanging)
+        .map(roster -> "members are changing: " + roster.change());
   }
 
   @Route("GET cluster")

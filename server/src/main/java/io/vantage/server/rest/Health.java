@@ -4,6 +4,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The health of this replica.
@@ -17,6 +18,10 @@ public record Health(List<String> reasons) {
    * another.
    */
   public static Health of(Cluster cluster, boolean listens) {
+    Optional<String> exclusion = cluster.exclusion();
+    if (exclusion.isPresent()) {
+      return new Health(List.of(exclusion.get()));
+    }
     List<String> reasons = new ArrayList<>();
     for (PartitionLog log : cluster.partitions().values()) {
       if (log.leadership().leader().isEmpty()) {

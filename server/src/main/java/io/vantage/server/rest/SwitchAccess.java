@@ -62,7 +62,7 @@ record SwitchAccess(ApiContext backend) {
         .toList();
   }
 
-  private String remedy() {
+  String remedy() {
     return backend.cluster().members().stream()
         .map(member -> "tcp:" + member.host() + ":" + backend.settings().openflow().port())
         .collect(Collectors.joining(" ", "ovs-vsctl set-controller BRIDGE ", ""));

@@ -38,8 +38,8 @@ class OpenApiTest {
   private static final SchemaRegistry REGISTRY =
       SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
-  /** An operation that a single replica always refuses. */
-  private static final String REFUSED_ALONE = "drainReplica";
+  /** Operations that a single replica refuses. */
+  private static final Set<String> REFUSED_ALONE = Set.of("drainReplica", "changeMembers");
 
   /** Requests in order; later ones depend on the effects of earlier ones. */
   private static final List<Example> EXAMPLES =
@@ -61,6 +61,10 @@ class OpenApiTest {
       getPartition         | 200 | GET    /api/v1/partitions/p1
       getPartition         | 404 | GET    /api/v1/partitions/p9
       transferLeadership   | 200 | POST   /api/v1/partitions/p1/leader | {"replica":"r1"}
+      getMemberChange      | 200 | GET    /api/v1/members/change
+      changeMembers        | 409 | PUT    /api/v1/members/change | {"remove":"r1"}
+      changeMembers        | 400 | PUT    /api/v1/members/change | {}
+      cancelMemberChange   | 200 | DELETE /api/v1/members/change
       transferLeadership   | 404 | POST   /api/v1/partitions/p1/leader | {"replica":"r9"}
       listDevices          | 200 | GET    /api/v1/devices?limit=1
       listDevices          | 504 | GET    /api/v1/devices?minIndex=p1:999999&timeoutMs=20
@@ -310,7 +314,7 @@ class OpenApiTest {
 
     assertThat(
             EXAMPLES.stream()
-                .filter(example -> example.status == 200 || example.id.equals(REFUSED_ALONE))
+                .filter(example -> example.status == 200 || REFUSED_ALONE.contains(example.id))
                 .map(Example::id)
                 .collect(Collectors.toSet()))
         .isEqualTo(described);

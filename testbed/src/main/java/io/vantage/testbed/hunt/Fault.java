@@ -56,6 +56,12 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     ROLL_BACK,
     /** The directory of a running replica is deleted. */
     VANISH,
+    /** A new replica joins; like the next two, this is often interrupted. */
+    ADD_MEMBER,
+    /** A replica is removed. */
+    REMOVE_MEMBER,
+    /** A new replica joins in place of another one. */
+    REPLACE_MEMBER,
     /** A switch loses its rules and reconnects. */
     RESTART_SWITCH,
     /** A cable between two switches is unplugged, and plugged in again. */

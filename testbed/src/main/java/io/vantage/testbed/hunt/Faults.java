@@ -29,12 +29,14 @@ final class Faults {
   private final SimulatedCluster cluster;
   private final Simulation simulation;
   private final Story story;
+  private final MemberChanges members;
   private final int partitions;
 
   /** What ends each fault; does nothing if that has ended. */
   private final List<Runnable> ends = new ArrayList<>();
 
-  Faults(World world, Story story, int partitions) {
+  Faults(World world, Story story, MemberChanges members, int partitions) {
+    this.members = members;
     this.world = world;
     this.cluster = world.cluster;
     this.simulation = world.simulation;
@@ -126,6 +128,8 @@ final class Faults {
           world.deleteDirectory(one);
         }
       }
+      case ADD_MEMBER, REMOVE_MEMBER, REPLACE_MEMBER ->
+          members.begin(fault, one, (id, cause) -> kill(id, cause, Kind.LOSE_POWER));
       case RESTART_SWITCH -> {
         story.tell(fault.kind(), device.id().toString());
         device.restart();

@@ -78,7 +78,9 @@ final class Hunt {
   private final World world;
   private final ApiClients callers;
   private final Story story;
+  private final MemberChanges members;
   private final Faults faults;
+  private long loadEnd;
 
   private Hunt(Plan plan, Simulation simulation, Path directory) {
     this.plan = plan;
@@ -86,8 +88,9 @@ final class Hunt {
     this.witness = new InvariantChecker(simulation, plan.longestFreeze());
     this.story = new Story(simulation);
     this.world = new World(simulation, plan, directory, witness, story);
-    this.faults = new Faults(world, story, plan.partitions());
     this.callers = new ApiClients(world, witness);
+    this.members = new MemberChanges(world, story, witness, id -> callers.callAt(id, loadEnd));
+    this.faults = new Faults(world, story, members, plan.partitions());
   }
 
   /**
@@ -115,15 +118,15 @@ final class Hunt {
     world.cluster.ids().forEach(world::launch);
     if (isServedWithin(START)) {
       long begin = simulation.now();
-      long end = begin + Plan.LOAD_MILLIS * 1_000_000;
+      loadEnd = begin + Plan.LOAD_MILLIS * 1_000_000;
       world.disturb(plan.noisy());
-      world.cluster.ids().forEach(id -> callers.callAt(id, end));
-      speak(0, end);
+      world.cluster.ids().forEach(id -> callers.callAt(id, loadEnd));
+      speak(0, loadEnd);
       for (Fault fault : plan.faults()) {
         simulation.sleep(Duration.ofNanos(begin + fault.atMillis() * 1_000_000 - simulation.now()));
         faults.happen(fault);
       }
-      simulation.sleep(Duration.ofNanos(end - simulation.now()));
+      simulation.sleep(Duration.ofNanos(loadEnd - simulation.now()));
       recover();
     }
     return new Outcome(
@@ -158,6 +161,7 @@ final class Hunt {
     world.disturb(false);
     faults.endAll();
     world.cluster.ids().forEach(world::launch);
+    members.finish();
     if (isServedWithin(story.has(Fault.Kind.BLACKOUT) ? RESTART : RECOVERY)) {
       serve();
     }

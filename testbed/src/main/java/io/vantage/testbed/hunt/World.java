@@ -2,6 +2,7 @@ package io.vantage.testbed.hunt;
 
 import com.google.common.base.Throwables;
 import io.vantage.cluster.ClusterSettings.Limits;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.Link;
@@ -43,6 +44,7 @@ final class World {
   final Hosts hosts;
   private final InvariantChecker witness;
   private final Story story;
+  private boolean noisy;
 
   /** Replicas that run although their directories are gone. */
   final Set<ReplicaId> homeless = new HashSet<>();
@@ -102,15 +104,20 @@ final class World {
     List<ReplicaId> ids = cluster.ids();
     for (int i = 0; i < ids.size(); i++) {
       for (ReplicaId other : ids.subList(i + 1, ids.size())) {
-        Duration delay = Duration.ofMillis(random.nextInt(1, 41));
-        cluster.network().delay(ids.get(i), other, delay);
-        cluster.network().delay(other, ids.get(i), delay);
+        distance(ids.get(i), other, random);
       }
     }
   }
 
+  private void distance(ReplicaId one, ReplicaId other, SplittableRandom random) {
+    Duration delay = Duration.ofMillis(random.nextInt(1, 41));
+    cluster.network().delay(one, other, delay);
+    cluster.network().delay(other, one, delay);
+  }
+
   /** Makes links lose, duplicate and delay messages, or stops that. */
   void disturb(boolean on) {
+    noisy = on;
     SplittableRandom random = simulation.random("jitter");
     InMemoryNetwork network = cluster.network();
     for (ReplicaId from : cluster.ids()) {
@@ -132,9 +139,28 @@ final class World {
 
   /** Starts a process, unless it is running. */
   void launch(ReplicaId id) {
-    if (!cluster.isRunning(id)) {
+    if (!cluster.isRunning(id) && cluster.ids().contains(id)) {
       cluster.launch(id, this::begun, error -> ended(id, error));
     }
+  }
+
+  /** Starts a new replica, which waits to be added. */
+  Replica add() {
+    Replica added = cluster.add();
+    SplittableRandom random = simulation.random("distances of " + added.id());
+    cluster.ids().forEach(other -> distance(added.id(), other, random));
+    disturb(noisy);
+    launch(added.id());
+    return added;
+  }
+
+  /** Ends a replica for good. */
+  void dismiss(ReplicaId id) {
+    if (cluster.isRunning(id)) {
+      story.tell(id + " is no member, and is switched off");
+      kill(id, true);
+    }
+    cluster.forget(id);
   }
 
   /** Restarts a process whose disk was at fault, as a service manager would. */

@@ -43,6 +43,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private static final Duration STOP = Duration.ofSeconds(10);
 
   private final List<String> jvmOptions;
+  private final LocalCluster cluster;
   private final List<LocalReplica> replicas;
   private final RestClient rest;
 
@@ -58,7 +59,7 @@ public final class ClusterProcesses implements AutoCloseable {
    */
   public ClusterProcesses(Path directory, LocalClusterPlan plan, List<String> jvmOptions) {
     this.jvmOptions = List.copyOf(jvmOptions);
-    LocalCluster cluster = new LocalCluster(directory);
+    cluster = new LocalCluster(directory);
     await("the addresses of the replicas to be free", FREE, () -> isFree(cluster, plan.replicas()));
     try {
       replicas = cluster.setUp(plan);
@@ -108,6 +109,15 @@ public final class ClusterProcesses implements AutoCloseable {
   public void restart(int replica) {
     start(replicas.get(replica));
     awaitReady(replica);
+  }
+
+  /** Starts a replica that waits to be added; it is not among {@link #replicas}. */
+  public LocalReplica startJoining(int number) throws IOException {
+    LocalReplica replica = cluster.setUpJoining(number);
+    start(replica);
+    RestClient api = new RestClient(List.of(replica.url()), ANSWER);
+    await(replica.id() + " to answer", READY, () -> api.get(0, "/api/v1/cluster") != null);
+    return replica;
   }
 
   private void start(LocalReplica replica) {
@@ -258,6 +268,6 @@ public final class ClusterProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    replicas.forEach(replica -> replica.stop(STOP));
+    cluster.replicas().forEach(replica -> replica.stop(STOP));
   }
 }

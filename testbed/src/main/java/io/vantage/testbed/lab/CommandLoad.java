@@ -26,6 +26,9 @@ public final class CommandLoad implements AutoCloseable {
   private static final int PRIORITY = 77;
   private static final long FIRST_ADDRESS = 0x020d_0000_0000L;
 
+  /** Shared, so that loads at the same time add different rules. */
+  private static final AtomicInteger SEQUENCE = new AtomicInteger();
+
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
   private static final Duration LAST_REQUEST = Duration.ofSeconds(10);
 
@@ -34,7 +37,6 @@ public final class CommandLoad implements AutoCloseable {
 
   private final List<String> devices;
   private final List<Thread> clients = new ArrayList<>();
-  private final AtomicInteger sequence = new AtomicInteger();
   private final AtomicInteger retries = new AtomicInteger();
   private final List<LongestGap> gaps = new ArrayList<>();
   private final ConcurrentLinkedQueue<Acknowledged> acknowledged = new ConcurrentLinkedQueue<>();
@@ -66,7 +68,7 @@ public final class CommandLoad implements AutoCloseable {
   private void run(int client, Duration pause, LongestGap gap) {
     int replica = client % rest.replicas();
     while (running) {
-      int number = sequence.incrementAndGet();
+      int number = SEQUENCE.incrementAndGet();
       String address = new MacAddress(FIRST_ADDRESS + number).toString();
       Acknowledged rule = new Acknowledged(devices.get(number % devices.size()), address);
       Map<String, Object> match = Map.of("eth_dst", rule.ethDst());
@@ -122,23 +124,28 @@ public final class CommandLoad implements AutoCloseable {
    * @throws IOException if a replica does not answer
    */
   public Set<Acknowledged> lost(Duration catchUp) throws IOException {
+    return lostAt(rest, catchUp);
+  }
+
+  /** Does the same for other replicas than those that got the requests. */
+  public Set<Acknowledged> lostAt(RestClient api, Duration catchUp) throws IOException {
     Set<Acknowledged> lost = new HashSet<>();
-    for (int i = 0; i < rest.replicas(); i++) {
+    for (int i = 0; i < api.replicas(); i++) {
       int replica = i;
       try {
-        ClusterProcesses.await("every update", catchUp, () -> missingAt(replica).isEmpty());
+        ClusterProcesses.await("every update", catchUp, () -> missingAt(api, replica).isEmpty());
       } catch (IllegalStateException e) {
-        lost.addAll(missingAt(replica));
+        lost.addAll(missingAt(api, replica));
       }
     }
     return lost;
   }
 
-  private Set<Acknowledged> missingAt(int replica) throws IOException {
+  private Set<Acknowledged> missingAt(RestClient api, int replica) throws IOException {
     Set<Acknowledged> missing = new HashSet<>(acknowledged);
     for (String device : devices) {
       String path = "/api/v1/devices/" + device + "/flows";
-      for (JsonNode flow : rest.get(replica, path).path("flows")) {
+      for (JsonNode flow : api.get(replica, path).path("flows")) {
         missing.remove(new Acknowledged(device, flow.at("/match/eth_dst").asText()));
       }
     }

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
       BenchPacketInCommand.class,
       BenchFailoverCommand.class,
       BenchRestartCommand.class,
+      BenchMembersCommand.class,
       BenchTasksCommand.class,
       BenchPlacementCommand.class
     })

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.server.cli.CliException;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Replicas on separate machines, and the network between them. For simulated code only. */
@@ -62,7 +64,9 @@ public final class SimulatedCluster {
 
   private final Shape shape;
   private final InMemoryNetwork network;
-  private final List<ReplicaId> ids;
+  private final Simulation simulation;
+  private final Path directory;
+  private List<ReplicaId> ids;
   private final Map<ReplicaId, SimulatedReplica> running = new TreeMap<>(BY_NAME);
   private final Map<ReplicaId, NodeSettings> settings = new TreeMap<>(BY_NAME);
   private final Map<ReplicaId, Machine> machines = new TreeMap<>(BY_NAME);
@@ -75,6 +79,8 @@ public final class SimulatedCluster {
    */
   public SimulatedCluster(Simulation simulation, Shape shape, Path directory) {
     this.shape = shape;
+    this.simulation = simulation;
+    this.directory = directory;
     this.network = new InMemoryNetwork(simulation.random("network").nextLong());
     this.ids =
         IntStream.rangeClosed(1, shape.replicas()).mapToObj(n -> new ReplicaId("r" + n)).toList();
@@ -102,6 +108,23 @@ public final class SimulatedCluster {
     values.put("data-directory", name);
     values.put("assignment.policy", "hash");
     return SettingsReader.read(values, directory);
+  }
+
+  /** Creates the machine of a replica that will wait to be added; nothing runs on it yet. */
+  public Replica add() {
+    int number = settings.size() + 1;
+    ReplicaId id = new ReplicaId("r" + number);
+    Map<String, Object> values = new HashMap<>(shape.settings());
+    values.put("join", true);
+    settings.put(id, settings(id.name(), number, values, directory));
+    machines.put(id, new Machine(simulation, id.name(), shape.cores(), shape.taskNanos()));
+    ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
+    return settings.get(id).members().get(number - 1);
+  }
+
+  /** Takes a replica that does not run off the {@link #ids}. */
+  public void forget(ReplicaId id) {
+    ids = ids.stream().filter(other -> !other.equals(id)).toList();
   }
 
   public List<ReplicaId> ids() {
