@@ -171,6 +171,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} ports" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replicas" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} topology" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_vantage; return $?; fi
@@ -201,6 +202,10 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster kill" ];    then _picocli_vantage_cluster; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster restart" ];    then _picocli_vantage_cluster; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster verify" ];    then _picocli_vantage_cluster; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member add" ];    then _picocli_vantage_member; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member cancel" ];    then _picocli_vantage_member; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member remove" ];    then _picocli_vantage_member; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member replace" ];    then _picocli_vantage_member; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica drain" ];    then _picocli_vantage_replica; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica undrain" ];    then _picocli_vantage_replica; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade finish" ];    then _picocli_vantage_upgrade; return $?; fi
@@ -229,6 +234,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench packet-in" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench failover" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench restart" ];    then _picocli_vantage_bench; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench members" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench tasks" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench placement" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench relay" ];    then _picocli_vantage_bench; return $?; fi
@@ -258,143 +264,155 @@ function _complete_vantage() {
   local cmds14=(ports)
   local cmds15=(replicas)
   local cmds16=(topology)
-  local cmds17=(replica)
-  local cmds18=(upgrade)
-  local cmds19=(leader)
-  local cmds20=(seer)
-  local cmds21=(device)
-  local cmds22=(flow)
-  local cmds23=(intent)
-  local cmds24=(app)
-  local cmds25=(policy)
-  local cmds26=(counters)
-  local cmds27=(trace)
-  local cmds28=(events)
-  local cmds29=(doctor)
-  local cmds30=(support)
-  local cmds31=(completion)
-  local cmds32=(demo)
-  local cmds33=(docs)
-  local cmds34=(bench)
-  local cmds35=(evaluate)
-  local cmds36=(experiment)
-  local cmds37=(hunt)
-  local cmds38=(places)
-  local cmds39=(wan)
-  local cmds40=(help)
-  local cmds41=(cluster start)
-  local cmds42=(cluster stop)
-  local cmds43=(cluster status)
-  local cmds44=(cluster kill)
-  local cmds45=(cluster restart)
-  local cmds46=(cluster verify)
-  local cmds47=(replica drain)
-  local cmds48=(replica undrain)
-  local cmds49=(upgrade finish)
-  local cmds50=(upgrade hold)
-  local cmds51=(upgrade status)
-  local cmds52=(leader transfer)
-  local cmds53=(seer explain)
-  local cmds54=(seer status)
-  local cmds55=(seer strategy)
-  local cmds56=(device forget)
-  local cmds57=(device move)
-  local cmds58=(flow add)
-  local cmds59=(flow remove)
-  local cmds60=(intent add)
-  local cmds61=(intent remove)
-  local cmds62=(intent show)
-  local cmds63=(app new)
-  local cmds64=(app dev)
-  local cmds65=(app install)
-  local cmds66=(app log)
-  local cmds67=(app remove)
-  local cmds68=(app settings)
-  local cmds69=(app start)
-  local cmds70=(app stop)
-  local cmds71=(policy test)
-  local cmds72=(bench packet-in)
-  local cmds73=(bench failover)
-  local cmds74=(bench restart)
-  local cmds75=(bench tasks)
-  local cmds76=(bench placement)
-  local cmds77=(bench relay)
-  local cmds78=(experiment run)
-  local cmds79=(wan run)
-  local cmds80=(wan bandwidth)
-  local cmds81=(wan cut)
-  local cmds82=(wan delay)
-  local cmds83=(wan heal)
-  local cmds84=(wan status)
+  local cmds17=(member)
+  local cmds18=(replica)
+  local cmds19=(upgrade)
+  local cmds20=(leader)
+  local cmds21=(seer)
+  local cmds22=(device)
+  local cmds23=(flow)
+  local cmds24=(intent)
+  local cmds25=(app)
+  local cmds26=(policy)
+  local cmds27=(counters)
+  local cmds28=(trace)
+  local cmds29=(events)
+  local cmds30=(doctor)
+  local cmds31=(support)
+  local cmds32=(completion)
+  local cmds33=(demo)
+  local cmds34=(docs)
+  local cmds35=(bench)
+  local cmds36=(evaluate)
+  local cmds37=(experiment)
+  local cmds38=(hunt)
+  local cmds39=(places)
+  local cmds40=(wan)
+  local cmds41=(help)
+  local cmds42=(cluster start)
+  local cmds43=(cluster stop)
+  local cmds44=(cluster status)
+  local cmds45=(cluster kill)
+  local cmds46=(cluster restart)
+  local cmds47=(cluster verify)
+  local cmds48=(member add)
+  local cmds49=(member cancel)
+  local cmds50=(member remove)
+  local cmds51=(member replace)
+  local cmds52=(replica drain)
+  local cmds53=(replica undrain)
+  local cmds54=(upgrade finish)
+  local cmds55=(upgrade hold)
+  local cmds56=(upgrade status)
+  local cmds57=(leader transfer)
+  local cmds58=(seer explain)
+  local cmds59=(seer status)
+  local cmds60=(seer strategy)
+  local cmds61=(device forget)
+  local cmds62=(device move)
+  local cmds63=(flow add)
+  local cmds64=(flow remove)
+  local cmds65=(intent add)
+  local cmds66=(intent remove)
+  local cmds67=(intent show)
+  local cmds68=(app new)
+  local cmds69=(app dev)
+  local cmds70=(app install)
+  local cmds71=(app log)
+  local cmds72=(app remove)
+  local cmds73=(app settings)
+  local cmds74=(app start)
+  local cmds75=(app stop)
+  local cmds76=(policy test)
+  local cmds77=(bench packet-in)
+  local cmds78=(bench failover)
+  local cmds79=(bench restart)
+  local cmds80=(bench members)
+  local cmds81=(bench tasks)
+  local cmds82=(bench placement)
+  local cmds83=(bench relay)
+  local cmds84=(experiment run)
+  local cmds85=(wan run)
+  local cmds86=(wan bandwidth)
+  local cmds87=(wan cut)
+  local cmds88=(wan delay)
+  local cmds89=(wan heal)
+  local cmds90=(wan status)
 
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_bench_restart; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_completion; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_support; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_doctor; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_events; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_trace; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_counters; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_policy; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_flow; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_device; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_seer; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_leader; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_upgrade; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_replica; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_bench_restart; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_member_replace; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_member_remove; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_member_cancel; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_member_add; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_support; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_doctor; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_events; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_trace; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_counters; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_policy; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_app; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_device; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_seer; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_upgrade; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_replica; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_member; return $?; fi
   if CompWordsContainsArray "${cmds16[@]}"; then _picocli_vantage_topology; return $?; fi
   if CompWordsContainsArray "${cmds15[@]}"; then _picocli_vantage_replicas; return $?; fi
   if CompWordsContainsArray "${cmds14[@]}"; then _picocli_vantage_ports; return $?; fi
@@ -422,7 +440,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -990,6 +1008,24 @@ function _picocli_vantage_topology() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `member` subcommand.
+function _picocli_vantage_member() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="add cancel remove replace"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `replica` subcommand.
 function _picocli_vantage_replica() {
   # Get completion data
@@ -1409,7 +1445,7 @@ function _picocli_vantage_bench() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="packet-in failover restart tasks placement relay"
+  local commands="packet-in failover restart members tasks placement relay"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1625,7 +1661,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 
@@ -1820,6 +1856,126 @@ function _picocli_vantage_cluster_verify() {
 
   case ${prev_word} in
     '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `add` subcommand.
+function _picocli_vantage_member_add() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--timeout'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `cancel` subcommand.
+function _picocli_vantage_member_cancel() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--timeout'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `remove` subcommand.
+function _picocli_vantage_member_remove() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--timeout'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `replace` subcommand.
+function _picocli_vantage_member_replace() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--timeout'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--timeout')
       return
       ;;
   esac
@@ -2777,6 +2933,24 @@ function _picocli_vantage_bench_restart() {
       return $?
       ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `members` subcommand.
+function _picocli_vantage_bench_members() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public final class Peers {
   private final ClusterSettings settings;
-  private final Map<PartitionId, Membership> memberships = new ConcurrentHashMap<>();
+  private final Map<PartitionId, VoterList> memberships = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /** Those whose data is of another cluster. */
@@ -35,11 +35,11 @@ public final class Peers {
     this.members = settings.members();
     memberships.put(
         PartitionId.SYSTEM,
-        Membership.configured(
+        VoterList.configured(
             settings.joins() ? List.of() : settings.ids(), Roster.of(settings.members())));
   }
 
-  Membership system() {
+  VoterList system() {
     return memberships.get(PartitionId.SYSTEM);
   }
 
@@ -78,7 +78,7 @@ public final class Peers {
 
   /** Returns why this replica takes no part in the cluster, if that is so. */
   public Optional<String> exclusion() {
-    Membership now = system();
+    VoterList now = system();
     ReplicaId local = settings.local();
     if (now.roster().removed().contains(local)) {
       return Optional.of(local + " was removed from the cluster; stop it and delete its data");
@@ -104,7 +104,7 @@ public final class Peers {
   }
 
   /** Called on the Raft thread of the partition. */
-  void update(PartitionId partition, Membership membership) {
+  void update(PartitionId partition, VoterList membership) {
     memberships.put(partition, membership);
     if (partition.isSystem()) {
       Roster configured = Roster.of(settings.members());

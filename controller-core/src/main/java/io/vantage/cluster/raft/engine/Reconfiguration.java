@@ -60,7 +60,7 @@ public final class Reconfiguration {
       return;
     }
     voters.nameCluster();
-    Membership now = voters.now();
+    VoterList now = voters.now();
     Roster roster = peers.roster();
     if (!now.agreed()) {
       voters.store(now.asAgreed());
@@ -88,7 +88,7 @@ public final class Reconfiguration {
   }
 
   /** Drops only those that the roster names: one that lacks a voter may just be out of date. */
-  private void approach(Membership now, Roster roster) {
+  private void approach(VoterList now, Roster roster) {
     List<ReplicaId> ids = now.voters();
     Optional<ReplicaId> missing =
         roster.staying().stream().filter(id -> !ids.contains(id)).findFirst();
@@ -155,7 +155,7 @@ public final class Reconfiguration {
    * @throws MemberChangeException if it is refused
    */
   public boolean begin(MemberChange change) {
-    Membership now = voters.now();
+    VoterList now = voters.now();
     Roster roster = now.roster();
     if (!isLastStepCommitted() || !now.agreed()) {
       return false;
@@ -181,7 +181,7 @@ public final class Reconfiguration {
     return false;
   }
 
-  private boolean cancel(Membership now) {
+  private boolean cancel(VoterList now) {
     Roster roster = now.roster();
     MemberChange change = roster.change();
     if (change.joining().filter(added -> now.voters().contains(added.id())).isPresent()) {

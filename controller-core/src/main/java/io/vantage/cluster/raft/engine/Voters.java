@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This replica's {@link Membership} of one partition. Replicas exchange theirs from time to time
- * and keep the newer one. A leader does so with each follower before it sends entries, in every
- * term and after every change: whoever holds an entry knows the voters of its time, or later ones.
- * That is all that Raft's proof needs of a configuration in the log (ADR 39).
+ * This replica's {@link VoterList} of one partition. Replicas exchange theirs from time to time and
+ * keep the newer one. A leader does so with each follower before it sends entries, in every term
+ * and after every change: whoever holds an entry knows the voters of its time, or later ones. That
+ * is all that Raft's proof needs of a configuration in the log (ADR 39).
  *
  * <p>All methods run on the Raft thread unless noted.
  */
@@ -32,27 +32,27 @@ public final class Voters {
   /**
    * @param ready whether the sender may vote and has caught up
    */
-  private record Greeting(Membership membership, boolean ready) {}
+  private record Greeting(VoterList membership, boolean ready) {}
 
   private static final RecordCodec CODEC = RecordCodec.forMessages(Greeting.class);
 
   private final RaftReplica replica;
   private final Peers peers;
   private final ReplicaId local;
-  private final MembershipFile file;
+  private final VoterFile file;
   private final EngineMembers engine;
 
   /** Those that this process has exchanged memberships with, and whether they were ready. */
   private final Map<ReplicaId, Boolean> met = new ConcurrentHashMap<>();
 
-  private volatile Membership now;
+  private volatile VoterList now;
   private boolean started;
 
   Voters(RaftReplica replica) {
     this.replica = replica;
     this.peers = replica.messaging.peers;
     this.local = replica.settings.local();
-    this.file = new MembershipFile(replica.shared.directory(replica.partition).resolve(SUBJECT));
+    this.file = new VoterFile(replica.shared.directory(replica.partition).resolve(SUBJECT));
     this.engine = new EngineMembers(replica);
     now = file.read().orElseGet(this::configured);
     peers.update(replica.partition, now);
@@ -65,17 +65,17 @@ public final class Voters {
         });
   }
 
-  private Membership configured() {
+  private VoterList configured() {
     Roster roster = replica.partition.isSystem() ? peers.roster() : Roster.of(List.of());
     Optional<List<ReplicaId>> founders = engine.founders();
     // The releases before 1.0 stored no addresses.
     checkState(
         !replica.partition.isSystem()
-            || founders.map(Membership.configured(roster.ids(), roster)::hasVoters).orElse(true),
+            || founders.map(VoterList.configured(roster.ids(), roster)::hasVoters).orElse(true),
         "it was last used by an older release: members must be %s for this start, not %s",
         founders.orElse(List.of()),
         roster.ids());
-    return Membership.configured(founders.orElse(peers.system().voters()), roster);
+    return VoterList.configured(founders.orElse(peers.system().voters()), roster);
   }
 
   private void explainDifference() {
@@ -110,7 +110,7 @@ public final class Voters {
       return;
     }
     if (now.version() == 0 && !replica.partition.isSystem() && peers.system().version() > 0) {
-      now = Membership.configured(peers.system().voters(), now.roster());
+      now = VoterList.configured(peers.system().voters(), now.roster());
       peers.update(replica.partition, now);
     }
     engine.update(now.voters(), peers.roster().ids(), false);
@@ -118,7 +118,7 @@ public final class Voters {
 
   // ---- queries, thread-safe
 
-  Membership now() {
+  VoterList now() {
     return now;
   }
 
@@ -180,7 +180,7 @@ public final class Voters {
   private boolean heard(ReplicaId other, byte[] bytes) {
     checkState(!replica.isClosed(), "%s is closed", local);
     Greeting greeting = CODEC.decode(bytes, Greeting.class);
-    Membership theirs = greeting.membership;
+    VoterList theirs = greeting.membership;
     boolean foreign = now.isOfAnotherCluster(theirs);
     if (replica.partition.isSystem()) {
       noteForeign(other, foreign);
@@ -207,8 +207,8 @@ public final class Voters {
     }
   }
 
-  private void adopt(Membership theirs) {
-    Membership newest = theirs.isNewerThan(now) ? theirs : now;
+  private void adopt(VoterList theirs) {
+    VoterList newest = theirs.isNewerThan(now) ? theirs : now;
     if (newest != now && (newest.hasChanged() || !newest.hasVoters(now.voters()))) {
       replica.setTerm(newest.term());
       // An election must not be begun with some voters and won with others.
@@ -225,8 +225,8 @@ public final class Voters {
   }
 
   /** Makes a membership this replica's, on disk first. */
-  void store(Membership next) {
-    Membership before = now;
+  void store(VoterList next) {
+    VoterList before = now;
     if (next.equals(before)) {
       return;
     }

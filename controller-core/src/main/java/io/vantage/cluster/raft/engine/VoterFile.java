@@ -17,15 +17,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link Membership} on disk, after its checksum. A crash leaves the old one or the new one. */
-record MembershipFile(Path file) {
+/** A {@link VoterList} on disk, after its checksum. A crash leaves the old one or the new one. */
+record VoterFile(Path file) {
   private static final RecordCodec CODEC =
-      new RecordCodec(1, List.of(new RecordCodec.Type(10, Membership.class)));
+      new RecordCodec(1, List.of(new RecordCodec.Type(10, VoterList.class)));
 
   /**
    * @throws IllegalStateException if the file is damaged
    */
-  Optional<Membership> read() {
+  Optional<VoterList> read() {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
@@ -36,13 +36,13 @@ record MembershipFile(Path file) {
           content.length > 0 && ByteBuffer.wrap(all).getInt() == checksum(content),
           "%s is damaged; with an empty data directory, the others fill this replica again",
           file);
-      return Optional.of(CODEC.decode(content, Membership.class));
+      return Optional.of(CODEC.decode(content, VoterList.class));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }
   }
 
-  void write(Membership membership) {
+  void write(VoterList membership) {
     byte[] content = CODEC.encode(membership);
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + content.length);
     Path draft = file.resolveSibling(file.getFileName() + ".new");

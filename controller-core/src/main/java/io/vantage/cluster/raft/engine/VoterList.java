@@ -15,14 +15,14 @@ import java.util.Set;
  * @param agreed whether a majority of the voters has it, so that every later leader does
  * @param roster counts only in the system partition
  */
-record Membership(
+record VoterList(
     long cluster, long term, long version, boolean agreed, List<ReplicaId> voters, Roster roster) {
-  Membership {
+  VoterList {
     voters = List.copyOf(voters);
   }
 
-  static Membership configured(List<ReplicaId> voters, Roster roster) {
-    return new Membership(0, 0, 0, true, voters, roster);
+  static VoterList configured(List<ReplicaId> voters, Roster roster) {
+    return new VoterList(0, 0, 0, true, voters, roster);
   }
 
   /** Returns whether a change of members has ever been begun. */
@@ -30,11 +30,11 @@ record Membership(
     return version > 1;
   }
 
-  boolean isNewerThan(Membership other) {
+  boolean isNewerThan(VoterList other) {
     return term != other.term ? term > other.term : version > other.version;
   }
 
-  boolean isOfAnotherCluster(Membership other) {
+  boolean isOfAnotherCluster(VoterList other) {
     return cluster != 0 && other.cluster != 0 && cluster != other.cluster;
   }
 
@@ -42,20 +42,20 @@ record Membership(
     return Set.copyOf(voters).equals(Set.copyOf(these));
   }
 
-  Membership inCluster(long id) {
-    return new Membership(id, term, version, agreed, voters, roster);
+  VoterList inCluster(long id) {
+    return new VoterList(id, term, version, agreed, voters, roster);
   }
 
   /** Returns this version as that of a new leader, which supersedes what others left unfinished. */
-  Membership inTerm(long newTerm) {
-    return new Membership(cluster, newTerm, Math.max(version, 1), agreed, voters, roster);
+  VoterList inTerm(long newTerm) {
+    return new VoterList(cluster, newTerm, Math.max(version, 1), agreed, voters, roster);
   }
 
-  Membership next(long newTerm, List<ReplicaId> newVoters, Roster newRoster) {
-    return new Membership(cluster, newTerm, version + 1, false, newVoters, newRoster);
+  VoterList next(long newTerm, List<ReplicaId> newVoters, Roster newRoster) {
+    return new VoterList(cluster, newTerm, version + 1, false, newVoters, newRoster);
   }
 
-  Membership asAgreed() {
-    return new Membership(cluster, term, version + 1, true, voters, roster);
+  VoterList asAgreed() {
+    return new VoterList(cluster, term, version + 1, true, voters, roster);
   }
 }
