@@ -54,6 +54,7 @@
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.6</snakeyaml.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <asm.version>9.10.1</asm.version>
@@ -87,6 +88,11 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

@@ -195,6 +195,10 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} hunt" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} places" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} wan" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} restore" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} export" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} import" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} help" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster start" ];    then _picocli_vantage_cluster; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster stop" ];    then _picocli_vantage_cluster; return $?; fi
@@ -288,107 +292,115 @@ function _complete_vantage() {
   local cmds38=(hunt)
   local cmds39=(places)
   local cmds40=(wan)
-  local cmds41=(help)
-  local cmds42=(cluster start)
-  local cmds43=(cluster stop)
-  local cmds44=(cluster status)
-  local cmds45=(cluster kill)
-  local cmds46=(cluster restart)
-  local cmds47=(cluster verify)
-  local cmds48=(member add)
-  local cmds49=(member cancel)
-  local cmds50=(member remove)
-  local cmds51=(member replace)
-  local cmds52=(replica drain)
-  local cmds53=(replica undrain)
-  local cmds54=(upgrade finish)
-  local cmds55=(upgrade hold)
-  local cmds56=(upgrade status)
-  local cmds57=(leader transfer)
-  local cmds58=(seer explain)
-  local cmds59=(seer status)
-  local cmds60=(seer strategy)
-  local cmds61=(device forget)
-  local cmds62=(device move)
-  local cmds63=(flow add)
-  local cmds64=(flow remove)
-  local cmds65=(intent add)
-  local cmds66=(intent remove)
-  local cmds67=(intent show)
-  local cmds68=(app new)
-  local cmds69=(app dev)
-  local cmds70=(app install)
-  local cmds71=(app log)
-  local cmds72=(app remove)
-  local cmds73=(app settings)
-  local cmds74=(app start)
-  local cmds75=(app stop)
-  local cmds76=(policy test)
-  local cmds77=(bench packet-in)
-  local cmds78=(bench failover)
-  local cmds79=(bench restart)
-  local cmds80=(bench members)
-  local cmds81=(bench tasks)
-  local cmds82=(bench placement)
-  local cmds83=(bench relay)
-  local cmds84=(experiment run)
-  local cmds85=(wan run)
-  local cmds86=(wan bandwidth)
-  local cmds87=(wan cut)
-  local cmds88=(wan delay)
-  local cmds89=(wan heal)
-  local cmds90=(wan status)
+  local cmds41=(backup)
+  local cmds42=(restore)
+  local cmds43=(export)
+  local cmds44=(import)
+  local cmds45=(help)
+  local cmds46=(cluster start)
+  local cmds47=(cluster stop)
+  local cmds48=(cluster status)
+  local cmds49=(cluster kill)
+  local cmds50=(cluster restart)
+  local cmds51=(cluster verify)
+  local cmds52=(member add)
+  local cmds53=(member cancel)
+  local cmds54=(member remove)
+  local cmds55=(member replace)
+  local cmds56=(replica drain)
+  local cmds57=(replica undrain)
+  local cmds58=(upgrade finish)
+  local cmds59=(upgrade hold)
+  local cmds60=(upgrade status)
+  local cmds61=(leader transfer)
+  local cmds62=(seer explain)
+  local cmds63=(seer status)
+  local cmds64=(seer strategy)
+  local cmds65=(device forget)
+  local cmds66=(device move)
+  local cmds67=(flow add)
+  local cmds68=(flow remove)
+  local cmds69=(intent add)
+  local cmds70=(intent remove)
+  local cmds71=(intent show)
+  local cmds72=(app new)
+  local cmds73=(app dev)
+  local cmds74=(app install)
+  local cmds75=(app log)
+  local cmds76=(app remove)
+  local cmds77=(app settings)
+  local cmds78=(app start)
+  local cmds79=(app stop)
+  local cmds80=(policy test)
+  local cmds81=(bench packet-in)
+  local cmds82=(bench failover)
+  local cmds83=(bench restart)
+  local cmds84=(bench members)
+  local cmds85=(bench tasks)
+  local cmds86=(bench placement)
+  local cmds87=(bench relay)
+  local cmds88=(experiment run)
+  local cmds89=(wan run)
+  local cmds90=(wan bandwidth)
+  local cmds91=(wan cut)
+  local cmds92=(wan delay)
+  local cmds93=(wan heal)
+  local cmds94=(wan status)
 
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_bench_members; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_bench_restart; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_member_replace; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_member_remove; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_member_cancel; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_member_add; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_bench_restart; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_replace; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_member_remove; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_member_cancel; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_member_add; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_import; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_export; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_restore; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_backup; return $?; fi
   if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_wan; return $?; fi
   if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_places; return $?; fi
   if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_hunt; return $?; fi
@@ -440,7 +452,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1656,12 +1668,147 @@ function _picocli_vantage_wan() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `backup` subcommand.
+function _picocli_vantage_backup() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--stale' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "backup" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `restore` subcommand.
+function _picocli_vantage_restore() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--dry-run' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--limit'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--limit')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "restore" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `export` subcommand.
+function _picocli_vantage_export() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--stale' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `import` subcommand.
+function _picocli_vantage_import() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '--dry-run' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--limit'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--limit')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "import" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `help` subcommand.
 function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 

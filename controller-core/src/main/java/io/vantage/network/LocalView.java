@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The view of what this replica has applied, across the state machines of all partitions. Create it
@@ -101,6 +102,22 @@ public final class LocalView implements NetworkView {
     NetworkStateMachine machine = machines.get(partition);
     checkArgument(machine != null, "no partition %s; there are %s", partition, machines.keySet());
     return machine;
+  }
+
+  /**
+   * Returns the desired state, of each partition as one command left it. A switch is in it once,
+   * with all changes that any of the partitions had applied here before the call.
+   *
+   * @param data the {@link #dataPartitions} that the caller knows of
+   * @return empty if a switch is between two partitions here, or in one that was added since; try
+   *     again when this replica has caught up
+   */
+  public Optional<DesiredState> desired(List<PartitionId> data) {
+    List<PartitionCopy> all =
+        Stream.concat(Stream.of(PartitionId.SYSTEM), data.stream())
+            .map(id -> stateMachine(id).copy())
+            .toList();
+    return data.containsAll(assignments().values()) ? PartitionCopy.join(all) : Optional.empty();
   }
 
   @Override

@@ -162,6 +162,11 @@ public sealed interface NetworkCommand {
     }
 
     @Override
+    public Level since() {
+      return command.since();
+    }
+
+    @Override
     public DatapathId device() {
       return command.device();
     }
@@ -194,6 +199,19 @@ public sealed interface NetworkCommand {
   record ConnectDevice(Device description, List<Port> ports) implements ForDevice {
     public ConnectDevice {
       ports = List.copyOf(ports);
+    }
+
+    @Override
+    public DatapathId device() {
+      return description.id();
+    }
+  }
+
+  /** Records a switch as not connected, unless it is known, so that it can have rules. */
+  record DeclareDevice(Device description) implements ForDevice {
+    @Override
+    public Level since() {
+      return Level.V1;
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class NetworkStateMachine implements StateMachine {
   public byte[] apply(long index, long term, long timeMillis, byte[] update) {
     CommandResult result;
     try {
-      result = state.apply(decode(update), term);
+      result = apply(decode(update), term);
     } catch (IncompatibleUpdateException e) {
       // From level 1 on, no release can read it at this level. Before, a newer one might.
       throw level.isBelow(Level.V1) ? e : new IllegalArgumentException(e.getMessage(), e);
@@ -79,6 +79,15 @@ public final class NetworkStateMachine implements StateMachine {
       pending.clear();
     }
     return result instanceof CommandResult.Done ? DONE : NetworkTypes.CODEC.encode(result);
+  }
+
+  private synchronized CommandResult apply(NetworkCommand command, long term) {
+    return state.apply(command, term);
+  }
+
+  /** Returns the desired state between two commands, on any thread; the next command waits. */
+  synchronized PartitionCopy copy() {
+    return PartitionCopy.of(state);
   }
 
   @Override

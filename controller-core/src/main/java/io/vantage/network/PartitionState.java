@@ -88,6 +88,7 @@ final class PartitionState {
 
   private void addRulesForSwitches() {
     on(20, NetworkCommand.ConnectDevice.class, c -> topology.connect(c.description(), c.ports()));
+    on(120, NetworkCommand.DeclareDevice.class, c -> topology.declare(c.description()));
     on(21, NetworkCommand.DisconnectDevice.class, c -> topology.disconnect(c.device()));
     on(22, NetworkCommand.RemoveDevice.class, c -> remove(c.device()));
     on(23, NetworkCommand.UpdatePort.class, c -> topology.updatePort(c.port()));

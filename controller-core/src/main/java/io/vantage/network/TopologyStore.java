@@ -74,6 +74,15 @@ final class TopologyStore {
     replace(old, described.withConnected(true), ports, old.links(), places);
   }
 
+  void declare(Device described) {
+    if (!knows(described.id())) {
+      Device device = described.withConnected(false);
+      restore(new DeviceState(device, ImmutableSortedMap.of(), ImmutableSortedSet.of()));
+      changes.placeChanges.incrementAndGet();
+      events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
+    }
+  }
+
   /** Returns a switch; rejects the command, for this reason, if it is unknown. */
   private DeviceState known(DatapathId id, String reason, Object... arguments) {
     DeviceState known = devices.get(id);

@@ -189,6 +189,7 @@ public final class SingleReplicaCluster implements Cluster {
     Log(PartitionId id, StateMachine machine) {
       this.id = id;
       this.machine = machine;
+      machine.enter(level());
       this.leadership = new Leadership(id, 1, Optional.of(local));
       this.thread = time.<ExecutorService>map(VirtualTime::another).orElseGet(() -> ownThread(id));
     }

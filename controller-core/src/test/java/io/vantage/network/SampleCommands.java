@@ -41,7 +41,9 @@ final class SampleCommands {
   private SampleCommands() {}
 
   static List<NetworkCommand> all() {
-    return Stream.of(settled(), moves(), states(), conditional()).flatMap(List::stream).toList();
+    return Stream.of(settled(), moves(), states(), conditional(), declared())
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** Every step of two moves; the first is committed, the second aborted. */
@@ -61,6 +63,11 @@ final class SampleCommands {
         new NetworkCommand.UnfreezeDevice(SWITCH, 1),
         new NetworkCommand.ReleaseDevice(SWITCH, 1),
         new NetworkCommand.InMigration(1, new NetworkCommand.DisconnectDevice(SWITCH)));
+  }
+
+  private static List<NetworkCommand> declared() {
+    Device device = new Device(SWITCH, OpenFlowVersion.OF_1_0, SwitchDescription.UNKNOWN, 1, false);
+    return List.of(new NetworkCommand.DeclareDevice(device));
   }
 
   private static List<NetworkCommand> conditional() {

@@ -18,10 +18,12 @@ import io.vantage.network.ReplicatedNetwork;
 import io.vantage.network.Upgrade;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.discovery.LinkDiscovery;
+import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.TimeSource;
+import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.measurement.MachineLoad;
 import io.vantage.seer.measurement.RequestCounters;
@@ -29,12 +31,14 @@ import io.vantage.seer.placement.Load;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
+import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.rest.RecentEvents;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -75,6 +79,9 @@ public final class Controller implements AutoCloseable {
     }
   }
 
+  /** Configuration keys that the API neither shows nor changes. */
+  static final Set<String> HIDDEN_KEYS = Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY);
+
   private final NodeSettings settings;
   private final Cluster cluster;
   private final Network outside;
@@ -85,6 +92,7 @@ public final class Controller implements AutoCloseable {
   private final Southbound southbound;
   private final Seer seer;
   private final AppControl apps;
+  private final Backups backups;
   private final ScheduledExecutorService timers = Async.thread("southbound-timers");
   private final MoveDriver moves;
   private final Drain drain;
@@ -156,6 +164,15 @@ public final class Controller implements AutoCloseable {
             BuiltInApps.running(settings.apps()),
             settings.dataDirectory().resolve("apps"),
             settings.logging().directory().map(logs -> logs.resolve(settings.replica() + ".log")));
+    this.backups =
+        new Backups(
+            cluster,
+            plain,
+            view,
+            apps,
+            settings.assignment(),
+            BaseRules.OWNER::equals,
+            key -> HIDDEN_KEYS.contains(key) || key.startsWith(ManualTransfers.KEY));
   }
 
   private static Cluster openCluster(
@@ -208,6 +225,10 @@ public final class Controller implements AutoCloseable {
 
   public AppControl apps() {
     return apps;
+  }
+
+  public Backups backups() {
+    return backups;
   }
 
   public Seer seer() {

@@ -9,15 +9,13 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.vantage.cluster.Cluster;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
-import io.vantage.network.Drain;
 import io.vantage.network.Topology;
-import io.vantage.network.Upgrade;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.Loans;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
-import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.reach.Reach;
+import io.vantage.server.backup.BackupResource;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.TlsSettings;
 import io.vantage.server.rest.ApiContext;
@@ -28,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -87,7 +84,7 @@ public final class Node implements AutoCloseable {
             controller.apps(),
             controller.events,
             controller.paths,
-            Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY));
+            Controller.HIDDEN_KEYS);
   }
 
   private static OpenFlowSettings openflow(NodeSettings settings) {
@@ -163,7 +160,8 @@ public final class Node implements AutoCloseable {
     try {
       controller.start().whenComplete(this::joined);
       openflowAddress = Optional.of(switches.start());
-      rest = Optional.of(new RestServer(backend));
+      rest =
+          Optional.of(new RestServer(backend, new BackupResource(backend, controller.backups())));
     } catch (CompletionException | UncheckedIOException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IllegalStateException(String.valueOf(cause.getMessage()), e);

@@ -19,7 +19,8 @@ public final class ManualTransfers {
   /** How long SEER leaves such a leader in place. */
   public static final Duration STAY = Duration.ofMinutes(10);
 
-  private static final String KEY = "seer.manual.";
+  /** Start of the configuration keys that record them. */
+  public static final String KEY = "seer.manual.";
 
   private final Map<String, Learned> learned = new HashMap<>();
   private boolean knowsThePast;

@@ -58,7 +58,6 @@ public final class AppControl implements AutoCloseable {
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration SPREAD_DEADLINE = Duration.ofSeconds(20);
 
   private static final AppsOnReplica SILENT =
       new AppsOnReplica(
@@ -72,10 +71,12 @@ public final class AppControl implements AutoCloseable {
   /** The apps in other processes. */
   public final RemoteApps remote;
 
+  /** The jars of installed apps. */
+  public final Jars jars;
+
   private final Cluster cluster;
   private final Network network;
   private final Apps apps;
-  private final Jars jars;
   private final AppReconciler reconciler;
 
   /**
@@ -237,7 +238,7 @@ public final class AppControl implements AutoCloseable {
       throw new BadAppException(
           name + " is the name of a built-in app; return another one from name()");
     }
-    return jars.spread(release.sha256(), release.size(), SPREAD_DEADLINE)
+    return jars.spread(release.sha256(), release.size())
         .thenCompose(done -> network.change(() -> replacement(name, release)))
         .thenApply(receipt -> new Installed(name, release.version(), release.sha256(), receipt));
   }

@@ -33,12 +33,12 @@ public record DesiredApp(
     return sha256.isEmpty() && !equals(REMOTE);
   }
 
-  static String key(String app) {
+  public static String key(String app) {
     return Apps.KEY_PREFIX + app;
   }
 
   /** Returns the app that a configuration key belongs to; empty for other keys. */
-  static Optional<String> appOf(String key) {
+  public static Optional<String> appOf(String key) {
     boolean ours =
         key.startsWith(Apps.KEY_PREFIX) && key.indexOf('.', Apps.KEY_PREFIX.length()) < 0;
     return ours ? Optional.of(key.substring(Apps.KEY_PREFIX.length())) : Optional.empty();
@@ -49,7 +49,7 @@ public record DesiredApp(
    *
    * @param why the cluster stops the app by itself, else empty
    */
-  DesiredApp next(boolean nowRun, String why) {
+  public DesiredApp next(boolean nowRun, String why) {
     return new DesiredApp(nowRun, nextAttempt(), why, version, sha256, size);
   }
 
@@ -58,7 +58,7 @@ public record DesiredApp(
     return Math.max(attempt + 1, System.currentTimeMillis());
   }
 
-  String text() {
+  public String text() {
     ObjectNode node =
         JSON.createObjectNode().put("run", run).put("attempt", attempt).put("reason", reason);
     if (!isBuiltIn()) {
@@ -68,7 +68,7 @@ public record DesiredApp(
   }
 
   /** Parses the result of {@link #text}; returns nothing for another text. */
-  static Optional<DesiredApp> parse(String text) {
+  public static Optional<DesiredApp> parse(String text) {
     try {
       JsonNode node = JSON.readTree(text);
       return Optional.of(

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  * Jars in a directory of this replica, named by their SHA-256, and their transfer between replicas
  * in chunks. Disk failures are thrown as {@link UncheckedIOException}. Thread-safe.
  */
-final class Jars implements AutoCloseable {
+public final class Jars implements AutoCloseable {
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
   /** Minimum age of deleted jars: a jar without references may be about to be installed. */
@@ -41,6 +41,7 @@ final class Jars implements AutoCloseable {
   private static final String CHUNK = "apps.chunk";
   private static final int CHUNK_BYTES = 256 << 10;
   private static final Duration CHUNK_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration SPREAD_DEADLINE = Duration.ofSeconds(20);
   private static final byte[] KEPT = {1};
 
   private static final RecordCodec CODEC = RecordCodec.forMessages(Position.class);
@@ -145,12 +146,12 @@ final class Jars implements AutoCloseable {
    * Copies a jar to a majority of the replicas, including this one. Fails if no majority has it by
    * the deadline.
    */
-  CompletableFuture<Void> spread(String sha256, int size, Duration deadline) {
+  CompletableFuture<Void> spread(String sha256, int size) {
     byte[] request = CODEC.encode(new Position(sha256, size));
     int members = cluster.members().size();
     int needed = members / 2 + 1;
     return cluster
-        .askMajority(KEEP, request, deadline)
+        .askMajority(KEEP, request, SPREAD_DEADLINE)
         .thenAccept(
             answers -> {
               int kept = 1 + Collections.frequency(answers.values(), true); // one is here
@@ -160,6 +161,22 @@ final class Jars implements AutoCloseable {
                         .formatted(kept, members, needed));
               }
             });
+  }
+
+  /** Stores a jar here and on a majority of the replicas; fails like {@link #spread}. */
+  public CompletableFuture<Void> share(byte[] jar) {
+    put(jar);
+    return spread(AppJar.sha256(jar), jar.length);
+  }
+
+  /** Returns the jar of an installed app, from another replica if it is missing or damaged here. */
+  public CompletableFuture<byte[]> of(DesiredApp app) {
+    return read(app.sha256())
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                fetch(app.sha256(), app.size())
+                    .thenApply(done -> read(app.sha256()).orElseThrow()));
   }
 
   /** Fetches a jar from any replica that has it, unless it is already here. */

@@ -46,7 +46,7 @@ public final class JsonSettings implements AppSettingsReader {
   }
 
   /** Returns all values in a stored text. */
-  static ObjectNode object(String text) {
+  public static ObjectNode object(String text) {
     JsonMapper json = mapper();
     try {
       return json.readTree(text) instanceof ObjectNode given ? given : json.createObjectNode();

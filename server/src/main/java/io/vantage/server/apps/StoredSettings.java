@@ -71,6 +71,11 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
     return change(before -> all.toString());
   }
 
+  /** Throws what {@link #replace} would fail with, and changes nothing. */
+  public void check(ObjectNode all) {
+    var unused = checked(before -> all.toString());
+  }
+
   /** Changes some settings, and keeps concurrent changes to others. Fails like {@link #replace}. */
   public CompletableFuture<Receipt> adjust(ObjectNode some) {
     // What nobody has set follows the defaults of the release that runs.

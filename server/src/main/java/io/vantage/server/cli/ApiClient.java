@@ -131,7 +131,8 @@ public class ApiClient {
    * @param content empty for a request without a body
    * @param patience how much longer than usual the request may take
    */
-  JsonNode request(String method, String path, String type, byte[] content, Duration patience) {
+  public JsonNode request(
+      String method, String path, String type, byte[] content, Duration patience) {
     return first(
         url -> {
           HttpURLConnection connection = connection(url + PREFIX + path, deadline.plus(patience));
@@ -168,18 +169,18 @@ public class ApiClient {
   }
 
   /**
-   * Opens an endless response stream at the first replica that serves it; the caller closes it.
-   * Throws {@link CliException} if none does, or if the request is invalid.
+   * Opens a response stream at the first replica that serves it; the caller closes it. Throws
+   * {@link CliException} if none does, or if the request is invalid.
    *
    * @param silence how long the replica may send nothing before a read fails
    */
-  InputStream open(String path, Duration silence) {
+  public InputStream open(String path, Duration silence) {
     return first(
         url -> {
           HttpURLConnection connection = connection(url + PREFIX + path, silence);
           int status = connection.getResponseCode();
           if (status == HttpURLConnection.HTTP_UNAVAILABLE) {
-            throw new IOException("HTTP status " + status);
+            throw new IOException(body(connection).path("detail").asText("HTTP status " + status));
           } else if (status >= 400) {
             success(connection);
           }

@@ -89,6 +89,11 @@ public final class CliException extends RuntimeException {
         .orElse(name);
   }
 
+  /** Returns what the API has found invalid. */
+  public List<FieldError> errors() {
+    return errors;
+  }
+
   public int exitCode() {
     return exitCode;
   }

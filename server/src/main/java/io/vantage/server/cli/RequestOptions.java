@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The client of a command that prints responses, as text or JSON. */
-class RequestOptions extends ApiClient {
+public class RequestOptions extends ApiClient {
   private static final Duration POLL = Duration.ofMillis(100);
 
   /** After this time without a result, a command says what it is waiting for. */
@@ -26,9 +26,9 @@ class RequestOptions extends ApiClient {
   private CommandSpec spec;
 
   @Option(names = "--json", description = "Prints the API's JSON response.")
-  boolean json;
+  public boolean json;
 
-  PrintWriter out() {
+  public PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
@@ -79,7 +79,7 @@ class RequestOptions extends ApiClient {
   }
 
   /** Prints {@code text}, or the whole response as JSON. */
-  void print(JsonNode answer, String text) {
+  public void print(JsonNode answer, String text) {
     warn(answer);
     out().println(json ? answer.toPrettyString() : text);
   }
@@ -90,7 +90,7 @@ class RequestOptions extends ApiClient {
   }
 
   /** Prints a line about progress to standard error. */
-  void note(String text) {
+  public void note(String text) {
     spec.commandLine().getErr().println(text);
   }
 

@@ -65,7 +65,7 @@ public final class Api {
           int timeoutMs) {}
 
   /** A request as the HTTP server has received it. */
-  record Request(Context context) implements Operation.Request {
+  public record Request(Context context) implements Operation.Request {
     static final JsonMapper JSON =
         JsonMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
@@ -104,7 +104,7 @@ public final class Api {
     }
 
     /** Returns the body; empty if there is none. */
-    byte[] body(String mediaType, int max) {
+    public byte[] body(String mediaType, int max) {
       byte[] bytes;
       try {
         bytes = context.bodyInputStream().readNBytes(max + 1);

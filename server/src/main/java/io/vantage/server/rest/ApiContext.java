@@ -205,7 +205,7 @@ public record ApiContext(
    *
    * @param late error message for a timeout
    */
-  static <T> T await(CompletableFuture<T> future, Duration deadline, String late) {
+  public static <T> T await(CompletableFuture<T> future, Duration deadline, String late) {
     try {
       return future.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

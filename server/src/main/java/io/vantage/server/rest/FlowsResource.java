@@ -40,7 +40,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 @Description("Flow rules and their state on the switches.")
-record FlowsResource(ApiContext backend) {
+public record FlowsResource(ApiContext backend) {
   private static final Duration CONFIRMATION = Duration.ofSeconds(10);
   private static final long MAX_RULES = 10_000;
 
@@ -89,7 +89,7 @@ record FlowsResource(ApiContext backend) {
         """,
         "{\"device\": \"1\", \"match\": \"in_port=1\", \"actions\": \"output:2\"}"
       })
-  record FlowSent(
+  public record FlowSent(
       @Description(DEVICE) Optional<DatapathId> device,
       @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
       @Description("Priority; the matching rule with the highest one wins.")
@@ -116,13 +116,13 @@ record FlowsResource(ApiContext backend) {
           int hardTimeoutSeconds,
       @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner)
       implements OfSwitch {
-    FlowSent {
+    public FlowSent {
       if (gotoTable.isPresent() && gotoTable.get() <= table) {
         throw new InvalidFieldException("gotoTable", "must be greater than table " + table);
       }
     }
 
-    static FlowSent of(FlowRule rule, long cookie) {
+    public static FlowSent of(FlowRule rule, long cookie) {
       return new FlowSent(
           Optional.of(rule.device()),
           rule.table(),
@@ -137,7 +137,7 @@ record FlowsResource(ApiContext backend) {
           rule.owner());
     }
 
-    FlowRule on(DatapathId id) {
+    public FlowRule on(DatapathId id) {
       FlowRule.Builder rule = FlowRule.on(id).table(table).priority(priority).match(match);
       gotoTable.ifPresent(rule::gotoTable);
       meter.ifPresent(rule::meter);

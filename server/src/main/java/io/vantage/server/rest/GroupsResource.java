@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 @Description("Groups of switches.")
-record GroupsResource(ApiContext backend) {
+public record GroupsResource(ApiContext backend) {
   private static final String ONE = "devices/{device}/groups/{group}";
-  private static final long MAX_ID = 0xffff_ff00L;
+  public static final long MAX_ID = 0xffff_ff00L;
 
   @Description("A group and its state on the switch.")
   record GroupAnswer(
@@ -31,11 +31,10 @@ record GroupsResource(ApiContext backend) {
       @JsonUnwrapped Json.ProgressAnswer progress) {
     static GroupAnswer of(GroupEntry entry) {
       Group group = entry.group();
-      List<BucketSent> buckets = group.buckets().stream().map(BucketSent::of).toList();
       return new GroupAnswer(
           group.device(),
           Integer.toUnsignedLong(group.id()),
-          new GroupSent(group.type(), buckets, group.owner()),
+          GroupSent.of(group),
           Json.ProgressAnswer.of(entry));
     }
   }
@@ -48,11 +47,16 @@ record GroupsResource(ApiContext backend) {
           {"type": "select", "buckets": [{"weight": 1, "actions": ["output:1"]},
                                          {"weight": 1, "actions": ["output:2"]}]}
           """)
-  record GroupSent(
+  public record GroupSent(
       @Description("Group type, which determines the buckets that packets go to.") Group.Type type,
       @Description("The buckets.") @Bounds(max = 256) @Default("[]") List<BucketSent> buckets,
       @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {
-    Group on(DatapathId device, int id) {
+    public static GroupSent of(Group group) {
+      List<BucketSent> buckets = group.buckets().stream().map(BucketSent::of).toList();
+      return new GroupSent(group.type(), buckets, group.owner());
+    }
+
+    public Group on(DatapathId device, int id) {
       List<Group.Bucket> all = buckets.stream().map(bucket -> bucket.in(type)).toList();
       return new Group(device, id, type, all, owner);
     }

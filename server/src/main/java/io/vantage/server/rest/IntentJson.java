@@ -88,7 +88,7 @@ public final class IntentJson implements IntentTexts {
          "match": "ip,ip_dst=10.0.0.2"}
         """
       })
-  record IntentSent(
+  public record IntentSent(
       @Description("Kind of connection.") Type type,
       @Description(HOST) Optional<HostName> a,
       @Description(HOST) Optional<HostName> b,
@@ -115,7 +115,7 @@ public final class IntentJson implements IntentTexts {
       @Description("Maximum latency of the path in milliseconds, counting 1 ms per link.")
           @Bounds(max = 60_000)
           Optional<Double> maxLatencyMillis) {
-    static IntentSent of(Intent intent) {
+    public static IntentSent of(Intent intent) {
       Optional<Intent.HostToHost> hosts = cast(Intent.HostToHost.class, intent);
       Optional<Intent.PointToPoint> pair = cast(Intent.PointToPoint.class, intent);
       Optional<Intent.MultiPoint> tree = cast(Intent.MultiPoint.class, intent);
@@ -167,6 +167,11 @@ public final class IntentJson implements IntentTexts {
       return ofHosts
           ? betweenHosts(id, locator, constraints)
           : betweenPorts(id, ingress.get(), egress.get(), match.orElse(Match.ANY), constraints);
+    }
+
+    /** Returns the intent, which must name hosts by their MAC addresses. */
+    public Intent as(IntentId id) {
+      return as(id, IntentJson::noHost);
     }
 
     private void checkPresence(
@@ -286,12 +291,12 @@ public final class IntentJson implements IntentTexts {
         text,
         json -> {
           IntentId id = new IntentId(json.path("number").asInt());
-          return DEFINITION.apply(json).map(read -> read.as(id, IntentJson::noHost));
+          return DEFINITION.apply(json).map(read -> read.as(id));
         });
   }
 
   private static Host noHost(String end, HostName name) {
-    throw new IllegalArgumentException(name + " is not a MAC address");
+    throw Problem.badRequest(end, "must be a MAC address, got " + name);
   }
 
   @Override

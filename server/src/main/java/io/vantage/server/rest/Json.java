@@ -52,7 +52,7 @@ import java.util.regex.Pattern;
  * The JSON forms of types that are the same in all requests and responses. Records that exist only
  * for the API need none.
  */
-final class Json {
+public final class Json {
   /** Description of the warnings about a change. */
   static final String WARNINGS =
       "What keeps the change from having its effect, such as a port that does not exist yet.";
@@ -102,7 +102,7 @@ final class Json {
                  {"type": "integer", "description": "For example 31."}]}
       """;
 
-  static final Types TYPES =
+  public static final Types TYPES =
       new Types()
           .text(DatapathId.class, DatapathId::parse, "Datapath ID of a switch", "0000000000000001")
           .text(MacAddress.class, MacAddress::parse, "MAC address", "00:00:00:00:00:0a")
@@ -176,10 +176,10 @@ final class Json {
   }
 
   /** Name that a client gives to something. */
-  record Key(String name) {
+  public record Key(String name) {
     private static final Pattern RULE = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
-    Key {
+    public Key {
       checkArgument(
           RULE.matcher(name).matches(),
           "must consist of 1 to 100 letters, digits, dots, - or _, got %s",

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 @Description("Meters of switches.")
-record MetersResource(ApiContext backend) {
+public record MetersResource(ApiContext backend) {
   private static final String ONE = "devices/{device}/meters/{meter}";
   private static final long MAX_RATE = 0xffff_ffffL;
 
@@ -30,10 +30,7 @@ record MetersResource(ApiContext backend) {
     static MeterAnswer of(MeterEntry entry) {
       Meter meter = entry.meter();
       return new MeterAnswer(
-          meter.device(),
-          meter.id(),
-          new MeterSent(meter.unit(), meter.rate(), meter.burst(), meter.owner()),
-          Json.ProgressAnswer.of(entry));
+          meter.device(), meter.id(), MeterSent.of(meter), Json.ProgressAnswer.of(entry));
     }
   }
 
@@ -41,7 +38,7 @@ record MetersResource(ApiContext backend) {
   @Sent(
       answer = MeterAnswer.class,
       examples = "{\"unit\": \"kbps\", \"rate\": 1000, \"burst\": 100}")
-  record MeterSent(
+  public record MeterSent(
       @Description("Unit of the rate.") Meter.Unit unit,
       @Description("Rate limit in the unit; packets above it are dropped.")
           @Bounds(min = 1, max = MAX_RATE)
@@ -50,7 +47,15 @@ record MetersResource(ApiContext backend) {
           @Bounds(max = MAX_RATE)
           @Default("0")
           long burst,
-      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {}
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {
+    public static MeterSent of(Meter meter) {
+      return new MeterSent(meter.unit(), meter.rate(), meter.burst(), meter.owner());
+    }
+
+    public Meter on(DatapathId device, int id) {
+      return new Meter(device, id, unit, rate, burst, owner);
+    }
+  }
 
   @Route({"GET meters", "GET devices/{device}/meters"})
   @Description("Lists the meters of all switches or one")
@@ -82,7 +87,7 @@ record MetersResource(ApiContext backend) {
       @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter,
       @Header("If-Match") Optional<ETag> version,
       MeterSent body) {
-    Meter wanted = new Meter(device, meter, body.unit, body.rate, body.burst, body.owner);
+    Meter wanted = body.on(device, meter);
     Receipt commit = backend.commit(version, new NetworkCommand.PutMeter(wanted));
     return Json.CheckedReceiptAnswer.of(commit, List.of());
   }

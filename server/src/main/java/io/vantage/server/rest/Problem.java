@@ -101,13 +101,18 @@ public final class Problem extends RuntimeException {
   }
 
   /** 503: temporarily unavailable; retry later. */
-  static Problem unavailable(String detail) {
+  public static Problem unavailable(String detail) {
     return new Problem(503, "Unavailable", detail, List.of());
   }
 
   /** 504: not done by the deadline. */
   static Problem timeout(String detail) {
     return new Problem(TIMEOUT, "Timeout", detail, List.of());
+  }
+
+  /** Returns the invalid parts of the request. */
+  public List<FieldError> errors() {
+    return errors;
   }
 
   /** Returns the problem document for a request with this path. */

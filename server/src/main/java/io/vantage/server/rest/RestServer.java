@@ -60,15 +60,19 @@ public final class RestServer implements AutoCloseable {
   private final CompletableFuture<String> url = new CompletableFuture<>();
   private final HttpServer server;
 
-  /** Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound. */
-  public RestServer(ApiContext backend) {
-    this(backend, new EventsResource(backend, EventsResource.Limits.DEFAULTS));
+  /**
+   * Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound.
+   *
+   * @param more resources of other packages
+   */
+  public RestServer(ApiContext backend, Record... more) {
+    this(backend, new EventsResource(backend, EventsResource.Limits.DEFAULTS), more);
   }
 
-  RestServer(ApiContext backend, EventsResource events) {
+  RestServer(ApiContext backend, EventsResource events, Record... more) {
     this.events = events;
     HttpSettings http = backend.settings().http();
-    server = new HttpServer(http.bind(), http.port(), routes -> register(routes, backend));
+    server = new HttpServer(http.bind(), http.port(), routes -> register(routes, backend, more));
     url.complete("http://" + HostAndPort.fromParts(host(backend), server.port()));
   }
 
@@ -84,7 +88,7 @@ public final class RestServer implements AutoCloseable {
         : bind;
   }
 
-  private void register(RoutesConfig routes, ApiContext backend) {
+  private void register(RoutesConfig routes, ApiContext backend, Record... more) {
     WebPage.register(routes);
     PacketSocket.register(routes, backend);
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
@@ -92,6 +96,7 @@ public final class RestServer implements AutoCloseable {
     List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));
     resources.add(new DescriptionResource(Suppliers.memoize(document::toJson)));
     resources.addAll(plainResources(backend));
+    resources.addAll(List.of(more));
     resources.sort(Comparator.comparing(RestServer::tag));
     for (Object each : resources) {
       api.add(tag(each), each.getClass().getAnnotation(Description.class).value(), each);

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Leader placement. Every replica forwards requests to the elector. */
 @Description("Leader placement.")
-record SeerResource(ApiContext backend) {
+public record SeerResource(ApiContext backend) {
   private static final String SUBJECT = "rest/seer";
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -248,7 +248,7 @@ record SeerResource(ApiContext backend) {
     }
   }
 
-  SeerResource(ApiContext backend) {
+  public SeerResource(ApiContext backend) {
     this.backend = backend;
     ClusterMessaging messaging = backend.cluster().messaging();
     messaging.handle(SUBJECT, (from, partition) -> here(new String(partition, UTF_8)));
@@ -321,7 +321,7 @@ record SeerResource(ApiContext backend) {
   }
 
   /** Fails unless a field names a strategy that can be chosen, or a variant for experiments. */
-  static void requireStrategy(ApiContext backend, String field, String name) {
+  public static void requireStrategy(ApiContext backend, String field, String name) {
     List<String> choices = choices(backend);
     if (!choices.contains(name) && !Strategies.isKnown(name)) {
       throw Problem.badRequest(field, "unknown strategy" + Nearest.hint(name, choices));

@@ -15,12 +15,15 @@ import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import io.vantage.cluster.PartitionId;
 import io.vantage.kit.AppJars;
 import io.vantage.model.DatapathId;
+import io.vantage.network.DesiredState;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
+import io.vantage.server.backup.BackupFile;
 import io.vantage.server.rest.TestApi.Answer;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -181,6 +184,11 @@ class OpenApiTest {
       putWideAreaPath      | 200 | PUT    /api/v1/wan/paths/r1/s1 | {"mbps":10}
       healWideArea         | 200 | DELETE /api/v1/wan/disturbances
       followEvents         | 400 | GET    /api/v1/events?types=zzz
+      getBackup            | 200 | GET    /api/v1/backup
+      restoreBackup        | 200 | POST   /api/v1/restore?dryRun=true | @backup
+      exportState          | 200 | GET    /api/v1/export
+      importState          | 200 | POST   /api/v1/import | {"format":1,"configuration":{"a":"b"}}
+      importState          | 400 | POST   /api/v1/import | {"format":2}
       getDocs              | 200 | GET    /api/v1/docs
       getOpenApi           | 200 | GET    /api/v1/openapi.json
       """
@@ -286,10 +294,15 @@ class OpenApiTest {
     assertThat(wrong).isEmpty();
   }
 
-  /** Sends an example; {@code @NAME} as the body stands for the jar of an app. */
+  /** Sends an example; {@code @NAME} as the body stands for the jar of an app, or a backup. */
   private Answer send(Example example) {
     if (!example.body.startsWith("@")) {
       return api.send(example.method, example.path, example.body, example.headers);
+    } else if (example.body.equals("@backup")) {
+      DesiredState state = api.view.desired(api.view.dataPartitions()).orElseThrow();
+      state.configuration().clear();
+      byte[] file = new BackupFile(Instant.EPOCH, state, List.of()).toBytes();
+      return api.send(example.method, example.path, file, "application/octet-stream");
     }
     String settings = "context.configure(new Settings(10, \"gentle\"), settings -> {});";
     byte[] jar = AppJars.app(example.body.substring(1), "1.0", settings);

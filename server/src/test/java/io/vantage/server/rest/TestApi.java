@@ -25,6 +25,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchDescription;
+import io.vantage.network.Assignment;
 import io.vantage.network.LocalView;
 import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
@@ -49,6 +50,8 @@ import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
+import io.vantage.server.backup.BackupResource;
+import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.rest.WideArea.WideAreaAnswer;
@@ -121,26 +124,35 @@ public final class TestApi implements AutoCloseable {
   final AtomicBoolean silent = new AtomicBoolean();
 
   /** Called before each command of the API is submitted. */
-  volatile Consumer<NetworkCommand> beforeSubmit = command -> {};
+  public volatile Consumer<NetworkCommand> beforeSubmit = command -> {};
 
   private volatile Health health = new Health(List.of());
 
   public TestApi() {
-    this(RecentEvents.KEPT, EventsResource.Limits.DEFAULTS);
+    this(2);
+  }
+
+  /** Has this many data partitions; with one, both switches are in it. */
+  public TestApi(int partitions) {
+    this(partitions, RecentEvents.KEPT, EventsResource.Limits.DEFAULTS);
   }
 
   /** Keeps this many events per partition. */
   TestApi(int eventsKept, EventsResource.Limits eventLimits) {
-    List<PartitionId> partitions = SingleReplicaCluster.partitionIds(2);
+    this(2, eventsKept, eventLimits);
+  }
+
+  private TestApi(int data, int eventsKept, EventsResource.Limits eventLimits) {
+    List<PartitionId> partitions = SingleReplicaCluster.partitionIds(data);
     view = new LocalView(partitions);
     RecentEvents events = new RecentEvents(eventsKept);
     view.subscribe(events);
-    cluster = new SingleReplicaCluster(new ReplicaId("r1"), 2, view::stateMachine);
+    cluster = new SingleReplicaCluster(new ReplicaId("r1"), data, view::stateMachine);
     events.follow(cluster);
     network = new ReplicatedNetwork(cluster, view);
     moves = new MoveDriver(cluster, view, timers, System::nanoTime);
     connect(S1, "p1");
-    connect(S2, "p2");
+    connect(S2, data == 1 ? "p1" : "p2");
     Link link = new Link(new ConnectPoint(S1, 2), new ConnectPoint(S2, 1));
     submit(new UpdateLink(link));
     submit(new UpdateLink(link.reversed()));
@@ -204,7 +216,16 @@ public final class TestApi implements AutoCloseable {
             paths,
             Set.of(HIDDEN_KEY));
     subscriptions = new EventsResource(backend, eventLimits);
-    server = new RestServer(backend, subscriptions);
+    Backups backups =
+        new Backups(
+            cluster,
+            backend.network(),
+            view,
+            apps,
+            Assignment.REGIONAL,
+            "core"::equals,
+            HIDDEN_KEY::equals);
+    server = new RestServer(backend, subscriptions, new BackupResource(backend, backups));
   }
 
   private AppControl apps() {

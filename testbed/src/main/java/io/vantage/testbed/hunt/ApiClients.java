@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Users of the API at every replica. Each increments an entry of its own, and sets rules. */
 final class ApiClients {
@@ -181,7 +183,11 @@ final class ApiClients {
   }
 
   static long number(StateEntry entry) {
-    return Long.parseLong(entry.value().substring(0, entry.value().indexOf(' ')));
+    return number(entry.value());
+  }
+
+  static long number(String value) {
+    return Long.parseLong(value.substring(0, value.indexOf(' ')));
   }
 
   private void change(SimulatedReplica replica, int number, boolean add) {
@@ -211,6 +217,21 @@ final class ApiClients {
             wanted.put(rule.key(), add);
           }
         });
+  }
+
+  /**
+   * Returns a function that finds, in a set of rules, which of the changes acknowledged so far are
+   * missing. It ignores rules that have been changed again by then.
+   */
+  Function<Set<FlowKey>, List<String>> settledRules() {
+    Map<FlowKey, Boolean> settled = Map.copyOf(wanted);
+    Map<FlowKey, Integer> before = Map.copyOf(changes);
+    return rules ->
+        settled.keySet().stream()
+            .filter(rule -> before.get(rule).equals(changes.get(rule)))
+            .filter(rule -> rules.contains(rule) != settled.get(rule))
+            .map(rule -> "the last change of " + rule)
+            .toList();
   }
 
   /** Returns acknowledged updates that are missing at the end. */

@@ -62,6 +62,10 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     REMOVE_MEMBER,
     /** A new replica joins in place of another one. */
     REPLACE_MEMBER,
+    /** A replica takes a backup, often while a switch moves. */
+    BACKUP,
+    /** A replica restores a backup, which changes some rules, state and configuration. */
+    RESTORE,
     /** A switch loses its rules and reconnects. */
     RESTART_SWITCH,
     /** A cable between two switches is unplugged, and plugged in again. */

@@ -25,22 +25,27 @@ final class Faults {
   private static final Duration HANGS = Duration.ofMillis(2500);
   private static final long ROLL_BACK_MILLIS = 3000;
 
+  /** About how long a switch takes to move. */
+  private static final long MOVE_MILLIS = 700;
+
   private final World world;
   private final SimulatedCluster cluster;
   private final Simulation simulation;
   private final Story story;
   private final MemberChanges members;
+  private final BackupChecks backups;
   private final int partitions;
 
   /** What ends each fault; does nothing if that has ended. */
   private final List<Runnable> ends = new ArrayList<>();
 
-  Faults(World world, Story story, MemberChanges members, int partitions) {
+  Faults(World world, Story story, MemberChanges members, BackupChecks backups, int partitions) {
     this.members = members;
     this.world = world;
     this.cluster = world.cluster;
     this.simulation = world.simulation;
     this.story = story;
+    this.backups = backups;
     this.partitions = partitions;
   }
 
@@ -130,6 +135,17 @@ final class Faults {
       }
       case ADD_MEMBER, REMOVE_MEMBER, REPLACE_MEMBER ->
           members.begin(fault, one, (id, cause) -> kill(id, cause, Kind.LOSE_POWER));
+      case BACKUP -> {
+        long later = fault.millis() % MOVE_MILLIS;
+        if (fault.millis() % 3 > 0) {
+          happen(new Fault(fault.atMillis(), Kind.MOVE_SWITCH, fault.one(), fault.other(), 0));
+        }
+        if (fault.atMillis() + later < Plan.LOAD_MILLIS) {
+          after(later, () -> atReady(other, fault.kind(), backups::backUp));
+        }
+      }
+      case RESTORE ->
+          atReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
       case RESTART_SWITCH -> {
         story.tell(fault.kind(), device.id().toString());
         device.restart();
@@ -220,6 +236,17 @@ final class Faults {
     if (call(from, it -> it.cluster().partition(partition).transfer(to, TRANSFER))) {
       story.tell(Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + from);
     }
+  }
+
+  private void atReady(ReplicaId id, Kind kind, Consumer<SimulatedReplica> action) {
+    cluster
+        .replica(id)
+        .filter(SimulatedReplica::isReady)
+        .ifPresent(
+            replica -> {
+              story.tell(kind, "at " + id);
+              action.accept(replica);
+            });
   }
 
   /** Calls the API of a replica if it is ready; returns whether it is. */

@@ -79,6 +79,7 @@ final class Hunt {
   private final ApiClients callers;
   private final Story story;
   private final MemberChanges members;
+  private final BackupChecks backups;
   private final Faults faults;
   private long loadEnd;
 
@@ -90,7 +91,8 @@ final class Hunt {
     this.world = new World(simulation, plan, directory, witness, story);
     this.callers = new ApiClients(world, witness);
     this.members = new MemberChanges(world, story, witness, id -> callers.callAt(id, loadEnd));
-    this.faults = new Faults(world, story, members, plan.partitions());
+    this.backups = new BackupChecks(world, witness, callers, story);
+    this.faults = new Faults(world, story, members, backups, plan.partitions());
   }
 
   /**
@@ -172,6 +174,9 @@ final class Hunt {
                 callers
                     .lost(replica.controller().network().view())
                     .forEach(what -> witness.violation(replica.id() + " has lost " + what)));
+    if (witness.violations().isEmpty() && backups.restoreAtLast()) {
+      isServedWithin(RECOVERY); // the switches have the restored rules
+    }
     world.cluster.running().forEach(this::checkBounds);
     world.cluster.running().stream().filter(SimulatedReplica::isReady).forEach(this::checkAlarms);
   }

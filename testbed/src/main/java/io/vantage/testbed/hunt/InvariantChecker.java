@@ -54,6 +54,7 @@ final class InvariantChecker {
   private final Set<Step> answered = new HashSet<>();
   private final Map<Integer, Map<StateKey, Long>> beforeStart = new HashMap<>();
   private int restores;
+  private boolean counting = true;
 
   /**
    * @param longestFreeze longest freeze of a process
@@ -142,6 +143,11 @@ final class InvariantChecker {
     beforeStart.remove(replica.process());
   }
 
+  /** Lets entries go back from now on, as the restore of a backup makes them. */
+  void stopCounting() {
+    counting = false;
+  }
+
   /** Returns the latest acknowledged value of each entry. */
   Map<StateKey, Long> acknowledged() {
     return acknowledged;
@@ -192,7 +198,8 @@ final class InvariantChecker {
         hashes.put(partition, 0);
       }
       hashes.merge(partition, event.hashCode(), (hash, next) -> 31 * hash + next);
-      if (event instanceof NetworkEvent.StateChanged state
+      if (counting
+          && event instanceof NetworkEvent.StateChanged state
           && state.change() == Change.PUT
           && state.entry().key().app().equals(APP)) {
         counted(partition, state.entry().key(), ApiClients.number(state.entry()));

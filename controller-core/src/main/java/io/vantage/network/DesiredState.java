@@ -1,0 +1,28 @@
+package io.vantage.network;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.model.Device;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
+import io.vantage.model.Meter;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What users and apps have asked the cluster to keep, apart from how it is replicated. It omits
+ * what the cluster learns again (ports, links, hosts), what is being removed, and rules with a
+ * timeout.
+ *
+ * @param entries the state of apps
+ */
+public record DesiredState(
+    List<KnownSwitch> switches,
+    List<Meter> meters,
+    List<Group> groups,
+    List<FlowRule> flows,
+    Map<StateKey, String> entries,
+    Map<String, String> configuration) {
+
+  /** A switch, as if it were not connected, and its partition. */
+  public record KnownSwitch(Device device, PartitionId partition) {}
+}

@@ -1,0 +1,122 @@
+package io.vantage.network;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowState;
+import io.vantage.model.GroupEntry;
+import io.vantage.model.MeterEntry;
+import io.vantage.network.DesiredState.KnownSwitch;
+import io.vantage.network.MigrationState.Frozen;
+import io.vantage.network.MigrationState.Held;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A partition's share of the {@link DesiredState}, between two commands.
+ *
+ * @param migrations of each switch that is here, or has ever been moved in or out
+ */
+record PartitionCopy(
+    Map<DatapathId, MigrationState> migrations,
+    Map<DatapathId, Contents> switches,
+    List<StateEntry> entries,
+    Map<String, String> configuration) {
+
+  /** A switch with its entries, unordered. */
+  record Contents(
+      KnownSwitch known, List<MeterEntry> meters, List<GroupEntry> groups, List<FlowEntry> flows) {}
+
+  /** Copies references only. No command may be applied meanwhile. */
+  static PartitionCopy of(PartitionState state) {
+    Map<DatapathId, MigrationState> migrations = new HashMap<>(state.migration.byDevice);
+    Map<DatapathId, Contents> switches = new HashMap<>();
+    state.topology.devices.forEach(
+        (id, here) -> {
+          migrations.put(id, state.migration.of(id));
+          switches.put(
+              id,
+              new Contents(
+                  new KnownSwitch(here.device().withConnected(false), state.partition),
+                  List.copyOf(state.meters.of(id).values()),
+                  List.copyOf(state.groups.of(id).values()),
+                  List.copyOf(state.flows.of(id).values())));
+        });
+    return new PartitionCopy(
+        migrations, switches, List.copyOf(state.states.all()), state.system.configuration());
+  }
+
+  /**
+   * Joins the copies of all partitions, with each switch once. They were made at different times,
+   * so a switch that was moved may be in several of them, or in none.
+   *
+   * @return empty if the latest state of a switch may be in none of them
+   */
+  static Optional<DesiredState> join(List<PartitionCopy> copies) {
+    List<Contents> switches = new ArrayList<>();
+    List<DatapathId> ids =
+        copies.stream()
+            .flatMap(copy -> copy.migrations.keySet().stream())
+            .sorted()
+            .distinct()
+            .toList();
+    for (DatapathId id : ids) {
+      Optional<PartitionCopy> owner = owner(id, copies);
+      if (owner.isEmpty()) {
+        return Optional.empty();
+      }
+      owner.map(copy -> copy.switches.get(id)).ifPresent(switches::add); // else it was removed
+    }
+    Map<StateKey, String> entries = new TreeMap<>();
+    Map<String, String> configuration = new TreeMap<>();
+    for (PartitionCopy copy : copies) {
+      copy.entries.forEach(entry -> entries.put(entry.key(), entry.value()));
+      configuration.putAll(copy.configuration);
+    }
+    return Optional.of(
+        new DesiredState(
+            switches.stream().map(Contents::known).toList(),
+            wanted(switches, Contents::meters).map(MeterEntry::meter).toList(),
+            wanted(switches, Contents::groups).map(GroupEntry::group).toList(),
+            wanted(switches, Contents::flows)
+                .map(FlowEntry::rule)
+                .filter(rule -> !rule.isTimed())
+                .toList(),
+            entries,
+            configuration));
+  }
+
+  /**
+   * A partition that holds a switch has all its changes until then. So has one that has frozen it,
+   * unless the switch was held elsewhere since: that shows in the copy of the move's target, as
+   * held or as a later move.
+   */
+  private static Optional<PartitionCopy> owner(DatapathId id, List<PartitionCopy> copies) {
+    List<PartitionCopy> newestFirst =
+        copies.stream()
+            .filter(copy -> copy.migrations.containsKey(id))
+            .sorted(Comparator.comparingLong(copy -> -copy.migrations.get(id).move()))
+            .toList();
+    long newest = newestFirst.get(0).migrations.get(id).move();
+    return Stream.concat(
+            newestFirst.stream().filter(copy -> copy.migrations.get(id) instanceof Held),
+            newestFirst.stream()
+                .filter(
+                    copy -> copy.migrations.get(id) instanceof Frozen it && it.move() == newest))
+        .findFirst();
+  }
+
+  private static <E extends DesiredEntry> Stream<E> wanted(
+      List<Contents> switches, Function<Contents, List<E>> kind) {
+    return switches.stream()
+        .flatMap(each -> kind.apply(each).stream().sorted(Comparator.comparingLong(E::revision)))
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
+  }
+}

@@ -1,0 +1,179 @@
+package io.vantage.server.backup;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.collect.ImmutableMap.toImmutableMap;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.stream.Collectors.toMap;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import com.google.common.io.ByteStreams;
+import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.PartitionId;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Device;
+import io.vantage.network.DesiredState;
+import io.vantage.network.DesiredState.KnownSwitch;
+import io.vantage.network.NetworkCommand.AddFlows;
+import io.vantage.network.NetworkCommand.AssignSwitch;
+import io.vantage.network.NetworkCommand.PutGroup;
+import io.vantage.network.NetworkCommand.PutMeter;
+import io.vantage.network.NetworkCommand.SetConfiguration;
+import io.vantage.network.NetworkTypes;
+import io.vantage.network.StateEntry;
+import io.vantage.server.apps.DesiredApp;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * The contents of a backup. Its file is a line that names the format, then a gzip stream, then the
+ * SHA-256 of both. The stream has the time, the records of the state as {@link NetworkTypes}
+ * encodes them, and the jars; each record and jar is preceded by its length, and a length of 0 ends
+ * each list.
+ *
+ * @param jars those of the installed apps
+ */
+public record BackupFile(Instant created, DesiredState state, List<byte[]> jars) {
+  /** Maximum size of a file. */
+  public static final int MAX_BYTES = 256 << 20;
+
+  private static final String NAME = "Vantage backup, format ";
+  private static final byte[] HEAD = (NAME + "1\n").getBytes(US_ASCII);
+  private static final int CHECKSUM_BYTES = 32;
+  private static final long MAX_UNPACKED_BYTES = 1L << 30;
+
+  /** Returns the file. */
+  public byte[] toBytes() {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    file.writeBytes(HEAD);
+    try (var out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(file)))) {
+      out.writeLong(created.toEpochMilli());
+      write(Iterables.transform(records(), NetworkTypes.CODEC::encode), out);
+      write(jars, out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    file.writeBytes(Hashing.sha256().hashBytes(file.toByteArray()).asBytes());
+    return file.toByteArray();
+  }
+
+  private List<Object> records() {
+    List<Object> all = new ArrayList<>();
+    for (KnownSwitch each : state.switches()) {
+      all.add(each.device());
+      all.add(new AssignSwitch(each.device().id(), each.partition()));
+    }
+    state.meters().forEach(meter -> all.add(new PutMeter(meter)));
+    state.groups().forEach(group -> all.add(new PutGroup(group)));
+    state.flows().forEach(rule -> all.add(new AddFlows(rule.device(), List.of(rule))));
+    state.entries().forEach((key, value) -> all.add(new StateEntry(key, value, 1)));
+    state.configuration().forEach((key, value) -> all.add(new SetConfiguration(key, value)));
+    return all;
+  }
+
+  private static void write(Iterable<byte[]> items, DataOutputStream out) throws IOException {
+    for (byte[] item : items) {
+      out.writeInt(item.length);
+      out.write(item);
+    }
+    out.writeInt(0);
+  }
+
+  /**
+   * Reads a whole file.
+   *
+   * @throws IllegalArgumentException if it is not an intact backup; the message says why
+   */
+  public static BackupFile of(byte[] file) {
+    String head = new String(file, 0, Math.min(file.length, HEAD.length), US_ASCII);
+    checkArgument(head.startsWith(NAME), "is not a backup; 'vantage import' reads YAML and JSON");
+    int end = Math.max(0, file.length - CHECKSUM_BYTES);
+    checkArgument(
+        Arrays.equals(
+            Hashing.sha256().hashBytes(file, 0, end).asBytes(),
+            Arrays.copyOfRange(file, end, file.length)),
+        "is damaged or incomplete: its checksum does not match");
+    checkArgument(
+        Arrays.equals(head.getBytes(US_ASCII), HEAD), "has the format of a newer release");
+    InputStream packed = new ByteArrayInputStream(file, HEAD.length, end - HEAD.length);
+    try (InputStream unpacked =
+        ByteStreams.limit(new GZIPInputStream(packed), MAX_UNPACKED_BYTES)) {
+      DataInputStream in = new DataInputStream(new BufferedInputStream(unpacked));
+      Instant created = Instant.ofEpochMilli(in.readLong());
+      List<Object> records = read(in, bytes -> NetworkTypes.CODEC.decode(bytes, Object.class));
+      return new BackupFile(created, state(records), read(in, jar -> jar)).checked();
+    } catch (IOException | IncompatibleUpdateException e) {
+      throw new IllegalArgumentException("cannot be read by this release: " + e.getMessage(), e);
+    }
+  }
+
+  private static <T> List<T> read(DataInputStream in, Function<byte[], T> decoder)
+      throws IOException {
+    List<T> items = new ArrayList<>();
+    for (int length = in.readInt(); length != 0; length = in.readInt()) {
+      items.add(decoder.apply(in.readNBytes(length)));
+    }
+    return items;
+  }
+
+  private static DesiredState state(List<Object> records) {
+    Map<DatapathId, PartitionId> partitions =
+        only(AssignSwitch.class, records)
+            .collect(toMap(AssignSwitch::device, AssignSwitch::partition));
+    return new DesiredState(
+        only(Device.class, records)
+            .map(device -> new KnownSwitch(device, partitions.get(device.id())))
+            .toList(),
+        only(PutMeter.class, records).map(PutMeter::meter).toList(),
+        only(PutGroup.class, records).map(PutGroup::group).toList(),
+        only(AddFlows.class, records).flatMap(add -> add.rules().stream()).toList(),
+        only(StateEntry.class, records).collect(toImmutableMap(StateEntry::key, StateEntry::value)),
+        only(SetConfiguration.class, records)
+            .collect(toImmutableMap(SetConfiguration::key, SetConfiguration::value)));
+  }
+
+  private static <T> Stream<T> only(Class<T> type, List<Object> records) {
+    return records.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  private BackupFile checked() {
+    List<String> present =
+        jars.stream().map(jar -> Hashing.sha256().hashBytes(jar).toString()).toList();
+    installed(state)
+        .forEach(
+            (name, app) ->
+                checkArgument(present.contains(app.sha256()), "lacks the jar of app %s", name));
+    return this;
+  }
+
+  /** Returns the apps that have a jar, by name. */
+  static Map<String, DesiredApp> installed(DesiredState state) {
+    Map<String, DesiredApp> apps = new TreeMap<>();
+    state
+        .configuration()
+        .forEach(
+            (key, text) ->
+                DesiredApp.appOf(key)
+                    .ifPresent(
+                        name -> DesiredApp.parse(text).ifPresent(app -> apps.put(name, app))));
+    return Maps.filterValues(apps, app -> !app.isBuiltIn());
+  }
+}

@@ -1,0 +1,255 @@
+package io.vantage.server.backup;
+
+import static io.vantage.network.NetworkCommand.PutState.ANY_VERSION;
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
+import io.vantage.model.Match;
+import io.vantage.model.Meter;
+import io.vantage.network.DesiredState;
+import io.vantage.network.DesiredState.KnownSwitch;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.AssignSwitch;
+import io.vantage.network.NetworkCommand.DeclareDevice;
+import io.vantage.network.NetworkCommand.PutGroup;
+import io.vantage.network.NetworkCommand.PutMeter;
+import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.NetworkCommand.RemoveConfiguration;
+import io.vantage.network.NetworkCommand.RemoveGroup;
+import io.vantage.network.NetworkCommand.RemoveMeter;
+import io.vantage.network.NetworkCommand.RemoveState;
+import io.vantage.network.NetworkCommand.SetConfiguration;
+import io.vantage.network.NetworkCommands;
+import io.vantage.network.NetworkView;
+import io.vantage.network.StateKey;
+import io.vantage.runtime.Apps;
+import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.openapi.Description;
+import io.vantage.server.text.MatchText;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** What must change for one state to become another. Switches are added, but never removed. */
+public final class Difference {
+  /** What happens to an item. */
+  enum Edit {
+    ADD,
+    CHANGE,
+    REMOVE
+  }
+
+  @Description("An item that differs.")
+  record ItemChangeAnswer(
+      @Description("What happens to it.") Edit edit,
+      @Description("Its kind and name, for example: intent web.") String item,
+      @Description("Its present value.") Optional<String> before,
+      @Description("Its new value.") Optional<String> after) {}
+
+  /** The items of one kind that differ, by key. */
+  private record Delta<K, V>(
+      MapDifference<K, V> items, Function<K, String> name, Function<V, Object> text) {
+    Map<K, V> put() {
+      Map<K, V> all = new LinkedHashMap<>(items.entriesOnlyOnRight());
+      items.entriesDiffering().forEach((key, values) -> all.put(key, values.rightValue()));
+      return all;
+    }
+
+    Map<K, V> removed() {
+      return items.entriesOnlyOnLeft();
+    }
+
+    Map<K, ?> of(Edit edit) {
+      return switch (edit) {
+        case ADD -> items.entriesOnlyOnRight();
+        case CHANGE -> items.entriesDiffering();
+        case REMOVE -> removed();
+      };
+    }
+
+    Stream<ItemChangeAnswer> changes(Edit edit) {
+      return of(edit).keySet().stream()
+          .map(
+              key -> {
+                var both = items.entriesDiffering().get(key);
+                V before = both == null ? removed().get(key) : both.leftValue();
+                V after = both == null ? items.entriesOnlyOnRight().get(key) : both.rightValue();
+                return new ItemChangeAnswer(edit, name.apply(key), shown(before), shown(after));
+              });
+    }
+
+    private Optional<String> shown(V value) {
+      return Optional.ofNullable(value).map(text).map(Object::toString);
+    }
+  }
+
+  /** The key of a group or meter. */
+  record OnSwitch(DatapathId device, int id) {
+    static OnSwitch of(Group group) {
+      return new OnSwitch(group.device(), group.id());
+    }
+
+    static OnSwitch of(Meter meter) {
+      return new OnSwitch(meter.device(), meter.id());
+    }
+
+    @Override
+    public String toString() {
+      return Integer.toUnsignedString(id) + " of " + device;
+    }
+  }
+
+  private final Delta<DatapathId, KnownSwitch> switches;
+  private final Delta<OnSwitch, Meter> meters;
+  private final Delta<OnSwitch, Group> groups;
+  private final Delta<FlowKey, FlowRule> flows;
+  private final Delta<StateKey, String> entries;
+  private final Delta<String, String> configuration;
+
+  Difference(DesiredState now, DesiredState wanted) {
+    Set<DatapathId> known =
+        now.switches().stream().map(each -> each.device().id()).collect(toSet());
+    List<KnownSwitch> unknown =
+        wanted.switches().stream().filter(each -> !known.contains(each.device().id())).toList();
+    switches =
+        new Delta<>(
+            between(List.of(), unknown, each -> each.device().id()),
+            id -> "switch " + id,
+            each -> "partition " + each.partition());
+    meters =
+        new Delta<>(
+            between(now.meters(), wanted.meters(), OnSwitch::of),
+            key -> "meter " + key,
+            Export::of);
+    groups =
+        new Delta<>(
+            between(now.groups(), wanted.groups(), OnSwitch::of),
+            key -> "group " + key,
+            Export::of);
+    flows =
+        new Delta<>(
+            between(now.flows(), wanted.flows(), FlowRule::key),
+            Difference::name,
+            rule -> Export.of(rule).without(List.of("table", "priority", "match")));
+    entries =
+        new Delta<>(
+            Maps.difference(now.entries(), wanted.entries()), Difference::name, text -> text);
+    configuration =
+        new Delta<>(
+            Maps.difference(now.configuration(), wanted.configuration()),
+            Difference::name,
+            Difference::value);
+  }
+
+  private static <K, V> MapDifference<K, V> between(
+      List<V> now, List<V> wanted, Function<V, K> key) {
+    return Maps.difference(Maps.uniqueIndex(now, key::apply), Maps.uniqueIndex(wanted, key::apply));
+  }
+
+  private static String name(FlowKey key) {
+    String match = key.match().equals(Match.ANY) ? "any" : MatchText.text(key.match());
+    return "flow of %s, table %d, priority %d, match %s"
+        .formatted(key.device(), key.table(), key.priority(), match);
+  }
+
+  private static String name(StateKey key) {
+    return Export.isIntent(key)
+        ? "intent " + key.key()
+        : "entry %s in %s of app %s".formatted(key.key(), key.collection(), key.app());
+  }
+
+  private static String name(String key) {
+    return key.startsWith(Apps.KEY_PREFIX) ? key.replace('.', ' ') : "configuration " + key;
+  }
+
+  /** Shows the requested state of an app in words. */
+  private static String value(String text) {
+    return DesiredApp.parse(text)
+        .filter(app -> app.text().equals(text))
+        .map(app -> ((app.run() ? "running " : "stopped ") + app.version()).strip())
+        .orElse(text);
+  }
+
+  private Stream<Delta<?, ?>> all() {
+    return Stream.of(switches, configuration, entries, meters, groups, flows);
+  }
+
+  int count(Edit edit) {
+    return all().mapToInt(delta -> delta.of(edit).size()).sum();
+  }
+
+  /** Returns whether nothing must change. */
+  public boolean isEmpty() {
+    return Stream.of(Edit.values()).allMatch(edit -> count(edit) == 0);
+  }
+
+  /** Returns the first changes, by kind. */
+  List<ItemChangeAnswer> changes(int limit) {
+    return all()
+        .flatMap(
+            delta -> Stream.of(Edit.values()).flatMap(edit -> delta.changes(edit).limit(limit)))
+        .limit(limit)
+        .toList();
+  }
+
+  /** Returns whether switches are added, which needs a command that old replicas do not know. */
+  boolean addsSwitches() {
+    return !switches.put().isEmpty();
+  }
+
+  /**
+   * Returns the commands in steps, each of which must be committed before the next. Apps stop
+   * before their state changes, and start after it is complete. What a rule refers to exists before
+   * the rule and after it, and new rules come before old ones go.
+   */
+  List<List<? extends NetworkCommand>> steps(NetworkView view) {
+    return List.of(
+        each(switches.put(), (id, known) -> new AssignSwitch(id, known.partition())),
+        each(switches.put(), (id, known) -> new DeclareDevice(known.device())),
+        each(configuration.removed(), (key, value) -> new RemoveConfiguration(key)),
+        configure(false),
+        each(
+            entries.removed(),
+            (key, old) -> new RemoveState(view.partitionOf(key), key, ANY_VERSION)),
+        each(
+            entries.put(),
+            (key, value) -> new PutState(view.partitionOf(key), key, value, ANY_VERSION)),
+        each(meters.put(), (key, meter) -> new PutMeter(meter)),
+        each(groups.put(), (key, group) -> new PutGroup(group)),
+        NetworkCommands.addFlows(flows.put().values()),
+        NetworkCommands.removeFlows(flows.removed().keySet()),
+        each(groups.removed(), (key, group) -> new RemoveGroup(key.device(), key.id())),
+        each(meters.removed(), (key, meter) -> new RemoveMeter(key.device(), key.id())),
+        configure(true));
+  }
+
+  /** Returns the commands that start apps, or all others that set values. */
+  private List<NetworkCommand> configure(boolean starts) {
+    return each(
+        Maps.filterEntries(
+            configuration.put(), it -> starts == startsApp(it.getKey(), it.getValue())),
+        SetConfiguration::new);
+  }
+
+  private static boolean startsApp(String key, String value) {
+    return DesiredApp.appOf(key)
+        .flatMap(app -> DesiredApp.parse(value))
+        .filter(DesiredApp::run)
+        .isPresent();
+  }
+
+  private static <K, V> List<NetworkCommand> each(
+      Map<K, V> items, BiFunction<K, V, NetworkCommand> command) {
+    return items.entrySet().stream().map(it -> command.apply(it.getKey(), it.getValue())).toList();
+  }
+}

@@ -1,0 +1,67 @@
+package io.vantage.server.backup;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.model.InvalidFieldException;
+import io.vantage.model.Nearest;
+import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.Types;
+import io.vantage.server.rest.Json;
+import io.vantage.server.rest.Problem;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** A walk through a document that goes on after errors, and collects them. Used by one thread. */
+final class DocumentWalk {
+  private static final int MAX_ERRORS = 20;
+
+  private final List<FieldError> errors = new ArrayList<>();
+
+  /** Returns the first errors; their fields are paths in the document. */
+  List<FieldError> errors() {
+    return errors.stream().limit(MAX_ERRORS).toList();
+  }
+
+  static IllegalArgumentException unknown(String what, String name, Collection<String> known) {
+    return new IllegalArgumentException("unknown " + what + Nearest.hint(name, known));
+  }
+
+  /** Reads each field of an object. YAML has null for an object whose last field was deleted. */
+  void fields(String path, JsonNode object, BiConsumer<String, JsonNode> reader) {
+    checkArgument(
+        object.isObject() || object.isNull(), "must be an object, got %s", Types.kind(object));
+    object.forEachEntry(
+        (name, value) ->
+            at(path.isEmpty() ? name : path + "." + name, () -> reader.accept(name, value)));
+  }
+
+  /** Runs a step, and records what it refuses. */
+  void at(String path, Runnable step) {
+    try {
+      if (errors.size() < MAX_ERRORS) {
+        step.run();
+      }
+    } catch (Problem e) {
+      for (FieldError each : e.errors()) {
+        String field = each.field().equals("body") ? path : path + "." + each.field();
+        errors.add(new FieldError(field, each.rule()));
+      }
+    } catch (IllegalArgumentException e) {
+      String field = e instanceof InvalidFieldException inner ? path + "." + inner.field() : path;
+      errors.add(new FieldError(field, String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** Returns a reader that is as strict as the API, and fails like it. */
+  static <T> Function<JsonNode, T> reader(Class<T> type) {
+    var checking = Json.TYPES.checkingReader(type);
+    return node -> {
+      List<FieldError> found = new ArrayList<>();
+      return checking.apply(node, found).orElseThrow(() -> Problem.badRequest(found));
+    };
+  }
+}

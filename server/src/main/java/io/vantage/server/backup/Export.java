@@ -1,0 +1,157 @@
+package io.vantage.server.backup;
+
+import static java.util.stream.Collectors.joining;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.Intents;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
+import io.vantage.model.Match;
+import io.vantage.model.Meter;
+import io.vantage.network.DesiredState;
+import io.vantage.network.StateKey;
+import io.vantage.runtime.Apps;
+import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.JsonSettings;
+import io.vantage.server.rest.FlowsResource.FlowSent;
+import io.vantage.server.rest.GroupsResource.GroupSent;
+import io.vantage.server.rest.IntentJson;
+import io.vantage.server.rest.IntentJson.IntentSent;
+import io.vantage.server.rest.Json;
+import io.vantage.server.rest.MetersResource.MeterSent;
+import io.vantage.server.text.ActionText;
+import io.vantage.server.text.MatchText;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The part of the desired state that people have asked for, as a document; {@link Import} reads it.
+ * Items have the form of the API's requests. Equal states give equal documents.
+ *
+ * @param apps built-in and installed apps by name
+ * @param isApp owners whose rules, groups and meters follow from settings, and so are left out
+ */
+record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String> isApp) {
+  static final int FORMAT = 1;
+  static final IntentJson INTENTS = new IntentJson();
+
+  private static final JsonMapper JSON = Json.TYPES.mapper();
+
+  /** A rule that has only defaults. */
+  private static final JsonNode PLAIN =
+      JSON.valueToTree(
+          Json.TYPES.reader(FlowSent.class).apply(object().put("actions", "drop")).orElseThrow());
+
+  ObjectNode toJson() {
+    ObjectNode document = object().put("format", FORMAT);
+    ObjectNode configuration = document.putObject("configuration");
+    new TreeMap<>(Maps.filterKeys(state.configuration(), key -> !key.startsWith(Apps.KEY_PREFIX)))
+        .forEach(configuration::put);
+    ObjectNode all = document.putObject("apps");
+    new TreeMap<>(apps).forEach((name, app) -> all.set(name, app(name, app)));
+    ObjectNode intents = document.putObject("intents");
+    intents(state)
+        .forEach((key, intent) -> intents.set(key, JSON.valueToTree(IntentSent.of(intent))));
+    document.putObject("switches").setAll(switches());
+    return document;
+  }
+
+  private ObjectNode app(String name, DesiredApp app) {
+    ObjectNode shown = object().put("running", app.run());
+    Map<String, JsonNode> settings = new TreeMap<>();
+    settings(state, name).forEachEntry(settings::put);
+    if (!settings.isEmpty()) {
+      shown.putObject("settings").setAll(settings);
+    }
+    return shown;
+  }
+
+  /** Returns the settings of an app that somebody has set. */
+  static ObjectNode settings(DesiredState state, String app) {
+    return JsonSettings.object(state.configuration().getOrDefault(Apps.settingsKey(app), "{}"));
+  }
+
+  static boolean isIntent(StateKey key) {
+    return key.equals(intentKey(key.key()));
+  }
+
+  static StateKey intentKey(String name) {
+    return new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), name);
+  }
+
+  /** Returns the intents that this release can read, sorted by name. */
+  static Map<String, Intent> intents(DesiredState state) {
+    Map<String, Intent> all = new TreeMap<>();
+    Maps.filterKeys(state.entries(), Export::isIntent)
+        .forEach((key, text) -> INTENTS.readIntent(text).ifPresent(it -> all.put(key.key(), it)));
+    return all;
+  }
+
+  private Map<String, ObjectNode> switches() {
+    Map<String, ObjectNode> all = new TreeMap<>();
+    Function<DatapathId, ObjectNode> on = id -> all.computeIfAbsent(id.toString(), key -> object());
+    state.meters().stream()
+        .filter(meter -> !isApp.test(meter.owner()))
+        .sorted(Comparator.comparingInt(Meter::id))
+        .forEach(it -> on.apply(it.device()).withObjectProperty("meters").set(id(it.id()), of(it)));
+    state.groups().stream()
+        .filter(group -> !isApp.test(group.owner()))
+        .sorted(Comparator.comparing(Group::id, Integer::compareUnsigned))
+        .forEach(it -> on.apply(it.device()).withObjectProperty("groups").set(id(it.id()), of(it)));
+    state.flows().stream()
+        .filter(rule -> !isApp.test(rule.owner()))
+        .map(rule -> Map.entry(rule, of(rule)))
+        .sorted(
+            Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
+                .thenComparingInt(it -> -it.getKey().priority())
+                .thenComparing(it -> it.getValue().path("match").asText()))
+        .forEach(
+            it -> on.apply(it.getKey().device()).withArrayProperty("flows").add(it.getValue()));
+    return all;
+  }
+
+  private static String id(int number) {
+    return Integer.toUnsignedString(number);
+  }
+
+  /** Returns a rule without its switch and defaults, with its match and actions on a line each. */
+  static ObjectNode of(FlowRule rule) {
+    ObjectNode shown = JSON.valueToTree(FlowSent.of(rule, rule.cookie()));
+    shown.remove("device");
+    shown.put("match", MatchText.text(rule.match()));
+    shown.put("actions", text(rule.actions()));
+    shown
+        .properties()
+        .removeIf(
+            it -> !it.getKey().equals("priority") && it.getValue().equals(PLAIN.get(it.getKey())));
+    return rule.match().equals(Match.ANY) ? shown.without("match") : shown;
+  }
+
+  private static String text(List<Action> actions) {
+    return actions.isEmpty()
+        ? "drop"
+        : actions.stream().map(ActionText::text).collect(joining(","));
+  }
+
+  static ObjectNode of(Group group) {
+    return JSON.valueToTree(GroupSent.of(group));
+  }
+
+  static ObjectNode of(Meter meter) {
+    return JSON.valueToTree(MeterSent.of(meter));
+  }
+
+  private static ObjectNode object() {
+    return JSON.createObjectNode();
+  }
+}

@@ -1,0 +1,198 @@
+package io.vantage.server.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
+import com.google.common.primitives.Bytes;
+import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.Types;
+import io.vantage.server.rest.Problem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+
+/** How a document is written as text. */
+public enum Notation {
+  YAML,
+  JSON;
+
+  /** Maximum size of a text. */
+  public static final int MAX_BYTES = 64 << 20;
+
+  /** Strings that no reader of YAML takes for anything else. */
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z]([\\w=,./ -]|:(?=\\w))*+(?<! )");
+
+  /** YAML reads these as octal: the ID of another switch. */
+  private static final Pattern OCTAL = Pattern.compile("-?0[\\d_]+");
+
+  private static final YAMLMapper YAML_MAPPER = new YAMLMapper(yaml());
+  private static final JsonMapper JSON_MAPPER =
+      JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+
+  private static YAMLFactory yaml() {
+    LoaderOptions limits = new LoaderOptions();
+    limits.setCodePointLimit(MAX_BYTES);
+    return YAMLFactory.builder()
+        .loaderOptions(limits)
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
+        .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+        .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
+        .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
+        .disable(YAMLGenerator.Feature.SPLIT_LINES)
+        .stringQuotingChecker(
+            new StringQuotingChecker() {
+              @Override
+              public boolean needToQuoteName(String name) {
+                return needToQuoteValue(name);
+              }
+
+              @Override
+              public boolean needToQuoteValue(String value) {
+                return !PLAIN.matcher(value).matches() || isReservedKeyword(value);
+              }
+            })
+        .build();
+  }
+
+  /** Returns the notation of a text. */
+  static Notation of(byte[] text) {
+    String start = new String(text, 0, Math.min(text.length, 100), UTF_8);
+    return start.stripLeading().startsWith("{") ? JSON : YAML;
+  }
+
+  public String mediaType() {
+    return "application/" + Types.word(this);
+  }
+
+  /** Returns the text, with one value on each line. */
+  byte[] write(JsonNode document) {
+    try {
+      if (this == YAML) {
+        return YAML_MAPPER.writeValueAsBytes(document);
+      }
+      DefaultPrettyPrinter lines =
+          new DefaultPrettyPrinter(
+                  Separators.createDefaultInstance()
+                      .withObjectFieldValueSpacing(Separators.Spacing.AFTER))
+              .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+      return Bytes.concat(JSON_MAPPER.writer(lines).writeValueAsBytes(document), new byte[] {'\n'});
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the document in a text; fails with a {@link Problem} that names the line. */
+  JsonNode read(byte[] text) {
+    try (JsonParser parser = strict(parser(text))) {
+      JsonNode document = JSON_MAPPER.readTree(parser);
+      if (parser.nextToken() != null) {
+        throw new JsonParseException(parser, "a second document begins here");
+      }
+      return document == null ? MissingNode.getInstance() : document;
+    } catch (JsonProcessingException e) {
+      if (e.getCause() instanceof MarkedYAMLException yaml) {
+        throw invalid(yaml.getProblemMark().getLine() + 1, yaml.getProblem());
+      }
+      int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+      throw invalid(line, e.getOriginalMessage().replaceFirst(" \\(start marker at .*", ""));
+    } catch (IOException e) {
+      throw invalid(1, e.getMessage());
+    }
+  }
+
+  private Problem invalid(int line, String reason) {
+    return Problem.badRequest("line " + line, "cannot be read as " + this + ": " + reason);
+  }
+
+  private JsonParser parser(byte[] text) throws IOException {
+    return (this == YAML ? YAML_MAPPER : JSON_MAPPER).createParser(text);
+  }
+
+  /** Refuses what would silently get another meaning than its writer had in mind. */
+  private static JsonParser strict(JsonParser plain) {
+    return new JsonParserDelegate(plain) {
+      @Override
+      public JsonToken nextToken() throws IOException {
+        JsonToken next = plain.nextToken();
+        if (plain instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
+          throw new JsonParseException(plain, "aliases are not supported; write the value out");
+        } else if (next != null && next.isNumeric() && OCTAL.matcher(plain.getText()).matches()) {
+          throw new JsonParseException(
+              plain, "put " + plain.getText() + " in quotes, or omit its leading zeros");
+        }
+        return next;
+      }
+    };
+  }
+
+  /**
+   * Returns errors about a text that {@link #read} has accepted, with the line before each field. A
+   * missing field has the line of what should contain it.
+   *
+   * @param errors their fields are paths such as {@code switches.1.flows[0].match}
+   */
+  List<FieldError> withLines(byte[] text, List<FieldError> errors) {
+    int[] lines = new int[errors.size()];
+    int[] matched = new int[errors.size()];
+    try (JsonParser parser = parser(text)) {
+      while (parser.nextToken() != null) {
+        String path = path(parser.getParsingContext());
+        for (int i = 0; i < lines.length; i++) {
+          if (path.length() > matched[i] && contains(path, errors.get(i).field())) {
+            matched[i] = path.length();
+            lines[i] = parser.currentTokenLocation().getLineNr();
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return IntStream.range(0, lines.length)
+        .boxed()
+        .sorted(Comparator.comparingInt(i -> lines[i]))
+        .map(
+            i ->
+                new FieldError(
+                    "line " + Math.max(1, lines[i]) + ", " + errors.get(i).field(),
+                    errors.get(i).rule()))
+        .toList();
+  }
+
+  private static boolean contains(String outer, String path) {
+    return path.startsWith(outer)
+        && (path.equals(outer) || ".[".indexOf(path.charAt(outer.length())) >= 0);
+  }
+
+  private static String path(JsonStreamContext place) {
+    String outer = place.inRoot() ? "" : path(place.getParent());
+    if (place.inArray() && place.hasCurrentIndex()) {
+      return outer + "[" + place.getCurrentIndex() + "]";
+    }
+    return place.hasCurrentName()
+        ? outer + (outer.isEmpty() ? "" : ".") + place.getCurrentName()
+        : outer;
+  }
+}
