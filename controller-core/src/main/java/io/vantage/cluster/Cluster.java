@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A replica's cluster: members, one {@link PartitionLog} per partition, and messaging. */
@@ -30,6 +31,12 @@ public interface Cluster extends AutoCloseable {
   default Optional<String> exclusion() {
     return Optional.empty();
   }
+
+  /**
+   * Sets what this replica needs besides the logs before it has joined, and another one may leave
+   * in its place. The condition is checked on any thread, and must not block.
+   */
+  default void joinOnlyIf(BooleanSupplier condition) {}
 
   /**
    * Begins a change of members, or cancels the one in progress. Completes when a majority knows of

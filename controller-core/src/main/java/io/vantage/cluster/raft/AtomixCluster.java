@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -137,6 +138,11 @@ public final class AtomixCluster implements Cluster {
   @Override
   public Optional<String> exclusion() {
     return messaging.peers.exclusion();
+  }
+
+  @Override
+  public void joinOnlyIf(BooleanSupplier condition) {
+    messaging.peers.mayJoin = condition;
   }
 
   @Override

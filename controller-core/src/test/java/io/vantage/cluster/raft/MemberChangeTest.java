@@ -120,6 +120,20 @@ class MemberChangeTest {
   }
 
   @Test
+  void shouldKeepTheOldMemberUntilTheNewOneHasAllThatItNeeds() {
+    start(1);
+    cluster.launch(id(2));
+    cluster.at(2).joinOnlyIf(() -> false);
+
+    cluster.at(1).changeMembers(MemberChange.replace(id(1), cluster.address(id(2)))).join();
+    sleepUninterruptibly(Duration.ofSeconds(10));
+
+    assertThat(cluster.at(2).ids()).contains(id(1));
+    cluster.at(2).joinOnlyIf(() -> true);
+    await(() -> cluster.at(2).ids().equals(List.of(id(2))));
+  }
+
+  @Test
   void shouldNotFormAClusterOfReplicasThatWaitToJoin() {
     start(1);
     cluster.stop(id(1));

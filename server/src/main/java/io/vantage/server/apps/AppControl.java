@@ -109,6 +109,7 @@ public final class AppControl implements AutoCloseable {
     AppLog.attach();
     cluster.messaging().handle(STATUS, (from, question) -> here());
     apps.onSuspended(this::stopEverywhere);
+    cluster.joinOnlyIf(() -> reconciler.hasAllJars);
     reconciler.start(caughtUp);
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.server.apps;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.vantage.concurrent.Async;
 import io.vantage.network.NetworkEvent;
@@ -44,6 +45,9 @@ final class AppReconciler implements AutoCloseable {
 
   /** SHA-256 of jars that are being fetched, or could not be fetched a moment ago. */
   private final Set<String> fetching = ConcurrentHashMap.newKeySet();
+
+  /** Whether this replica had the jars of all installed apps at the last look. */
+  volatile boolean hasAllJars;
 
   /** The result of the last change to an app, and the request that it was for. */
   private record Actual(DesiredApp desired, State state, String reason) {}
@@ -179,6 +183,12 @@ final class AppReconciler implements AutoCloseable {
     desired.values().forEach(app -> needed.add(app.sha256()));
     releases.values().forEach(app -> needed.add(app.jar().sha256()));
     guarded("jars", () -> jars.retain(needed));
+    // Those of stopped apps too: the replicas that have them may leave the cluster.
+    Map<String, DesiredApp> missing =
+        Map.copyOf(
+            Maps.filterValues(desired, app -> !app.sha256().isEmpty() && !jars.has(app.sha256())));
+    missing.forEach(this::fetch);
+    hasAllJars = missing.isEmpty();
   }
 
   /** Runs a step so that its failure does not affect other apps. */

@@ -80,6 +80,10 @@ public final class Jars implements AutoCloseable {
     return directory.resolve(sha256 + ".jar");
   }
 
+  boolean has(String sha256) {
+    return Files.exists(directory.resolve(sha256 + ".jar"));
+  }
+
   void put(byte[] jar) {
     try {
       Files.createDirectories(directory);
@@ -188,7 +192,7 @@ public final class Jars implements AutoCloseable {
     return CompletableFuture.runAsync(
         () -> {
           checkArgument(size >= 1 && size <= AppControl.MAX_JAR_BYTES, "a jar of %s bytes", size);
-          if (!Files.exists(file(sha256))) {
+          if (!has(sha256)) {
             put(download(sha256, size, from));
           }
         },

@@ -34,7 +34,6 @@ public final class EngineMembers {
   private final RaftReplica replica;
   private final RaftClusterContext engine;
   private Map<ReplicaId, Type> types = Map.of();
-  private long index = BEYOND_THE_LOG;
 
   EngineMembers(RaftReplica replica) {
     this.replica = replica;
@@ -85,7 +84,8 @@ public final class EngineMembers {
         reader.close();
       }
     }
-    engine.configure(configuration(++index, next));
+    long index = Math.max(BEYOND_THE_LOG, engine.getConfiguration().index()) + 1;
+    engine.configure(configuration(index, next));
     if (replica.getRole() == RaftServer.Role.LEADER) {
       engine.getRemoteMemberStates().stream()
           .filter(state -> !before.contains(state))

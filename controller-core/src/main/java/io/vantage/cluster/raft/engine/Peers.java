@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,9 @@ public final class Peers {
 
   /** Those whose data is of another cluster. */
   final Set<ReplicaId> foreign = new ConcurrentSkipListSet<>();
+
+  /** What this replica needs for a vote in the system partition, besides its log. */
+  public volatile BooleanSupplier mayJoin = () -> true;
 
   private volatile Optional<Replica> candidate = Optional.empty();
   private volatile List<Replica> members;

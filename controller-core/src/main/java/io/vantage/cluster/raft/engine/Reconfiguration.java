@@ -145,7 +145,7 @@ public final class Reconfiguration {
   /** Completes if a replica answers, and is not of another cluster. Thread-safe. */
   public CompletableFuture<Void> probe(Replica candidate) {
     peers.expect(candidate);
-    return voters.exchange(candidate.id());
+    return voters.greet(candidate.id());
   }
 
   /**

@@ -151,21 +151,33 @@ public final class Voters {
   /**
    * Exchanges memberships; fails if the other replica is silent or of another cluster. Thread-safe.
    */
-  CompletableFuture<Void> exchange(ReplicaId other) {
+  CompletableFuture<Void> greet(ReplicaId other) {
     return replica
         .ask(other, SUBJECT, greeting())
         .handleAsync(
             (answer, error) -> {
-              if (error == null) {
-                checkState(heard(other, answer), "%s has the data of another cluster", other);
-              } else if (isOfOlderRelease(error) && !peers.system().hasChanged()) {
-                met.put(other, false);
-              } else {
-                throw new IllegalStateException(other + " does not answer", error);
+              if (error != null) {
+                String trouble =
+                    isOfOlderRelease(error) ? " runs an older release" : " does not answer";
+                throw new IllegalStateException(other + trouble, error);
               }
+              checkState(heard(other, answer), "%s has the data of another cluster", other);
               return null;
             },
             replica.getThreadContext());
+  }
+
+  /** Does the same, but accepts a release before 1.0, as long as members have never changed. */
+  CompletableFuture<Void> exchange(ReplicaId other) {
+    return greet(other)
+        .exceptionallyCompose(
+            error -> {
+              if (!isOfOlderRelease(error) || peers.system().hasChanged()) {
+                return CompletableFuture.failedFuture(error);
+              }
+              met.put(other, false);
+              return CompletableFuture.completedFuture(null);
+            });
   }
 
   private static boolean isOfOlderRelease(Throwable error) {
@@ -173,7 +185,9 @@ public final class Voters {
   }
 
   private byte[] greeting() {
-    return CODEC.encode(new Greeting(now, replica.rejoin.done.isDone() && replica.isCaughtUp()));
+    boolean joins = replica.partition.isSystem() && !ids().contains(local);
+    boolean ready = replica.rejoin.done.isDone() && replica.isCaughtUp();
+    return CODEC.encode(new Greeting(now, ready && (!joins || peers.mayJoin.getAsBoolean())));
   }
 
   /** Returns whether the sender is of this cluster. */
