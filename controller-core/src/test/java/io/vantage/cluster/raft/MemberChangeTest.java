@@ -215,6 +215,7 @@ class MemberChangeTest {
     delete(directory.resolve("r2"));
     start(3);
     commit(1, "ours");
+    sleepUninterruptibly(Duration.ofSeconds(1)); // a cluster is named at a leader's next heartbeat
     cluster.stop(id(3));
     delete(directory.resolve("r3"));
     Files.move(kept, directory.resolve("r3"));
