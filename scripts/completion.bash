@@ -174,6 +174,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partition" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device" ];    then _picocli_vantage; return $?; fi
@@ -215,6 +216,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade finish" ];    then _picocli_vantage_upgrade; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade hold" ];    then _picocli_vantage_upgrade; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} upgrade status" ];    then _picocli_vantage_upgrade; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partition add" ];    then _picocli_vantage_partition; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader transfer" ];    then _picocli_vantage_leader; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer explain" ];    then _picocli_vantage_seer; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer status" ];    then _picocli_vantage_seer; return $?; fi
@@ -271,157 +273,161 @@ function _complete_vantage() {
   local cmds17=(member)
   local cmds18=(replica)
   local cmds19=(upgrade)
-  local cmds20=(leader)
-  local cmds21=(seer)
-  local cmds22=(device)
-  local cmds23=(flow)
-  local cmds24=(intent)
-  local cmds25=(app)
-  local cmds26=(policy)
-  local cmds27=(counters)
-  local cmds28=(trace)
-  local cmds29=(events)
-  local cmds30=(doctor)
-  local cmds31=(support)
-  local cmds32=(completion)
-  local cmds33=(demo)
-  local cmds34=(docs)
-  local cmds35=(bench)
-  local cmds36=(evaluate)
-  local cmds37=(experiment)
-  local cmds38=(hunt)
-  local cmds39=(places)
-  local cmds40=(wan)
-  local cmds41=(backup)
-  local cmds42=(restore)
-  local cmds43=(export)
-  local cmds44=(import)
-  local cmds45=(help)
-  local cmds46=(cluster start)
-  local cmds47=(cluster stop)
-  local cmds48=(cluster status)
-  local cmds49=(cluster kill)
-  local cmds50=(cluster restart)
-  local cmds51=(cluster verify)
-  local cmds52=(member add)
-  local cmds53=(member cancel)
-  local cmds54=(member remove)
-  local cmds55=(member replace)
-  local cmds56=(replica drain)
-  local cmds57=(replica undrain)
-  local cmds58=(upgrade finish)
-  local cmds59=(upgrade hold)
-  local cmds60=(upgrade status)
-  local cmds61=(leader transfer)
-  local cmds62=(seer explain)
-  local cmds63=(seer status)
-  local cmds64=(seer strategy)
-  local cmds65=(device forget)
-  local cmds66=(device move)
-  local cmds67=(flow add)
-  local cmds68=(flow remove)
-  local cmds69=(intent add)
-  local cmds70=(intent remove)
-  local cmds71=(intent show)
-  local cmds72=(app new)
-  local cmds73=(app dev)
-  local cmds74=(app install)
-  local cmds75=(app log)
-  local cmds76=(app remove)
-  local cmds77=(app settings)
-  local cmds78=(app start)
-  local cmds79=(app stop)
-  local cmds80=(policy test)
-  local cmds81=(bench packet-in)
-  local cmds82=(bench failover)
-  local cmds83=(bench restart)
-  local cmds84=(bench members)
-  local cmds85=(bench tasks)
-  local cmds86=(bench placement)
-  local cmds87=(bench relay)
-  local cmds88=(experiment run)
-  local cmds89=(wan run)
-  local cmds90=(wan bandwidth)
-  local cmds91=(wan cut)
-  local cmds92=(wan delay)
-  local cmds93=(wan heal)
-  local cmds94=(wan status)
+  local cmds20=(partition)
+  local cmds21=(leader)
+  local cmds22=(seer)
+  local cmds23=(device)
+  local cmds24=(flow)
+  local cmds25=(intent)
+  local cmds26=(app)
+  local cmds27=(policy)
+  local cmds28=(counters)
+  local cmds29=(trace)
+  local cmds30=(events)
+  local cmds31=(doctor)
+  local cmds32=(support)
+  local cmds33=(completion)
+  local cmds34=(demo)
+  local cmds35=(docs)
+  local cmds36=(bench)
+  local cmds37=(evaluate)
+  local cmds38=(experiment)
+  local cmds39=(hunt)
+  local cmds40=(places)
+  local cmds41=(wan)
+  local cmds42=(backup)
+  local cmds43=(restore)
+  local cmds44=(export)
+  local cmds45=(import)
+  local cmds46=(help)
+  local cmds47=(cluster start)
+  local cmds48=(cluster stop)
+  local cmds49=(cluster status)
+  local cmds50=(cluster kill)
+  local cmds51=(cluster restart)
+  local cmds52=(cluster verify)
+  local cmds53=(member add)
+  local cmds54=(member cancel)
+  local cmds55=(member remove)
+  local cmds56=(member replace)
+  local cmds57=(replica drain)
+  local cmds58=(replica undrain)
+  local cmds59=(upgrade finish)
+  local cmds60=(upgrade hold)
+  local cmds61=(upgrade status)
+  local cmds62=(partition add)
+  local cmds63=(leader transfer)
+  local cmds64=(seer explain)
+  local cmds65=(seer status)
+  local cmds66=(seer strategy)
+  local cmds67=(device forget)
+  local cmds68=(device move)
+  local cmds69=(flow add)
+  local cmds70=(flow remove)
+  local cmds71=(intent add)
+  local cmds72=(intent remove)
+  local cmds73=(intent show)
+  local cmds74=(app new)
+  local cmds75=(app dev)
+  local cmds76=(app install)
+  local cmds77=(app log)
+  local cmds78=(app remove)
+  local cmds79=(app settings)
+  local cmds80=(app start)
+  local cmds81=(app stop)
+  local cmds82=(policy test)
+  local cmds83=(bench packet-in)
+  local cmds84=(bench failover)
+  local cmds85=(bench restart)
+  local cmds86=(bench members)
+  local cmds87=(bench tasks)
+  local cmds88=(bench placement)
+  local cmds89=(bench relay)
+  local cmds90=(experiment run)
+  local cmds91=(wan run)
+  local cmds92=(wan bandwidth)
+  local cmds93=(wan cut)
+  local cmds94=(wan delay)
+  local cmds95=(wan heal)
+  local cmds96=(wan status)
 
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_bench_members; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_bench_restart; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_replace; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_member_remove; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_member_cancel; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_member_add; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_import; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_export; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_restore; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_backup; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_completion; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_support; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_doctor; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_events; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_trace; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_counters; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_policy; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_flow; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_device; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_seer; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_bench_restart; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_partition_add; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_member_replace; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_remove; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_member_cancel; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_member_add; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_import; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_export; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_restore; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_backup; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_support; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_doctor; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_events; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_trace; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_counters; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_policy; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_app; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_device; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_seer; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_partition; return $?; fi
   if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_upgrade; return $?; fi
   if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_replica; return $?; fi
   if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_member; return $?; fi
@@ -452,7 +458,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1062,6 +1068,24 @@ function _picocli_vantage_upgrade() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
   local commands="finish hold status"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `partition` subcommand.
+function _picocli_vantage_partition() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="add"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1808,7 +1832,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 
@@ -2270,6 +2294,33 @@ function _picocli_vantage_upgrade_status() {
       return
       ;;
     '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `add` subcommand.
+function _picocli_vantage_partition_add() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
       return
       ;;
   esac

@@ -72,6 +72,15 @@ public interface Cluster extends AutoCloseable {
   PartitionLog partition(PartitionId id);
 
   /**
+   * Adds the next data partition, whose voters are the members. Completes when it serves here; the
+   * cluster finishes it by itself once a majority knows of it. Repeating it has no further effect.
+   * Fails like {@link #changeMembers}.
+   */
+  default CompletableFuture<Void> addPartition(PartitionId id) {
+    return CompletableFuture.failedFuture(new MemberChangeException("these partitions are fixed"));
+  }
+
+  /**
    * Registers a listener for the number of data partitions; it must not block. It is called once
    * the number is known, which an empty disk must learn from the others, and after each change.
    * Until then, {@link #partitions} has the configured ones.

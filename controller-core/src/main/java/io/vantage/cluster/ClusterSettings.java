@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 
 /**
  * The settings that a replica needs to join the cluster. Every replica of a cluster needs the same
- * partitions and {@link Limits}.
+ * {@link Limits}.
  *
  * @param local this replica, one of {@code members}
  * @param members the founders of a new cluster; later, where to find the stored members
  * @param joins whether this replica never founds a cluster, but waits until one adds it
- * @param dataPartitions number of data partitions, besides the system partition
+ * @param dataPartitions number of data partitions of a new cluster; later, the stored one counts
  * @param directory directory of this replica's logs; used by one process at a time
  */
 public record ClusterSettings(
@@ -37,8 +37,9 @@ public record ClusterSettings(
     }
     checkArgument(ids.contains(local), "replica %s is not among the members %s", local, ids);
     checkArgument(
-        dataPartitions >= 0 && dataPartitions <= 1000,
-        "data partitions must be 0..1000, not %s",
+        dataPartitions >= 0 && dataPartitions <= PartitionCount.MAX,
+        "data partitions must be 0..%s, not %s",
+        PartitionCount.MAX,
         dataPartitions);
   }
 
@@ -51,6 +52,10 @@ public record ClusterSettings(
       Timing timing,
       Limits limits) {
     this(local, members, false, dataPartitions, directory, timing, limits);
+  }
+
+  public ClusterSettings withDataPartitions(int number) {
+    return new ClusterSettings(local, members, joins, number, directory, timing, limits);
   }
 
   /** Returns the IDs of the members. */

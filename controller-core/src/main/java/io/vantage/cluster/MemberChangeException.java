@@ -1,6 +1,6 @@
 package io.vantage.cluster;
 
-/** A change of members was refused; nothing has changed. */
+/** A change of members or partitions was refused; nothing has changed. */
 public final class MemberChangeException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -17,6 +17,11 @@ public record PartitionId(String name) implements Comparable<PartitionId> {
     return new PartitionId("p" + number);
   }
 
+  /** Returns the number of a data partition; 0 for any other name. */
+  public int number() {
+    return name.matches("p[1-9]\\d{0,8}") ? Integer.parseInt(name.substring(1)) : 0;
+  }
+
   public boolean isSystem() {
     return equals(SYSTEM);
   }

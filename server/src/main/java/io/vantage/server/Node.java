@@ -155,7 +155,7 @@ public final class Node implements AutoCloseable {
         "replica {} of {}, data partitions: {}, data in {}",
         settings.replica(),
         controller.cluster().ids(),
-        settings.partitions(),
+        controller.cluster().partitions().size() - 1,
         settings.dataDirectory());
     try {
       controller.start().whenComplete(this::joined);

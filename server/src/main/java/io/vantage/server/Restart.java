@@ -1,10 +1,9 @@
 package io.vantage.server;
 
 import com.google.common.primitives.Ints;
-import io.vantage.cluster.raft.storage.LogFiles;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -64,8 +63,9 @@ public record Restart(int count) {
         return Optional.of("has %d MB free".formatted((needed >> 20) + 1));
       }
       Path probe = directory.resolve("probe"); // quotas and bad disks show only in real writes
-      try {
-        LogFiles.write(ByteBuffer.allocate(PROBE_BYTES), probe);
+      try (FileOutputStream out = new FileOutputStream(probe.toFile())) {
+        out.write(new byte[PROBE_BYTES]);
+        out.getFD().sync();
       } finally {
         Files.deleteIfExists(probe);
       }

@@ -8,8 +8,10 @@ import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.Level;
 import io.vantage.cluster.MemberChange;
+import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
@@ -29,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,7 +53,8 @@ public final class AtomixCluster implements Cluster {
   private final ReplicaDirectory directory;
   final ReplicaMessaging messaging;
   private final ThreadContextFactory sessionThreads;
-  private final SortedMap<PartitionId, AtomixPartition> partitions = new TreeMap<>();
+  private final OpenPartitions open;
+  final SortedMap<PartitionId, AtomixPartition> partitions;
   private final Levels levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
   private volatile boolean upToDate;
@@ -90,12 +92,14 @@ public final class AtomixCluster implements Cluster {
   }
 
   AtomixCluster(
-      ClusterSettings settings,
+      ClusterSettings configured,
       Transport transport,
       Consumer<Throwable> diskFailed,
       Set<Workaround> workarounds,
       Services services) {
-    this.settings = settings;
+    Optional<PartitionCount> stored = ReplicaDirectory.partitions(configured.directory());
+    this.settings =
+        stored.map(count -> configured.withDataPartitions(count.now())).orElse(configured);
     this.transport = transport;
     directory = ReplicaDirectory.reserve(settings);
     messaging = new ReplicaMessaging(settings);
@@ -108,10 +112,15 @@ public final class AtomixCluster implements Cluster {
             disk::checkFiles, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
     ReplicaResources shared =
         new ReplicaResources(settings, workarounds, messaging, disk, sessionThreads);
+    open =
+        new OpenPartitions(
+            shared,
+            configured.dataPartitions(),
+            stored,
+            id -> new AtomixPartition(id, shared, services, directory.incarnation()));
+    partitions = open.all;
     try {
-      for (PartitionId id : settings.partitions()) {
-        partitions.put(id, new AtomixPartition(id, shared, services, directory.incarnation()));
-      }
+      open.open();
     } catch (RuntimeException e) {
       close();
       throw e instanceof StorageException ? new IllegalStateException(e.getMessage(), e) : e;
@@ -137,7 +146,7 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public Optional<String> exclusion() {
-    return messaging.peers.exclusion();
+    return messaging.peers.exclusion().or(open::conflict);
   }
 
   @Override
@@ -147,13 +156,45 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public CompletableFuture<Void> changeMembers(MemberChange change) {
-    return requireLevel(Level.V1, "changing members")
+    return requireChangeable("changing members")
         .thenCompose(reached -> memberRequests.submit(change));
   }
 
   @Override
   public SortedMap<PartitionId, PartitionLog> partitions() {
-    return Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
+    return Collections.unmodifiableSortedMap(partitions);
+  }
+
+  @Override
+  public CompletableFuture<Void> addPartition(PartitionId id) {
+    BooleanSupplier serves =
+        () -> partitions.containsKey(id) && !engine(id).level().isBelow(Level.V1);
+    return requireChangeable("adding a partition")
+        .thenCompose(reached -> memberRequests.add(id))
+        .thenCompose(counted -> Async.until(serves, settings.timing().proposal()))
+        .thenCompose(
+            served ->
+                served
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(
+                        new TimeoutException(id + " has no leader yet")));
+  }
+
+  /** The system partition decides: one that was just added has not reached its level yet. */
+  private CompletableFuture<Void> requireChangeable(String what) {
+    return engine(PartitionId.SYSTEM).level().isBelow(Level.V1)
+        ? requireLevel(Level.V1, what)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void onPartitionCount(Consumer<PartitionCount> listener) {
+    open.onCount(listener);
+  }
+
+  @Override
+  public void onLeadership(Consumer<Leadership> listener) {
+    open.onLeadership(listener);
   }
 
   @Override
@@ -178,7 +219,7 @@ public final class AtomixCluster implements Cluster {
     partitions.values().forEach(AtomixPartition::start);
     messaging.open(transport);
     levels.look();
-    return all(AtomixPartition::ready)
+    return open.follow(diskWatch)
         .thenCompose(ready -> levels.awaitFirst())
         .thenRun(() -> upToDate = true);
   }
@@ -211,6 +252,7 @@ public final class AtomixCluster implements Cluster {
       return;
     }
     closed = true;
+    open.stop();
     diskWatch.shutdownNow();
     messaging.close();
     try {

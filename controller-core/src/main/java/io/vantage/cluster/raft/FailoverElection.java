@@ -59,7 +59,7 @@ final class FailoverElection {
       List<ReplicaId> survivors = new ArrayList<>(replica.voters.ids());
       Collections.sort(survivors);
       survivors.remove(gone);
-      Collections.rotate(survivors, -settings.partitions().indexOf(replica.partition));
+      Collections.rotate(survivors, -replica.partition.number());
       List<ReplicaId> turns =
           Stream.of(preferred, survivors)
               .flatMap(List::stream)

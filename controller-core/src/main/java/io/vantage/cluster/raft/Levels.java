@@ -38,9 +38,9 @@ final class Levels {
     if (system.replica.rejoin.founded && system.level().isBelow(Level.SUPPORTED)) {
       raise(system, () -> supported().thenApply(all -> Collections.min(all.values())));
     }
-    for (PartitionId id : cluster.partitions().keySet()) {
-      if (cluster.engine(id).level().isBelow(system.level())) {
-        raise(cluster.engine(id), () -> CompletableFuture.completedFuture(system.level()));
+    for (AtomixPartition log : cluster.partitions.values()) {
+      if (log.level().isBelow(system.level())) {
+        raise(log, () -> CompletableFuture.completedFuture(system.level()));
       }
     }
     system.thread.schedule(cluster.isUpToDate() ? PAUSE : SOON, this::look);

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.google.common.base.Throwables;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.Roster;
 import io.vantage.cluster.codec.RecordCodec;
@@ -18,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Requests to change members, on their way to the leader of the system partition. Thread-safe. */
+/**
+ * Requests to change members or partitions, on their way to the leader of the system partition.
+ * Thread-safe.
+ */
 final class MemberRequests {
   private static final String SUBJECT = "change-members";
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -31,7 +35,7 @@ final class MemberRequests {
 
   private static final Answer AGAIN = new Answer(false, Optional.empty());
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(MemberChange.class, Answer.class);
+      RecordCodec.forMessages(MemberChange.class, Answer.class, PartitionId.class);
 
   private final RaftReplica system;
   private final Reconfiguration steps;
@@ -41,7 +45,7 @@ final class MemberRequests {
     this.steps = steps;
     system.messaging.handleInternal(
         SUBJECT,
-        (from, change) -> lead(CODEC.decode(change, MemberChange.class)).thenApply(CODEC::encode));
+        (from, change) -> lead(CODEC.decode(change, Object.class)).thenApply(CODEC::encode));
   }
 
   /** See {@link io.vantage.cluster.Cluster#changeMembers}. */
@@ -58,6 +62,11 @@ final class MemberRequests {
         .map(added -> repeat(() -> probe(added), System.nanoTime()))
         .orElse(completedFuture(null))
         .thenCompose(answers -> repeat(() -> ask(change), System.nanoTime()));
+  }
+
+  /** Completes when a majority knows of the partition. */
+  CompletableFuture<Void> add(PartitionId partition) {
+    return repeat(() -> ask(partition), System.nanoTime());
   }
 
   private CompletableFuture<Answer> probe(Replica added) {
@@ -92,7 +101,7 @@ final class MemberRequests {
             });
   }
 
-  private CompletableFuture<Answer> ask(MemberChange change) {
+  private CompletableFuture<Answer> ask(Object change) {
     Duration deadline = system.settings.timing().command();
     return system
         .leadership()
@@ -109,11 +118,16 @@ final class MemberRequests {
         .exceptionally(error -> AGAIN);
   }
 
-  private CompletableFuture<Answer> lead(MemberChange change) {
+  /** Takes a {@link MemberChange}, or the ID of a partition to add. */
+  private CompletableFuture<Answer> lead(Object change) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return new Answer(steps.begin(change), Optional.empty());
+            return new Answer(
+                change instanceof PartitionId id
+                    ? steps.addPartition(id)
+                    : steps.begin((MemberChange) change),
+                Optional.empty());
           } catch (MemberChangeException e) {
             return refusal(e.getMessage());
           }

@@ -3,26 +3,33 @@ package io.vantage.cluster.raft;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.vantage.cluster.ClusterSettings;
-import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionCount;
+import io.vantage.cluster.raft.storage.LogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's directory, reserved for one process and made for one number of data partitions. With
- * another number, most of an app's state would be looked for where it is not.
+ * A replica's directory, reserved for one process.
  *
  * @param incarnation larger than at any earlier start, even if the directory was wiped meanwhile
  */
 record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
+
+  private static final String PARTITIONS = "partitions";
+  private static final Pattern COUNT = Pattern.compile("(\\d{1,4})(?:\\+(\\d{1,4}))?\n");
 
   /** Free space needed per log, in files; the engine needs room for three to create another. */
   private static final long FREE_FILES = 4;
@@ -30,8 +37,8 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   /**
    * Reserves the directory.
    *
-   * @throws IllegalStateException if it is in use, was made for another number of partitions, or is
-   *     on a disk so full that this replica would end at the next file of a log
+   * @throws IllegalStateException if it is in use, or is on a disk so full that this replica would
+   *     end at the next file of a log
    */
   static ReplicaDirectory reserve(ClusterSettings settings) {
     Path path = settings.directory();
@@ -46,7 +53,6 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
       try {
         checkState(isFree(lock), "directory %s is used by another process", path);
         requireSpace(settings);
-        requirePartitions(settings.dataPartitions(), path);
         return new ReplicaDirectory(lock, nextIncarnation(lock));
       } catch (IOException | RuntimeException e) {
         lock.close();
@@ -75,34 +81,31 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
         needed >> 10);
   }
 
-  /** Stores the number of data partitions at the first start, and requires the same later. */
-  static void requirePartitions(int asked, Path path) throws IOException {
-    Path file = path.resolve("partitions");
-    String text = Files.exists(file) ? Files.readString(file) : countLogs(path) + "\n";
-    // The power may have failed while the file was written.
-    int known = text.matches("\\d{1,4}\n") ? Integer.parseInt(text.strip()) : 0;
-    if (known == 0) {
-      Files.writeString(
-          file,
-          asked + "\n",
-          StandardOpenOption.CREATE,
-          StandardOpenOption.WRITE,
-          StandardOpenOption.SYNC);
-    } else if (known != asked) {
-      throw new IllegalStateException(
-          ("it holds %d data partitions, and their number cannot change:"
-                  + " partitions must be %d, not %d")
-              .formatted(known, known, asked));
+  /** Returns the partitions that a directory holds; empty until a cluster has filled it. */
+  static Optional<PartitionCount> partitions(Path path) {
+    Path file = path.resolve(PARTITIONS);
+    try {
+      // The releases before 1.0 wrote one number, and could leave half of it.
+      Matcher numbers = COUNT.matcher(Files.exists(file) ? Files.readString(file) : "");
+      if (!numbers.matches()) {
+        return Optional.empty();
+      }
+      int first = Integer.parseInt(numbers.group(1));
+      int added = numbers.group(2) == null ? 0 : Integer.parseInt(numbers.group(2));
+      return Optional.of(new PartitionCount(first, first + added));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + file, e);
     }
   }
 
-  /** Returns how many logs there are, which tells the number in a directory without the file. */
-  private static int countLogs(Path path) {
-    int count = 0;
-    while (Files.isDirectory(path.resolve(PartitionId.data(count + 1).name()))) {
-      count++;
+  static void store(PartitionCount count, Path path) {
+    int added = count.now() - count.first();
+    String text = count.first() + (added == 0 ? "" : "+" + added) + "\n";
+    try {
+      LogFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write " + path.resolve(PARTITIONS), e);
     }
-    return count;
   }
 
   private static long nextIncarnation(FileChannel lock) throws IOException {

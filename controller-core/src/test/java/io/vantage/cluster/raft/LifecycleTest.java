@@ -179,30 +179,6 @@ class LifecycleTest {
   }
 
   @Test
-  void shouldRefuseADirectoryWithAnotherNumberOfPartitions() {
-    List<Replica> members = List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1));
-    TestSettings settings = TestSettings.lan(LocalCluster.id(1), members, directory);
-    try (InMemoryNetwork network = new InMemoryNetwork(1)) {
-      for (int i = 0; i < 2; i++) {
-        new AtomixCluster(
-                settings.withDataPartitions(2).given(),
-                network,
-                id -> new RecordingMachine(),
-                e -> {})
-            .close();
-      }
-      assertThatThrownBy(
-              () ->
-                  new AtomixCluster(
-                      settings.withDataPartitions(3).given(),
-                      network,
-                      id -> new RecordingMachine(),
-                      e -> {}))
-          .hasMessageContaining("partitions must be 2, not 3");
-    }
-  }
-
-  @Test
   void shouldKeepItsStoredMembersWhenOthersAreConfigured() {
     Replica one = new Replica(LocalCluster.id(1), "127.0.0.1", 1);
     Replica two = new Replica(LocalCluster.id(2), "127.0.0.1", 2);

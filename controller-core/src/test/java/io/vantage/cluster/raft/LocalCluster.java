@@ -165,7 +165,7 @@ final class LocalCluster implements AutoCloseable {
             workarounds,
             services != null ? services : recording);
     running.put(replica, cluster);
-    cluster.partitions().values().forEach(log -> log.onLeadership(this::record));
+    cluster.onLeadership(this::record);
     return cluster.start();
   }
 

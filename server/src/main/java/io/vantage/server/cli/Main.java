@@ -58,6 +58,7 @@ public final class Main implements Runnable {
           .put("member", MemberCommand.class)
           .put("replica", ReplicaCommand.class)
           .put("upgrade", UpgradeCommand.class)
+          .put("partition", PartitionCommand.class)
           .put("leader", LeaderCommand.class)
           .put("seer", SeerCommand.class)
           .put("device", DeviceCommand.class)

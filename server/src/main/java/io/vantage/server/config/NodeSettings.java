@@ -17,7 +17,7 @@ import org.slf4j.event.Level;
  *
  * @param members the founders, or where to find the members; including this replica
  * @param joins whether this replica waits until a cluster adds it
- * @param partitions number of data partitions
+ * @param partitions number of data partitions of a new cluster
  * @param timing timeouts of the consensus protocol
  * @param transferTimeout after which a leadership transfer is aborted
  * @param assignment determines the partition of a new switch

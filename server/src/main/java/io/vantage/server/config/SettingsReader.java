@@ -143,10 +143,6 @@ public final class SettingsReader {
       values.reject("replica", "must be one of the members: " + String.join(", ", names));
     }
     boolean joins = values.choice("join", new TreeMap<>(Map.of("true", true, "false", false)));
-    values.require(
-        !joins || !values.text("partitions").equals("auto"),
-        "partitions",
-        "must be the cluster's number, not auto, with join = true");
     int partitions =
         values.text("partitions").equals("auto")
             ? Math.max(1, members.size())

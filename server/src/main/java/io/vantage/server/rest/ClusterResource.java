@@ -64,6 +64,10 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
           @Bounds(min = 1, max = 60_000)
           Optional<Integer> timeoutMs) {}
 
+  @Description("The next data partition, for example p4 after p3.")
+  @Sent(examples = "{\"id\": \"p4\"}")
+  private record PartitionSent(PartitionId id) {}
+
   @Description("A replica and the address where the others reach it.")
   private record ReplicaAnswer(
       @JsonUnwrapped Replica replica,
@@ -252,6 +256,17 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   @Description("Lists the partitions and their leaders")
   List<PartitionAnswer> listPartitions() {
     return backend.cluster().partitions().values().stream().map(this::shown).toList();
+  }
+
+  @Route(
+      value = "POST partitions",
+      notes =
+          "Responds when it has a leader. Repeating it has no further effect. It is refused while"
+              + " members change or the cluster is being upgraded.")
+  @Description("Adds a data partition")
+  PartitionAnswer addPartition(PartitionSent body) {
+    ApiContext.committed(backend.cluster().addPartition(body.id));
+    return getPartition(body.id);
   }
 
   @Route("GET partitions/{partition}")

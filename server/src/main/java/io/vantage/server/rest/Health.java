@@ -24,7 +24,9 @@ public record Health(List<String> reasons) {
     }
     List<String> reasons = new ArrayList<>();
     for (PartitionLog log : cluster.partitions().values()) {
-      if (log.leadership().leader().isEmpty()) {
+      // One that was just added would make all replicas unready at once.
+      boolean isNew = cluster.isUpToDate() && log.appliedIndex() == 0;
+      if (log.leadership().leader().isEmpty() && !isNew) {
         reasons.add("partition " + log.id() + " has no known leader");
       }
       log.fault().ifPresent(fault -> reasons.add("partition " + log.id() + ": " + fault));

@@ -42,7 +42,8 @@ class OpenApiTest {
       SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
   /** Operations that a single replica refuses. */
-  private static final Set<String> REFUSED_ALONE = Set.of("drainReplica", "changeMembers");
+  private static final Set<String> REFUSED_ALONE =
+      Set.of("drainReplica", "changeMembers", "addPartition");
 
   /** Requests in order; later ones depend on the effects of earlier ones. */
   private static final List<Example> EXAMPLES =
@@ -64,6 +65,7 @@ class OpenApiTest {
       getPartition         | 200 | GET    /api/v1/partitions/p1
       getPartition         | 404 | GET    /api/v1/partitions/p9
       transferLeadership   | 200 | POST   /api/v1/partitions/p1/leader | {"replica":"r1"}
+      addPartition         | 409 | POST   /api/v1/partitions | {"id":"p9"}
       getMemberChange      | 200 | GET    /api/v1/members/change
       changeMembers        | 409 | PUT    /api/v1/members/change | {"remove":"r1"}
       changeMembers        | 400 | PUT    /api/v1/members/change | {}

@@ -66,6 +66,8 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     BACKUP,
     /** A replica restores a backup, which changes some rules, state and configuration. */
     RESTORE,
+    /** A partition is added, often while a leader dies, and a switch moves there. */
+    ADD_PARTITION,
     /** A switch loses its rules and reconnects. */
     RESTART_SWITCH,
     /** A cable between two switches is unplugged, and plugged in again. */

@@ -1,7 +1,9 @@
 package io.vantage.testbed.hunt;
 
+import com.google.common.base.Throwables;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.simulated.PlainSwitch;
 import io.vantage.server.Controller;
@@ -23,6 +25,7 @@ import java.util.function.Consumer;
 final class Faults {
   private static final Duration TRANSFER = Duration.ofSeconds(1);
   private static final Duration HANGS = Duration.ofMillis(2500);
+  private static final int MOST_PARTITIONS = 5;
   private static final long ROLL_BACK_MILLIS = 3000;
 
   /** About how long a switch takes to move. */
@@ -34,7 +37,9 @@ final class Faults {
   private final Story story;
   private final MemberChanges members;
   private final BackupChecks backups;
-  private final int partitions;
+
+  /** Number of data partitions that the operator knows of. */
+  private int partitions;
 
   /** What ends each fault; does nothing if that has ended. */
   private final List<Runnable> ends = new ArrayList<>();
@@ -146,6 +151,7 @@ final class Faults {
       }
       case RESTORE ->
           atReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
+      case ADD_PARTITION -> addPartition(one, fault);
       case RESTART_SWITCH -> {
         story.tell(fault.kind(), device.id().toString());
         device.restart();
@@ -226,6 +232,34 @@ final class Faults {
     all.forEach(id -> end(id, fault, fault.kind()));
   }
 
+  private void addPartition(ReplicaId at, Fault fault) {
+    PartitionId added = PartitionId.data(partitions + 1);
+    DatapathId device = world.switches.get(fault.other() % world.switches.size()).id();
+    Consumer<Controller> add =
+        api ->
+            api.cluster()
+                .addPartition(added)
+                .thenCompose(
+                    done -> {
+                      partitions = Math.max(partitions, added.number());
+                      return api.network().submit(new NetworkCommand.BeginMove(device, added));
+                    })
+                .whenComplete(
+                    (moving, error) ->
+                        story.tell(
+                            error == null
+                                ? added + " serves, and " + device + " moves there"
+                                : "using " + added + " fails: " + Throwables.getRootCause(error)));
+    if (partitions < MOST_PARTITIONS && call(at, add)) {
+      story.tell(fault.kind(), added + " at " + at);
+      long delay = fault.millis() % 1500;
+      if (fault.other() % 3 > 0 && fault.atMillis() + delay < Plan.LOAD_MILLIS) {
+        PartitionId victim = fault.other() % 3 == 1 ? PartitionId.SYSTEM : added;
+        after(delay, () -> kill(cluster.leader(victim).orElse(at), fault, Kind.LOSE_POWER));
+      }
+    }
+  }
+
   private void hangDisk(ReplicaId leader) {
     story.tell(
         Kind.SLOW_TRANSFER, "as the disk of " + leader + " hangs for " + HANGS.toMillis() + " ms");
@@ -233,7 +267,11 @@ final class Faults {
   }
 
   private void transfer(ReplicaId from, ReplicaId to, PartitionId partition) {
-    if (call(from, it -> it.cluster().partition(partition).transfer(to, TRANSFER))) {
+    Consumer<Controller> transfer =
+        api ->
+            Optional.ofNullable(api.cluster().partitions().get(partition))
+                .ifPresent(log -> log.transfer(to, TRANSFER));
+    if (call(from, transfer)) {
       story.tell(Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + from);
     }
   }

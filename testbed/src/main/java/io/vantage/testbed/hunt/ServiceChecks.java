@@ -66,6 +66,7 @@ final class ServiceChecks {
         view.topology().ports(),
         view.topology().links(),
         view.topology().hosts(),
+        view.dataPartitions(),
         view.configuration(),
         view.assignments(),
         view.states(InvariantChecker.APP, StateKey.ofMap(ApiClients.MAP)),

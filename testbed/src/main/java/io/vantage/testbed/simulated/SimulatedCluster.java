@@ -116,6 +116,7 @@ public final class SimulatedCluster {
     ReplicaId id = new ReplicaId("r" + number);
     Map<String, Object> values = new HashMap<>(shape.settings());
     values.put("join", true);
+    values.put("partitions", "auto"); // mostly wrong: it has to learn the number
     settings.put(id, settings(id.name(), number, values, directory));
     machines.put(id, new Machine(simulation, id.name(), shape.cores(), shape.taskNanos()));
     ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
@@ -233,6 +234,7 @@ public final class SimulatedCluster {
   public Optional<ReplicaId> leader(PartitionId partition) {
     return running.values().stream()
         .filter(replica -> replica.controller() != null)
+        .filter(replica -> replica.controller().cluster().partitions().containsKey(partition))
         .filter(replica -> replica.controller().cluster().partition(partition).isSettledLeader())
         .map(SimulatedReplica::id)
         .findFirst();

@@ -118,6 +118,11 @@ public final class NonVotingRejoin {
     return log.getLastEntry() == null && snapshot > 0 ? snapshot : log.getLastIndex();
   }
 
+  /** Returns whether the disk was empty or rolled back at the start. Thread-safe once done. */
+  public boolean wasLost() {
+    return diskLost;
+  }
+
   /** Starts asking the others. Thread-safe. */
   public void begin() {
     replica.getThreadContext().execute(this::ask);
@@ -184,7 +189,12 @@ public final class NonVotingRejoin {
             && lastIndex() == 0
             && pasts.values().stream().allMatch(each -> each.lastIndex == 0);
     // A replica with data may answer last; until then, do not take the cluster for a new one.
-    if (isNew && haveAnswered(settings.timing().election().multipliedBy(3))) {
+    // Some members may never have had an added partition, so that only all together can tell.
+    boolean mayTell =
+        replica.partition.isSystem()
+            || peers.firstPartitions.contains(replica.partition)
+            || answersOfVoters().count() == voters.others().size();
+    if (isNew && mayTell && haveAnswered(settings.timing().election().multipliedBy(3))) {
       founded = true;
       admit(0);
       return;

@@ -1,6 +1,7 @@
 package io.vantage.cluster.raft.engine;
 
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
@@ -34,13 +35,17 @@ public final class Peers {
   private volatile Optional<Replica> candidate = Optional.empty();
   private volatile List<Replica> members;
 
+  /** The data partitions that the cluster began with; none until that is known. */
+  public volatile List<PartitionId> firstPartitions = List.of();
+
   Peers(ClusterSettings settings) {
     this.settings = settings;
     this.members = settings.members();
     memberships.put(
         PartitionId.SYSTEM,
         VoterList.configured(
-            settings.joins() ? List.of() : settings.ids(), Roster.of(settings.members())));
+                settings.joins() ? List.of() : settings.ids(), Roster.of(settings.members()))
+            .with(PartitionCount.of(settings.dataPartitions())));
   }
 
   VoterList system() {
@@ -75,9 +80,23 @@ public final class Peers {
 
   /** Returns whether these are the agreed voters of every data partition. */
   boolean dataPartitionsHave(List<ReplicaId> voters) {
-    return memberships.entrySet().stream()
-        .filter(each -> !each.getKey().isSystem())
-        .allMatch(each -> each.getValue().agreed() && each.getValue().hasVoters(voters));
+    return system().partitions().ids().stream()
+        .map(memberships::get)
+        .allMatch(each -> each != null && each.agreed() && each.hasVoters(voters));
+  }
+
+  /** Returns the number of data partitions, unless a majority may not know it yet. */
+  public Optional<PartitionCount> agreedPartitions() {
+    return Optional.of(system()).filter(VoterList::agreed).map(VoterList::partitions);
+  }
+
+  /** Returns an added partition that has never had a leader, as far as is known here. */
+  Optional<PartitionId> partitionBeingAdded() {
+    PartitionCount count = system().partitions();
+    return count.ids().stream()
+        .skip(count.first())
+        .filter(id -> !memberships.containsKey(id) || memberships.get(id).version() == 0)
+        .findFirst();
   }
 
   /** Returns why this replica takes no part in the cluster, if that is so. */
@@ -97,7 +116,7 @@ public final class Peers {
   }
 
   /** Registers a listener for changes of the system partition's membership, and of addresses. */
-  void onChange(Runnable listener) {
+  public void onChange(Runnable listener) {
     listeners.add(listener);
   }
 

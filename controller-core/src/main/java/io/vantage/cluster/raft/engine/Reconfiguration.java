@@ -3,6 +3,8 @@ package io.vantage.cluster.raft.engine;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
+import io.vantage.cluster.PartitionCount;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Roster;
@@ -123,10 +125,14 @@ public final class Reconfiguration {
   }
 
   private void step(List<ReplicaId> ids, Roster roster) {
+    step(voters.now().next(replica.getTerm(), ids, roster));
+  }
+
+  private void step(VoterList next) {
     stepTerm = replica.getTerm();
     stepIndex = replica.getLogWriter().getLastIndex();
     stepNanos = System.nanoTime();
-    voters.store(voters.now().next(stepTerm, ids, roster));
+    voters.store(next);
     LeaderMaintenance.appendEmpty(replica);
   }
 
@@ -167,6 +173,11 @@ public final class Reconfiguration {
       return true;
     }
     Roster begun = roster.begin(change);
+    Optional<PartitionId> added = peers.partitionBeingAdded();
+    if (added.isPresent()) {
+      throw new MemberChangeException(
+          "one change at a time: partition " + added.get() + " is being added; wait for that");
+    }
     List<ReplicaId> unfit =
         begun.staying().stream().filter(id -> !change.adds(id) && !isFit(id)).toList();
     if (2 * unfit.size() >= begun.staying().size()) {
@@ -178,6 +189,34 @@ public final class Reconfiguration {
     if (peers.dataPartitionsHave(roster.staying())) {
       step(now.voters(), begun);
     }
+    return false;
+  }
+
+  /**
+   * Counts one more partition, if this replica leads and the last step is agreed. Its first voters
+   * are those of the system partition, which cannot change before the new one has changed its own.
+   *
+   * @return whether the partition is counted now, and a majority knows that
+   * @throws MemberChangeException if it is refused
+   */
+  public boolean addPartition(PartitionId id) {
+    VoterList now = voters.now();
+    PartitionCount count = now.partitions();
+    if (!isLastStepCommitted() || !now.agreed()) {
+      return false;
+    } else if (count.ids().contains(id)) {
+      return true;
+    } else if (count.now() >= PartitionCount.MAX) {
+      throw new MemberChangeException("there are " + count.now() + " data partitions, the most");
+    } else if (!id.equals(count.next())) {
+      throw new MemberChangeException("the next partition is " + count.next() + ", not " + id);
+    } else if (now.roster().isChanging()) {
+      throw new MemberChangeException(
+          "one change at a time: " + now.roster().change() + "; wait for that, or cancel it");
+    }
+    step(
+        now.next(replica.getTerm(), now.voters(), now.roster())
+            .with(new PartitionCount(count.first(), count.now() + 1)));
     return false;
   }
 

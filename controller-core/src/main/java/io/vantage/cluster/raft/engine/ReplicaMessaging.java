@@ -6,11 +6,13 @@ import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +37,7 @@ public final class ReplicaMessaging
   private final ClusterSettings settings;
   public final Peers peers;
   private volatile Transport.Endpoint endpoint;
+  private volatile Optional<PartitionId> withheld = Optional.empty();
 
   public ReplicaMessaging(ClusterSettings settings) {
     this.settings = settings;
@@ -53,6 +56,19 @@ public final class ReplicaMessaging
     }
   }
 
+  /** Keeps requests from a partition while it is being opened. One at a time. */
+  public void withhold(PartitionId partition, Runnable opening) {
+    withheld = Optional.of(partition);
+    opening.run();
+    withheld = Optional.empty();
+  }
+
+  private boolean isWithheld(String subject) {
+    return withheld
+        .filter(id -> subject.endsWith("/" + id) || subject.startsWith(ENGINE + id + "-"))
+        .isPresent();
+  }
+
   public void close() {
     Transport.Endpoint open = endpoint;
     if (open != null) {
@@ -67,7 +83,7 @@ public final class ReplicaMessaging
       return CompletableFuture.failedFuture(new IllegalStateException(from + " is not a member"));
     }
     Handler handler = handlers.get(subject);
-    if (handler == null) {
+    if (handler == null || isWithheld(subject)) {
       return CompletableFuture.failedFuture(new IllegalStateException("no handler for " + subject));
     }
     try {

@@ -9,6 +9,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.LogFiles;
 import io.vantage.cluster.raft.storage.LogStrings;
+import io.vantage.cluster.raft.storage.VoteGuard;
 import java.nio.file.Path;
 import java.util.Set;
 
@@ -23,6 +24,15 @@ public record ReplicaResources(
   /** Returns the directory of a partition's log, snapshots and vote. */
   Path directory(PartitionId partition) {
     return settings.directory().resolve(partition.name());
+  }
+
+  /** Records that this replica has never voted in a partition, so that it may at once. */
+  public void markUnused(PartitionId partition) {
+    try (VoteGuard votes = new VoteGuard(directory(partition), disk)) {
+      if (!votes.remembers()) {
+        votes.renounce(0);
+      }
+    }
   }
 
   /** Returns the files of a partition, repaired if the last process ended while it wrote them. */

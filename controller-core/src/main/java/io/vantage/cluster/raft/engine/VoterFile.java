@@ -8,11 +8,8 @@ import io.vantage.cluster.raft.storage.LogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -45,14 +42,8 @@ record VoterFile(Path file) {
   void write(VoterList membership) {
     byte[] content = CODEC.encode(membership);
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + content.length);
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.deleteIfExists(draft);
-      LogFiles.write(bytes.putInt(checksum(content)).put(content).flip(), draft);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-      try (FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-        directory.force(true);
-      }
+      LogFiles.replace(bytes.putInt(checksum(content)).put(content).flip(), file);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file, e);
     }

@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft.engine;
 
+import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Roster;
 import java.util.List;
@@ -14,18 +15,25 @@ import java.util.Set;
  * @param version 0 if it comes from the settings, 1 from the first leader, then counting
  * @param agreed whether a majority of the voters has it, so that every later leader does
  * @param roster counts only in the system partition
+ * @param partitions likewise
  */
 record VoterList(
-    long cluster, long term, long version, boolean agreed, List<ReplicaId> voters, Roster roster) {
+    long cluster,
+    long term,
+    long version,
+    boolean agreed,
+    List<ReplicaId> voters,
+    Roster roster,
+    PartitionCount partitions) {
   VoterList {
     voters = List.copyOf(voters);
   }
 
   static VoterList configured(List<ReplicaId> voters, Roster roster) {
-    return new VoterList(0, 0, 0, true, voters, roster);
+    return new VoterList(0, 0, 0, true, voters, roster, PartitionCount.of(0));
   }
 
-  /** Returns whether a change of members has ever been begun. */
+  /** Returns whether a change of members or partitions has ever been begun. */
   boolean hasChanged() {
     return version > 1;
   }
@@ -43,19 +51,24 @@ record VoterList(
   }
 
   VoterList inCluster(long id) {
-    return new VoterList(id, term, version, agreed, voters, roster);
+    return new VoterList(id, term, version, agreed, voters, roster, partitions);
   }
 
   /** Returns this version as that of a new leader, which supersedes what others left unfinished. */
   VoterList inTerm(long newTerm) {
-    return new VoterList(cluster, newTerm, Math.max(version, 1), agreed, voters, roster);
+    return new VoterList(
+        cluster, newTerm, Math.max(version, 1), agreed, voters, roster, partitions);
   }
 
   VoterList next(long newTerm, List<ReplicaId> newVoters, Roster newRoster) {
-    return new VoterList(cluster, newTerm, version + 1, false, newVoters, newRoster);
+    return new VoterList(cluster, newTerm, version + 1, false, newVoters, newRoster, partitions);
+  }
+
+  VoterList with(PartitionCount count) {
+    return new VoterList(cluster, term, version, agreed, voters, roster, count);
   }
 
   VoterList asAgreed() {
-    return new VoterList(cluster, term, version + 1, true, voters, roster);
+    return new VoterList(cluster, term, version + 1, true, voters, roster, partitions);
   }
 }

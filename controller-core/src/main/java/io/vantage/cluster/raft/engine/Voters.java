@@ -75,7 +75,8 @@ public final class Voters {
         "it was last used by an older release: members must be %s for this start, not %s",
         founders.orElse(List.of()),
         roster.ids());
-    return VoterList.configured(founders.orElse(peers.system().voters()), roster);
+    return VoterList.configured(founders.orElse(peers.system().voters()), roster)
+        .with(peers.system().partitions());
   }
 
   private void explainDifference() {
