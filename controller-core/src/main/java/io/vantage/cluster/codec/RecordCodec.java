@@ -63,9 +63,9 @@ public final class RecordCodec {
   }
 
   /**
-   * Returns a codec for messages between running replicas, which are never stored. Replicas connect
-   * only if they speak the same version of the peer protocol; raise that when such a record
-   * changes.
+   * Returns a codec for messages between running replicas, which are never stored. Such a record
+   * must not change, or replicas of two releases could not work together: add another, under a new
+   * subject.
    *
    * @param kinds records, or sealed interfaces of records; type IDs follow from their order
    */
