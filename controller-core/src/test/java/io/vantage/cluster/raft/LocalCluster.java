@@ -44,6 +44,10 @@ final class LocalCluster implements AutoCloseable {
   private final Map<ReplicaId, AtomixCluster> running = new LinkedHashMap<>();
   private final Map<ReplicaId, Map<PartitionId, RecordingMachine>> machines = new LinkedHashMap<>();
   private final List<Replica> members = new ArrayList<>();
+
+  /** Later members that the settings of the founders list too. */
+  final List<ReplicaId> listed = new ArrayList<>();
+
   private final int port = freePort();
   private final Path directory;
   private final Transport transport;
@@ -144,6 +148,7 @@ final class LocalCluster implements AutoCloseable {
     machines.put(replica, own);
     boolean joins = !ids().contains(replica);
     List<Replica> configured = new ArrayList<>(members);
+    listed.stream().filter(other -> !joins).map(this::address).forEach(configured::add);
     if (joins) {
       configured.add(address(replica));
     }

@@ -13,12 +13,15 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.Voters;
 import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.Disk;
+import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
@@ -131,6 +134,40 @@ class MemberChangeTest {
     assertThat(cluster.at(2).ids()).contains(id(1));
     cluster.at(2).joinOnlyIf(() -> true);
     await(() -> cluster.at(2).ids().equals(List.of(id(2))));
+  }
+
+  @Test
+  void shouldStartWithAMajorityThatIncludesTheFounder() {
+    start(1);
+    add(2);
+    add(3);
+    cluster.close();
+
+    cluster.launch(id(1));
+    cluster.launch(id(2));
+
+    commit(1, "two of three");
+  }
+
+  @Test
+  void shouldNotLeadAloneWithADiskFromBeforeTheOthersJoined() {
+    Disk disk = Simulation.current().orElseThrow().disk();
+    disk.track();
+    start(1);
+    Map<Path, byte[]> copy = disk.copy(directory.resolve("r1"));
+    add(2);
+    add(3);
+    commit(1, "kept");
+    cluster.agreed(P1);
+    cluster.stop(id(1));
+    disk.restore(directory.resolve("r1"), copy);
+    cluster.listed.addAll(List.of(id(2), id(3)));
+
+    CompletableFuture<Void> joined = cluster.launch(id(1));
+
+    assertThat(cluster.at(1).engine(P1).replica.mayLead()).isFalse();
+    joined.join();
+    assertThat(cluster.agreed(P1)).containsExactly("kept");
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -91,9 +92,11 @@ public final class NonVotingRejoin {
     this.voters = replica.voters;
     this.peers = replica.messaging.peers;
     this.diskLost = !guard.remembers();
-    if (!replica.uses(Workaround.EMPTY_DISK) || voters.ids().equals(List.of(settings.local()))) {
+    if (!replica.uses(Workaround.EMPTY_DISK)) {
       founded = lastIndex() == 0;
       done.complete(null);
+    } else if (peers.addresses().size() == 1) {
+      admitIfAlone();
     }
     replica.answer(SUBJECT, (from, payload) -> tell(from));
   }
@@ -126,6 +129,21 @@ public final class NonVotingRejoin {
   /** Starts asking the others. Thread-safe. */
   public void begin() {
     replica.getThreadContext().execute(this::ask);
+    if (isAlone()) { // its disk may be from before the others were added; they would say so
+      replica.getThreadContext().schedule(settings.timing().election(), this::admitIfAlone);
+    }
+  }
+
+  private boolean isAlone() {
+    return voters.ids().equals(List.of(settings.local()));
+  }
+
+  /** A single voter casts no votes, but must not pass for an empty disk once others have joined. */
+  private void admitIfAlone() {
+    if (isAlone() && !done.isDone() && !replica.isClosed()) {
+      founded = lastIndex() == 0;
+      admit(replica.getTerm());
+    }
   }
 
   /**
@@ -164,7 +182,7 @@ public final class NonVotingRejoin {
 
   private void heard(ReplicaId other, Past past) {
     held.merge(other, past.committed, Math::max);
-    if (done.isDone() || knowsTerm || replica.isClosed()) {
+    if (done.isDone() || knowsTerm || replica.isClosed() || isAlone()) {
       return;
     }
     if (pasts.isEmpty()) {
@@ -202,7 +220,8 @@ public final class NonVotingRejoin {
     int members = voters.ids().size();
     long admitted = answersOfVoters().filter(Past::admitted).count();
     // If voters change, only a majority of the last known ones is sure to know of later ones.
-    int enough = peers.system().hasChanged() ? members / 2 + 1 : (members + 1) / 2;
+    boolean changed = peers.system().hasChanged() || voters.now().hasChanged();
+    int enough = changed ? members / 2 + 1 : (members + 1) / 2;
     int needed = Math.min(voters.others().size(), enough);
     if (!isNew && !told) {
       told = true;
@@ -214,20 +233,12 @@ public final class NonVotingRejoin {
           needed);
     }
     boolean isPair = isVoter && members == 2;
-    // One of a pair may have added a voter without the other's knowledge.
+    // One of a pair may have given the joining replica a vote without the other's knowledge.
+    Optional<ReplicaId> joining = peers.roster().change().joining().map(Replica::id);
     boolean heardAll =
         !isPair
-            || pasts
-                .keySet()
-                .containsAll(
-                    peers
-                        .roster()
-                        .change()
-                        .joining()
-                        .map(Replica::id)
-                        .filter(id -> !id.equals(settings.local()))
-                        .stream()
-                        .toList());
+            || joining.stream()
+                .allMatch(id -> id.equals(settings.local()) || pasts.containsKey(id));
     if (admitted >= Math.max(needed, 1) && heardAll) {
       knowsTerm = true;
       if (isPair) {
