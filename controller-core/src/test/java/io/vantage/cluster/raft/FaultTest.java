@@ -179,7 +179,7 @@ class FaultTest {
       Awaitility.await().atMost(SOON).until(() -> cluster.agreed(P1).size() > 2 * entries);
     }
     assertThat(refused.get()).isBetween(1, 20);
-    assertThat(installed.get()).isEqualTo(behindSnapshot ? 1 : 0);
+    assertThat(installed.get()).as("the log has all that it needs").isZero();
   }
 
   private static void takeSnapshot(AtomixPartition partition) {
@@ -434,9 +434,8 @@ class FaultTest {
     cluster.launch(late);
     RaftReplica replica = cluster.at(leader).engine(P1).replica;
     RaftMemberContext member = replica.getCluster().getMemberState(MemberId.from(late.name()));
-    Awaitility.await()
-        .atMost(SOON)
-        .until(() -> onRaftThread(replica, member::getNextSnapshotOffset) > 3);
+    Awaitility.await().atMost(SOON).until(() -> !onRaftThread(replica, member::canInstall));
+    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(2));
     return late;
   }
 

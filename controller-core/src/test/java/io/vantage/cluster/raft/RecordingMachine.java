@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.StateMachine;
 import java.io.DataInputStream;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +27,9 @@ final class RecordingMachine implements StateMachine {
   private volatile String unknown = "none";
   private volatile boolean checks = true;
   private int restores;
+
+  /** How long it takes to write an image. */
+  volatile Duration writing = Duration.ZERO;
 
   static byte[] update(String id) {
     return (id + " ").getBytes(StandardCharsets.UTF_8);
@@ -94,6 +99,7 @@ final class RecordingMachine implements StateMachine {
     List<String> ids = applied();
     int ballastBytes = ballast.length;
     return out -> {
+      Uninterruptibles.sleepUninterruptibly(writing);
       DataOutputStream data = new DataOutputStream(out);
       for (long each : last) {
         data.writeLong(each);

@@ -70,6 +70,7 @@ public final class ApplyManager extends RaftServiceManager {
       return refuse(entry.index());
     }
     lastIndex = entry.index();
+    replica.compactor.count(entry);
     long entryTerm = entry.entry().term();
     if (entryTerm != term) {
       term = entryTerm;

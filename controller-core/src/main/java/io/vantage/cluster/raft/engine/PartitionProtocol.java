@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftError;
 import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
-import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.partition.impl.RaftServerCommunicator;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
@@ -45,6 +44,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile AppendHandler appends;
   private volatile AppendWindow window;
   private volatile CommitNotices notices;
+  volatile SnapshotSender sender;
   private volatile Function<CommandRequest, CompletableFuture<CommandResponse>> commands;
   private volatile Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> opens;
   private volatile Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>> keepAlives;
@@ -70,6 +70,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     appends = new AppendHandler(newReplica);
     window = new AppendWindow(newReplica);
     notices = new CommitNotices(newReplica, super::append);
+    sender = new SnapshotSender(newReplica, super::install);
   }
 
   // ---- requests that need a leader; those of local queues take the same way
@@ -260,6 +261,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
     if (replica.getCluster().getMemberState(to) == null) {
       return new CompletableFuture<>(); // it was removed, but the engine would serve it for ever
+    } else if (sender.holdsBack(to, request)) {
+      return new CompletableFuture<>();
     }
     AppendRequest told = replica.knowsCommitted() ? request : AppendHandler.withoutCommit(request);
     if (!told.entries().isEmpty()) {
@@ -271,26 +274,9 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         .thenApply(
             response -> {
               replica.rejoin.note(EngineMembers.replicaOf(to), told, response);
-              if (replica.uses(Workaround.LOST_SNAPSHOT)) {
-                sendLostSnapshotAgain(to, response);
-              }
+              sender.note(to, response);
               return response;
             });
-  }
-
-  /**
-   * Makes the leader resend its snapshot if the follower's log ends before the leader's begins. The
-   * leader remembers which followers have the snapshot, but this one has lost it and needs it
-   * before any entries.
-   */
-  private void sendLostSnapshotAgain(MemberId to, AppendResponse response) {
-    boolean refused = response.status() == Status.OK && !response.succeeded();
-    RaftMemberContext state = replica.getCluster().getMemberState(to);
-    if (refused
-        && state != null
-        && response.lastLogIndex() < replica.getLogReader().getFirstIndex()) {
-      state.setSnapshotIndex(0);
-    }
   }
 
   @Override
@@ -314,7 +300,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
    */
   @Override
   public CompletableFuture<InstallResponse> install(MemberId to, InstallRequest request) {
-    return super.install(to, request)
+    return sender
+        .send(to)
         .thenApply(
             response -> {
               if (response.status() == Status.ERROR) {

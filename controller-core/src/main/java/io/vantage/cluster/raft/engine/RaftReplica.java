@@ -331,11 +331,13 @@ public final class RaftReplica extends RaftContext {
     }
     if (led) {
       maintenance.end();
+      protocol().sender.end();
     }
     if (getRole() == RaftServer.Role.LEADER) {
       // The engine has appended the first entry of the term before returning.
       settleIndex = getLogWriter().getLastIndex();
       maintenance.begin();
+      protocol().sender.begin();
     }
     observer.leadershipChanged();
   }
@@ -443,15 +445,21 @@ public final class RaftReplica extends RaftContext {
    * memory that must not be accessed afterwards. Thread-safe.
    */
   public CompletableFuture<Void> shutdown() {
-    return CompletableFuture.runAsync(
-        () -> {
-          closed = true;
-          retired = true;
-          transition(RaftServer.Role.INACTIVE);
-          reader.close();
-          guard.close();
-          close();
-        },
-        getThreadContext());
+    return CompletableFuture.supplyAsync(
+            () -> {
+              closed = true;
+              retired = true;
+              transition(RaftServer.Role.INACTIVE);
+              return compactor.close();
+            },
+            getThreadContext())
+        .thenCompose(lastSnapshot -> lastSnapshot)
+        .thenRunAsync(
+            () -> {
+              reader.close();
+              guard.close();
+              close();
+            },
+            getThreadContext());
   }
 }

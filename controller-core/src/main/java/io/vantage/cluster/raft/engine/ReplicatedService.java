@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,7 @@ public class ReplicatedService implements PrimitiveService {
   volatile Throwable stopped;
 
   private boolean restored;
+  private Executor backups = Runnable::run;
 
   /**
    * @param onStop called once, on the apply thread, with the reason why this copy had to stop
@@ -217,15 +219,17 @@ public class ReplicatedService implements PrimitiveService {
     if (stopped != null) {
       throw new IllegalStateException("stopped", stopped);
     }
-    SnapshotFormat.write(
-        output,
-        level,
+    Level atLevel = level;
+    long[] position = {stateIndex, stateTerm, timeMillis};
+    SortedMap<String, LastBatch> rows = new TreeMap<>(queues);
+    StateMachine.Image image = machine.capture();
+    SnapshotFormat.Writer content =
         out -> {
-          out.writeLong(stateIndex);
-          out.writeLong(stateTerm);
-          out.writeLong(timeMillis);
-          out.writeInt(queues.size());
-          for (var queue : queues.entrySet()) {
+          for (long number : position) {
+            out.writeLong(number);
+          }
+          out.writeInt(rows.size());
+          for (var queue : rows.entrySet()) {
             out.writeUTF(queue.getKey());
             out.writeLong(queue.getValue().incarnation());
             out.writeLong(queue.getValue().sequence());
@@ -233,8 +237,25 @@ public class ReplicatedService implements PrimitiveService {
             out.write(queue.getValue().answer());
           }
           out.flush();
-          machine.snapshot(out);
-        });
+          image.writeTo(out);
+        };
+    backups.execute(() -> SnapshotFormat.write(output, atLevel, content));
+  }
+
+  /**
+   * Runs a task in which the engine calls {@link #backup} last, which then only captures the state.
+   *
+   * @return writes that state, on any thread
+   */
+  Runnable deferBackup(Runnable task) {
+    List<Runnable> deferred = new ArrayList<>();
+    backups = deferred::add;
+    try {
+      task.run();
+    } finally {
+      backups = Runnable::run;
+    }
+    return () -> deferred.forEach(Runnable::run);
   }
 
   @Override

@@ -48,7 +48,7 @@ public enum Workaround {
    * caught up.
    */
   EMPTY_DISK,
-  /** Resends the snapshot to a follower that had it and lost its disk. */
+  /** Sends the snapshot to exactly those followers that need it, also after a lost disk. */
   LOST_SNAPSHOT,
   /** {@code LogFiles}: does not consider a log empty because its newest file is. */
   LOG_FILES,
