@@ -131,7 +131,7 @@ public record ClusterSettings(
    * @param entryBytes largest log entry; an update must be {@link #UPDATE_OVERHEAD} bytes smaller
    * @param segmentBytes size of a log file; with small ones, a new leader starts sooner
    * @param compactBytes log size per partition by which a snapshot is taken at the latest; one is
-   *     due after an eighth of it
+   *     due after a sixteenth of it
    */
   public record Limits(
       int queues, int queuedUpdates, int entryBytes, int segmentBytes, long compactBytes) {

@@ -239,12 +239,12 @@ class FarProposalTest {
         (from, to, subject, answer, payload) ->
             answer || !subject.equals("raft/p1-command") || !lost.get());
     ClusterSettings.Timing timing = ClusterSettings.Timing.of(1_000, 100);
-    try (LocalCluster cluster = cluster(timing.withProposal(Duration.ofSeconds(3))).start()) {
+    try (LocalCluster cluster = cluster(timing.withProposal(Duration.ofMillis(2500))).start()) {
       PartitionLog log = far(cluster);
       for (int i = 0; i < TO_GET_USED_TO_IT; i++) {
         propose(log, "first-" + i).join();
       }
-      lost.set(true);
+      lost.set(true); // it is sent again after one second, and after three
       assertThatThrownBy(() -> propose(log, "late").join())
           .hasCauseInstanceOf(TimeoutException.class);
       lost.set(false);

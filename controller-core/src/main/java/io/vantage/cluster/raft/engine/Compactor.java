@@ -41,10 +41,10 @@ public final class Compactor {
   /** A snapshot is due after this many entries, or once they fill this share of {@link #limit}. */
   private static final int ENTRIES = 4096;
 
-  private static final double SHARE = 1.0 / 8;
+  private static final double SHARE = 1.0 / 16;
 
   /** A shutdown waits for a snapshot if this much of one is due. */
-  private static final double WORTH_WAITING = 1.0 / 8;
+  private static final double WORTH_WAITING = 1.0 / 4;
 
   /** Up to the limit, the pause after a snapshot is this many times as long as writing it took. */
   private static final int PAUSE = 20;
