@@ -3,6 +3,8 @@ package io.vantage.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
@@ -12,6 +14,7 @@ import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
+import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -73,12 +77,16 @@ class ReplicatedStateTest {
   }
 
   private Node open(ReplicaId replica) {
+    return open(replica, 2);
+  }
+
+  private Node open(ReplicaId replica, int configured) {
     ClusterSettings settings =
         TestSettings.lan(replica, members, directory.resolve(replica.name()))
-            .withDataPartitions(2)
+            .withDataPartitions(configured)
             .given();
     LocalView view = new LocalView(settings.partitions());
-    AtomixCluster cluster = new AtomixCluster(settings, wires, view::stateMachine, failure -> {});
+    AtomixCluster cluster = new AtomixCluster(settings, wires, view::open, failure -> {});
     return new Node(cluster, view, new ReplicatedNetwork(cluster, view));
   }
 
@@ -103,6 +111,38 @@ class ReplicatedStateTest {
 
     assertThat(nodes.get(1).snapshot(P1)).isEqualTo(nodes.get(0).snapshot(P1));
     assertThat(nodes.get(2).snapshot(P1)).isEqualTo(nodes.get(0).snapshot(P1));
+  }
+
+  /** The empty replica has the new number in its settings, and is written to before it joins. */
+  @Test
+  void shouldFindEveryEntryOfAnAppAfterAPartitionWasAdded() throws IOException {
+    StateMap map = new StateMap(nodes.get(0).network(), "app", "map");
+    List<String> acknowledged = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      get(map.compareAndSet("old" + i, PutState.ABSENT, Optional.of("")));
+      acknowledged.add("old" + i);
+    }
+    get(nodes.get(0).cluster().addPartition(PartitionId.data(3)));
+    nodes.get(2).cluster().close();
+    MoreFiles.deleteRecursively(directory.resolve("r3"), RecursiveDeleteOption.ALLOW_INSECURE);
+
+    nodes.set(2, open(members.get(2).id(), 3));
+    StateMap empty = new StateMap(nodes.get(2).network(), "app", "map");
+    List<CompletableFuture<Boolean>> early =
+        IntStream.range(0, 10)
+            .mapToObj(i -> empty.compareAndSet("new" + i, PutState.ABSENT, Optional.of("")))
+            .toList();
+    get(nodes.get(2).cluster().start());
+    for (int i = 0; i < 10; i++) {
+      if (get(early.get(i).exceptionally(refused -> false))) {
+        acknowledged.add("new" + i);
+      }
+    }
+
+    assertThat(acknowledged).as("some were refused").hasSizeBetween(11, 19);
+    assertThat(empty.all()).containsOnlyKeys(acknowledged);
+    assertThat(acknowledged).allSatisfy(key -> assertThat(empty.get(key)).isPresent());
+    assertThat(empty.network().view().dataPartitions()).hasSize(3);
   }
 
   @Test

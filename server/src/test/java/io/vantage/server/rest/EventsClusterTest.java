@@ -118,7 +118,7 @@ class EventsClusterTest {
             .given();
     LocalView view = new LocalView(settings.partitions());
     RecentEvents events = RecentEvents.of(view);
-    AtomixCluster cluster = new AtomixCluster(settings, wires, view::stateMachine, failure -> {});
+    AtomixCluster cluster = new AtomixCluster(settings, wires, view::open, failure -> {});
     events.follow(cluster);
     ReplicatedNetwork network = new ReplicatedNetwork(cluster, view);
     NodeSettings served =
@@ -206,6 +206,25 @@ class EventsClusterTest {
             .isEqualTo(there.stream().map(Told::data).toList());
       }
       await().untilAsserted(() -> assertThat(two.id()).isEqualTo(one.id()));
+    }
+  }
+
+  @Test
+  void shouldTellAllEventsOfAnAddedPartitionAlsoToWhoWasAwayMeanwhile() {
+    PartitionId added = PartitionId.data(3);
+    DatapathId device = new DatapathId(4);
+    try (EventTap staying = nodes.get(1).tap(START)) {
+      staying.await(1);
+      nodes.forEach(node -> get(node.cluster().addPartition(added)));
+      everywhere(new AssignSwitch(device, added));
+      everywhere(new ConnectDevice(description(device), List.of()));
+      everywhere(new AddFlows(device, List.of(FlowRule.on(device).build())));
+
+      try (EventTap returning = nodes.get(2).tap(START)) {
+        await().atMost(LIMIT).until(() -> flows(of(added, staying.told())) == 1);
+        await().atMost(LIMIT).until(() -> flows(of(added, returning.told())) == 1);
+        await().untilAsserted(() -> assertThat(returning.id()).isEqualTo(staying.id()));
+      }
     }
   }
 
