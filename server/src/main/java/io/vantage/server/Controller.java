@@ -110,7 +110,7 @@ public final class Controller implements AutoCloseable {
         new ClusterSettings(
             settings.replica(),
             settings.members(),
-            settings.joins(),
+            settings.joins() || Restart.ofThisProcess().count() > 0, // its disk may be empty now
             settings.partitions(),
             settings.dataDirectory(),
             settings.timing(),

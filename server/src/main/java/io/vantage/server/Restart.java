@@ -34,7 +34,7 @@ public record Restart(int count) {
 
   /**
    * After a restart, waits without a deadline until the directory exists and takes writes. It is
-   * not created: its disk may only be unmounted, and empty replicas would form a new cluster.
+   * not created: its disk may only be unmounted.
    */
   public void awaitDisk(Path directory) throws InterruptedException {
     if (count == 0) {
