@@ -3,8 +3,11 @@ package io.vantage.server.backup;
 import static io.vantage.server.rest.ApiContext.await;
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
@@ -19,6 +22,7 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddToCounter;
 import io.vantage.network.NetworkCommand.ForgetState;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
+import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkTypes;
 import io.vantage.network.StateKey;
 import io.vantage.server.apps.AppControl;
@@ -129,8 +133,15 @@ public record Backups(
         state.meters(),
         state.groups(),
         state.flows().stream().filter(rule -> !isInternalOwner.test(rule.owner())).toList(),
-        Maps.filterKeys(state.entries(), key -> !isInternalOwner.test(key.app())),
+        Maps.filterKeys(
+            state.entries(), key -> !isInternalOwner.test(key.app()) && !isIntentStatus(key)),
         Maps.filterKeys(state.configuration(), key -> !isInternalKey.test(key)));
+  }
+
+  /** A status names the version of its intent, which differs after a restore; the app renews it. */
+  private static boolean isIntentStatus(StateKey key) {
+    return key.app().equals(Intent.OWNER)
+        && key.collection().equals(StateKey.ofMap(Intents.STATUS_MAP));
   }
 
   /**
@@ -184,20 +195,30 @@ public record Backups(
           DEADLINE,
           NO_MAJORITY);
     }
-    for (List<? extends NetworkCommand> step : difference.steps(view)) {
-      List<NetworkCommand> window = new ArrayList<>();
-      int bytes = 0;
-      for (NetworkCommand command : step) {
-        window.add(command);
-        bytes += NetworkTypes.CODEC.encode(command).length;
-        if (window.size() == WINDOW_COMMANDS || bytes >= WINDOW_BYTES) {
-          commit(window, INTERRUPTED);
-          window.clear();
-          bytes = 0;
-        }
+    List<List<NetworkCommand>> windows = new ArrayList<>();
+    difference.steps(view).forEach(step -> windows.addAll(windows(step)));
+    windows.forEach(window -> commit(window, INTERRUPTED));
+  }
+
+  /** Splits a step into what may be under way at once; refuses a command that is too large. */
+  private static List<List<NetworkCommand>> windows(List<? extends NetworkCommand> step) {
+    List<List<NetworkCommand>> windows = new ArrayList<>();
+    int room = 0;
+    for (NetworkCommand command : step) {
+      int bytes = NetworkTypes.CODEC.encode(command).length;
+      if (bytes > NetworkCommands.MAX_BYTES) {
+        throw Problem.badRequest(
+            "body",
+            "has an item of %d bytes, but at most %d fit: %.200s"
+                .formatted(bytes, NetworkCommands.MAX_BYTES, command));
+      } else if (room <= 0) {
+        windows.add(new ArrayList<>());
+        room = WINDOW_BYTES;
       }
-      commit(window, INTERRUPTED);
+      Iterables.getLast(windows).add(command);
+      room -= Math.max(bytes, WINDOW_BYTES / WINDOW_COMMANDS);
     }
+    return windows;
   }
 
   /** Adds to a counter of an app, and returns its new value. */

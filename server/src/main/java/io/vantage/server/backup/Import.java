@@ -154,7 +154,8 @@ final class Import {
           checkArgument(
               !key.startsWith(Apps.KEY_PREFIX), "belongs to an app; change it under apps");
           String value = fitting(textReader.apply(node));
-          if (key.equals(SeerSettings.STRATEGY_KEY)) {
+          if (key.equals(SeerSettings.STRATEGY_KEY)
+              && !value.equals(now.state().configuration().get(key))) {
             SeerResource.requireStrategy(backend, "body", value);
           }
           configuration.put(key, value);

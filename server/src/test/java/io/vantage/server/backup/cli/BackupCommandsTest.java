@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.Resources;
+import io.vantage.apps.intent.IntentStatus;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.kit.AppJars;
@@ -227,6 +229,15 @@ class BackupCommandsTest {
     }
   }
 
+  @Test
+  void shouldRefuseAnItemThatFitsNoCommandBeforeAnythingChanges() throws IOException {
+    String before = succeed(api, "export");
+    Path file = file(DOCUMENT.replace("group:7", "output:1,".repeat(20_000) + "group:7"));
+
+    assertThat(run(api, "import", file).err).startsWith(file + " has an item of ");
+    assertThat(succeed(api, "export")).isEqualTo(before);
+  }
+
   /** Fills the cluster with everything that a backup holds, and returns one. */
   private Path backup() throws IOException {
     succeed(api, "import", file(DOCUMENT));
@@ -243,6 +254,7 @@ class BackupCommandsTest {
       api.send(
           "POST", "/api/v1/apps/mine/maps/m/entries", "{\"key\":\"k" + i + "\",\"value\":\"v\"}");
     }
+    api.tell("web", IntentStatus.State.INSTALLED);
     Path backup = directory.resolve("backup");
     assertThat(succeed(api, "backup", backup))
         .contains("3 switches, 5 flow rules", "10 entries of apps, 1 jars");
@@ -278,7 +290,8 @@ class BackupCommandsTest {
       assertThat(other.network.view().configuration()).doesNotContainKey(TestApi.HIDDEN_KEY);
       assertThat(other.get("/api/v1/apps/mine/maps/m/entries?key=k5").path("total").asInt())
           .isOne();
-      assertThat(state(other).entries()).isEqualTo(state(api).entries());
+      assertThat(Maps.difference(state(api).entries(), state(other).entries()).entriesInCommon())
+          .hasSize(10);
       await()
           .atMost(Duration.ofSeconds(20))
           .untilAsserted(
