@@ -45,7 +45,7 @@ public interface PartitionLog {
    * While no leader is known, the update waits.
    *
    * <p>The future completes once the replica that serves the request has applied the update,
-   * perhaps on an apply or network thread: what depends on it must not block. It fails with {@link
+   * perhaps on the apply thread: what depends on it must not block. It fails with {@link
    * java.util.concurrent.TimeoutException} at the proposal deadline; the update may still be
    * committed, but is not resent for much longer, so that it cannot undo later updates. It fails
    * with {@link OverloadedException} immediately if the bounded queue of waiting updates is full,

@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
  *                        +-----+ resend
  * }</pre>
  *
- * <p>Thread-safe. To spare an update hand-overs, the thread that has news does the work, under this
- * queue's lock: the Raft thread sends a batch, and the thread that has the answer completes the
- * futures. Proposers never take the lock. Deadlines are left to the partition thread, since the
- * Raft thread may hang in a flush.
+ * <p>Thread-safe. To spare an update hand-overs, several threads work under this queue's lock: the
+ * Raft thread sends a batch, and a leader's apply thread completes its futures. Proposers never
+ * take the lock. The partition thread handles other answers, and deadlines, since the Raft thread
+ * may hang in a flush.
  */
 final class ProposalQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalQueue.class);
@@ -88,6 +88,7 @@ final class ProposalQueue {
   private final QueueSession session;
   private final ClusterSettings.Timing timing;
   private final RaftReplica replica;
+  private final ThreadContext thread;
   private final Runnable wakeLater;
 
   /** Whether a batch is in flight or about to be, so that a new update needs to wake nobody. */
@@ -113,6 +114,7 @@ final class ProposalQueue {
     this.incarnation = incarnation;
     this.timing = replica.settings.timing();
     this.replica = replica;
+    this.thread = thread;
     this.wakeLater = wakeLater;
     this.session =
         new QueueSession(
@@ -228,13 +230,20 @@ final class ProposalQueue {
         .protocol()
         .submit(request)
         .whenComplete(
-            (response, error) -> {
-              try {
-                answered(sent, request, attempt, response, error);
-              } catch (RuntimeException e) { // nobody else would see it
-                LOG.error("{} queue {}: cannot handle an answer", replica.partition, name, e);
-              }
-            });
+            (response, error) -> onAnswer(() -> answered(sent, request, attempt, response, error)));
+  }
+
+  /** What depends on a future may take a while: heartbeats must not wait for it. */
+  private void onAnswer(Runnable task) {
+    if (!replica.isOnApplyThread()) {
+      thread.execute(task);
+      return;
+    }
+    try {
+      task.run();
+    } catch (RuntimeException e) { // nobody else would see it
+      LOG.error("{} queue {}: cannot handle an answer", replica.partition, name, e);
+    }
   }
 
   private synchronized void answered(
@@ -307,10 +316,13 @@ final class ProposalQueue {
     List<Proposal> proposals = flight.proposals;
     flight = null;
     // First complete those who wait: their next proposals make the following batch fuller.
-    for (int i = 0; i < proposals.size(); i++) {
-      complete(proposals.get(i), applied.index(), applied.results().get(i));
+    try {
+      for (int i = 0; i < proposals.size(); i++) {
+        complete(proposals.get(i), applied.index(), applied.results().get(i));
+      }
+    } finally {
+      pump(); // nobody else would, as the queue counts as busy
     }
-    pump();
   }
 
   private void complete(Proposal proposal, long index, Batch.Answer.Result result) {

@@ -23,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -176,7 +178,7 @@ public final class CommitBenchmark {
       for (String line = orders.readLine(); line != null; line = orders.readLine()) {
         Case what = Case.valueOf(line);
         ReplicaId at = what.atLeader ? cluster.leader(P1) : cluster.follower(P1);
-        long switches = switches();
+        Map<Path, Long> before = switches();
         long cpu = cpuNanos();
         long begin = System.nanoTime();
         PartitionLog log = cluster.log(at, P1);
@@ -187,7 +189,7 @@ public final class CommitBenchmark {
                     (long) nanos.size(),
                     System.nanoTime() - begin,
                     cpuNanos() - cpu,
-                    switches() - switches));
+                    switchesSince(before)));
         for (int i = 0; i < nanos.size(); i += 1 + nanos.size() / MOST_SAMPLES) {
           result.add(nanos.get(i));
         }
@@ -240,23 +242,27 @@ public final class CommitBenchmark {
       return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 
-    /** Returns how often the threads of this process have gone to sleep; needs Linux. */
-    private static long switches() throws IOException {
-      long sum = 0;
+    private static long switchesSince(Map<Path, Long> before) throws IOException {
+      return switches().entrySet().stream()
+          .mapToLong(now -> now.getValue() - before.getOrDefault(now.getKey(), 0L))
+          .sum();
+    }
+
+    /** Returns how often each thread of this process has gone to sleep; needs Linux. */
+    private static Map<Path, Long> switches() throws IOException {
+      Map<Path, Long> counts = new HashMap<>();
       try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
         for (Path thread : threads.toList()) {
-          try (Stream<String> lines = Files.lines(thread.resolve("status"))) {
-            sum +=
-                lines
-                    .filter(line -> line.startsWith("voluntary"))
-                    .mapToLong(line -> Long.parseLong(line.split("\\s+")[1]))
-                    .sum();
-          } catch (IOException | java.io.UncheckedIOException ended) {
+          try {
+            Files.readAllLines(thread.resolve("status")).stream()
+                .filter(line -> line.startsWith("voluntary"))
+                .forEach(line -> counts.put(thread, Long.valueOf(line.replaceAll("\\D", ""))));
+          } catch (IOException ended) {
             // It counts no longer.
           }
         }
       }
-      return sum;
+      return counts;
     }
   }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a commit waits for. */
@@ -19,6 +20,23 @@ class CommitTest {
   private static final PartitionId P1 = PartitionId.data(1);
 
   @TempDir private Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"true, raft-server-p1-state", "false, partition-"})
+  void shouldAnswerOnNoThreadThatHeartbeatsNeed(boolean atLeader, String thread) {
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId proposer = atLeader ? cluster.leader(P1) : cluster.follower(P1);
+
+      var answeredOn =
+          cluster
+              .log(proposer, P1)
+              .propose(RecordingMachine.update("u"))
+              .thenApply(committed -> Thread.currentThread().getName());
+
+      assertThat(answeredOn.join()).startsWith(thread);
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})

@@ -166,6 +166,10 @@ public final class RaftReplica extends RaftContext {
             CompletableFuture.supplyAsync(() -> handler.apply(from, payload), getThreadContext()));
   }
 
+  public boolean isOnApplyThread() {
+    return manager.executor().isCurrentContext();
+  }
+
   /** Runs a task on the apply thread. */
   void onApplyThread(Runnable task) {
     manager.executor().execute(task);
