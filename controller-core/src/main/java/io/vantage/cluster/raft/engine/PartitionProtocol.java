@@ -114,7 +114,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     super.registerCommandHandler(
         request -> {
           notices.proposed(request);
-          return CommandCheck.pass(request, replica.service, log);
+          return BatchCheck.pass(request, replica.service, log);
         });
   }
 

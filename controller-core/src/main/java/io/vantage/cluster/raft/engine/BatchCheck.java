@@ -18,8 +18,8 @@ import java.util.function.Function;
  * The check of a batch from another replica, before it can enter the log. Updates that fail it are
  * left out, and answered as failed; the others of the batch go on. Thread-safe.
  */
-final class CommandCheck {
-  private CommandCheck() {}
+final class BatchCheck {
+  private BatchCheck() {}
 
   /**
    * @param log appends a command
