@@ -117,9 +117,17 @@ public final class Replacements {
 
   private Replacements() {}
 
+  /** Jackson keeps a calendar to clone, and never asks it for the time at which it was made. */
+  private static boolean isCalendarTemplate(String what) {
+    return what.contains("GregorianCalendar")
+        && StackWalker.getInstance()
+            .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
+  }
+
   /** Fails in a simulation. Called before every method in {@link #REFUSED}. */
   public static void refuse(String what) {
     Simulation.current()
+        .filter(simulation -> !isCalendarTemplate(what))
         .ifPresent(
             simulation -> {
               NotSimulatedError error = new NotSimulatedError(what);
