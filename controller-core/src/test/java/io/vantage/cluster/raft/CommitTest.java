@@ -51,7 +51,7 @@ class CommitTest {
           index = cluster.log(proposer, P1).propose(RecordingMachine.update("u")).join().index();
         }
 
-        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(3));
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(8));
 
         for (ReplicaId id : cluster.ids()) {
           assertThat(cluster.log(id, P1).appliedIndex()).as("%s", id).isGreaterThanOrEqualTo(index);

@@ -24,13 +24,13 @@ import java.util.function.Predicate;
  * notice is an ordinary heartbeat that the engine does not know of: it holds up no entry, and
  * nothing depends on its answer.
  *
- * <p>While commits follow each other closely, a notice waits a millisecond for the next entry,
- * which makes it unnecessary; but not one to the proposer, who may be waiting to read its update.
- * All methods run on the Raft thread unless noted.
+ * <p>While commits follow each other closely, a notice waits a moment for the next entry, which
+ * makes it unnecessary; but not one to the proposer, who may be waiting to read its update. All
+ * methods run on the Raft thread unless noted.
  */
 final class CommitNotices {
-  private static final long CLOSELY_NANOS = 5_000_000;
-  private static final Duration LINGER = Duration.ofMillis(1);
+  private static final long CLOSELY_NANOS = 20_000_000;
+  private static final Duration LINGER = Duration.ofMillis(3);
 
   private final RaftReplica replica;
   private final BiConsumer<MemberId, AppendRequest> send;
@@ -62,19 +62,25 @@ final class CommitNotices {
 
   /** Sends the notices, after the entries have been handed to the apply thread. */
   void committed() {
-    long before = committedNanos;
-    committedNanos = System.nanoTime();
-    boolean closely = committedNanos - before < CLOSELY_NANOS;
+    long now = System.nanoTime();
+    boolean closely = now - committedNanos < CLOSELY_NANOS;
+    committedNanos = now;
     ThreadContext raft = replica.getThreadContext();
     raft.execute(() -> raft.execute(() -> tellAll(to -> proposers.remove(to) || !closely)));
     if (closely && !lingering) {
       lingering = true;
-      raft.schedule(
-          LINGER,
-          () -> {
-            lingering = false;
-            tellAll(to -> true);
-          });
+      raft.schedule(LINGER, () -> linger(now));
+    }
+  }
+
+  /** Waits until no commit has followed for a moment: entries carry all commits before them. */
+  private void linger(long seenNanos) {
+    long newest = committedNanos;
+    lingering = newest != seenNanos;
+    if (lingering) {
+      replica.getThreadContext().schedule(LINGER, () -> linger(newest));
+    } else {
+      tellAll(to -> true);
     }
   }
 
