@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.vantage</groupId>
     <artifactId>vantage-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>testbed</artifactId>
@@ -120,7 +120,7 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <overWriteSnapshots>true</overWriteSnapshots>
-              <overWriteReleases>false</overWriteReleases>
+              <overWriteIfNewer>true</overWriteIfNewer>
             </configuration>
           </execution>
           <execution>

@@ -76,7 +76,7 @@ class LauncherTest {
     "--help, 'Usage: vantage [-hV] COMMAND'",
     "help run, Usage: vantage run ",
     "cluster start --help, Usage: vantage cluster start ",
-    "--version, vantage 0.",
+    "--version, vantage 1.",
     "package --help, Usage: vantage package ",
     "completion, #!/usr/bin/env bash",
   })
