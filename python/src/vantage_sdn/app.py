@@ -30,6 +30,7 @@ OnHost = TypeVar("OnHost", bound=Callable[[Host], Any])
 Handler = TypeVar("Handler", bound=Callable[[Any], Any])
 Task = TypeVar("Task", bound=Callable[[], Any])
 
+_MEMBERS_SECONDS = 5.0
 _QUIET_SECONDS = 10.0
 _ENDS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
 
@@ -244,7 +245,7 @@ class App(Client):
             self._clear_earlier_run()
             self._clear_ephemeral()
         self._read_topology(again=may_be_new)
-        self._spawn(asyncio.to_thread(self._replicas.discover))
+        self._spawn(self._follow_members(connection))
         if is_first:
             for seconds, task in self._timers:
                 self._spawn(self._repeat(seconds, task))
@@ -261,6 +262,12 @@ class App(Client):
                 log.warning("the rules of app %s stay until it starts again: %s", self.name, error)
             await connection.socket.finish()
             raise
+
+    async def _follow_members(self, connection: Connection) -> None:
+        while self._connection is connection:
+            if await asyncio.to_thread(self._replicas.leave_if_removed, connection.replica):
+                connection.socket.close()
+            await asyncio.sleep(_MEMBERS_SECONDS)
 
     def _kinds(self) -> list[str]:
         return [kind for kind in KINDS if kind == "device" or self._handlers[kind]]

@@ -82,6 +82,22 @@ class Replicas:
             members[self.request("GET", "health")["replica"]] = here  # not twice, under two names
             self.urls = list(dict.fromkeys([here, *members.values(), *self.urls]))
 
+    def leave_if_removed(self, replica: str) -> bool:
+        """Learns of new members. Forgets the replica in use, and returns true, if that is no member any more."""
+        try:
+            if replica not in self.request("GET", "members/change")["removed"]:
+                self.discover()
+                return False
+            here, (_, port) = self.urls[0], address(self.urls[0])
+            # They no longer tell it their URLs.
+            hosts = [each["host"] for each in self.request("GET", "replicas")["replicas"] if each["id"] != replica]
+        except VantageError:
+            return False
+        guessed = [f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}" for host in hosts]
+        others = [each for each in dict.fromkeys([*self.urls, *guessed]) if each != here]
+        self.urls = others or self.urls
+        return bool(others)
+
     def request(
         self, method: str, path: str, body: Any = None, query: Mapping[str, Any] | None = None, repeat: bool = True
     ) -> Any:

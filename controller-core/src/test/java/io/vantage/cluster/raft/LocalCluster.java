@@ -39,7 +39,7 @@ final class LocalCluster implements AutoCloseable {
   private record Office(PartitionId partition, long term) {}
 
   private final Map<Office, ReplicaId> leaders = new ConcurrentHashMap<>();
-  private final Map<ReplicaId, Throwable> diskFailures = new ConcurrentHashMap<>();
+  final Map<ReplicaId, Throwable> diskFailures = new ConcurrentHashMap<>();
   private final List<String> rivals = java.util.Collections.synchronizedList(new ArrayList<>());
   private final Map<ReplicaId, AtomixCluster> running = new LinkedHashMap<>();
   private final Map<ReplicaId, Map<PartitionId, RecordingMachine>> machines = new LinkedHashMap<>();

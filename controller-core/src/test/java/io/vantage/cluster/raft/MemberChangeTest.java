@@ -69,6 +69,28 @@ class MemberChangeTest {
     assertThat(load.quantileMillis(1)).isLessThan(100);
   }
 
+  @Test
+  void shouldRepairAnAddedMemberWhoseStateDiffers() {
+    start(1);
+    add(2);
+    add(3);
+    cluster.machine(id(3), P1).diverge();
+    assertThat(cluster.log(id(1), P1).compareStates().join().byReplica()).hasSize(3);
+    assertThat(cluster.agreed(P1)).doesNotContain("only here");
+  }
+
+  @Test
+  void shouldNeitherGoOnNorStartAloneWithoutItsLog() throws IOException {
+    start(1);
+    cluster.log(id(1), P1).propose(RecordingMachine.update("a")).join();
+    Simulation.current().orElseThrow().sleep(Duration.ofSeconds(1));
+    Files.delete(directory.resolve("r1/p1/p1-1.log"));
+    await(() -> cluster.diskFailures.containsKey(id(1)));
+    cluster.stop(id(1));
+    assertThatThrownBy(() -> cluster.launch(id(1)))
+        .hasMessageContaining("log of partition p1 is gone");
+  }
+
   /** Whoever leads a partition at that moment dies, and returns a second later. */
   @ParameterizedTest
   @ValueSource(ints = {0, 150, 300, 450, 600, 750, 900, 1200, 1800})

@@ -39,24 +39,29 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommand {
   @Command(
       description = {
-        "Compares the states of all replicas by their hashes; fails if they differ.",
+        "Compares the states of all replicas by their hashes; fails if they differ, or if no other replica gives one.",
         "A replica that differs from the majority replaces its state, and raises an alarm."
       })
   static int verify(@Mixin RequestOptions api) {
     JsonNode answer =
         api.request("POST", "comparisons", JsonText.object(), UpgradeCommand.PATIENCE);
     List<String> lines = new ArrayList<>();
+    boolean sound = true;
     for (JsonNode each : answer.path("comparisons")) {
       List<JsonNode> replicas = each.path("replicas").valueStream().toList();
+      long hashes = replicas.stream().filter(it -> it.hasNonNull("hash")).count();
+      boolean compared = hashes > 1 || replicas.size() == 1;
+      boolean equal = each.path("equal").asBoolean();
+      sound &= compared && equal;
       lines.add(
           JsonText.fill("{partition} at {index}: ", each)
-              + (each.path("equal").asBoolean() ? "equal; " : "DIFFERENT; ")
+              + (!compared ? "not compared; " : equal ? "equal; " : "DIFFERENT; ")
               + replicas.stream()
                   .map(it -> it.path("id").asText() + " " + it.path("hash").asText("no answer"))
                   .collect(Collectors.joining(", ")));
     }
     api.print(answer, String.join("\n", lines));
-    return answer.findValuesAsText("equal").contains("false") ? ExitCode.FAILED : ExitCode.OK;
+    return sound ? ExitCode.OK : ExitCode.FAILED;
   }
 
   @Command(description = "Kills one replica with SIGKILL to simulate a crash.")

@@ -89,6 +89,10 @@ final class MemberCommand {
                 + NEW_LABEL
                 + ": only a cluster from 'vantage cluster start', without --over-wan, starts replicas itself");
       }
+      if (word.isEmpty() && leaving.isPresent() && has(get(PATH), "removed", leaving.get())) {
+        finish(roster -> true); // the command is repeated
+        return;
+      }
       Replica added =
           word.isPresent() ? parse(word.get()) : local.get().exclusively(() -> start(local.get()));
       String name = added.id().name();

@@ -77,12 +77,16 @@ public record RunningReplica(String id, String url, long process, Path data, Jso
       boolean sameSwitches =
           newcomer.openflow().port() == LocalReplica.OPENFLOW_PORT
               && (bind.equals("0.0.0.0") || members.findValuesAsText("host").contains(bind));
+      List<String> live = members.findValuesAsText("id");
+      // Its file may be older than the last change of members.
+      boolean isMember = own.size() > 1 && live.contains(newcomer.replica().name());
       boolean sameCluster =
           newcomer.joins()
+              || isMember
               || LocalCluster.containing(newcomer.dataDirectory())
                   .filter(replica::isOf)
                   .isPresent();
-      if (sameSwitches && !sameCluster && !Set.copyOf(members.findValuesAsText("id")).equals(own)) {
+      if (sameSwitches && !sameCluster && !Set.copyOf(live).equals(own)) {
         throw conflictError(List.of(replica));
       }
     }

@@ -72,8 +72,9 @@ record MembersResource(ApiContext backend) {
     List<DatapathId> only = backend.access().onlyOf(replica);
     if (!only.isEmpty()) {
       throw Problem.conflict(
-          "switch %s is connected only to %s; first connect it to another member: %s"
-              .formatted(only.get(0), replica, backend.access().remedy()));
+          ("switch %s is connected only to %s; first connect it to another member (ovs-vsctl set-controller)."
+                  + " If there is none yet, add one, connect the switch, then remove %2$s")
+              .formatted(only.get(0), replica));
     }
   }
 

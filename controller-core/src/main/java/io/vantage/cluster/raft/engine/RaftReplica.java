@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft.engine;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.atomix.cluster.MemberId;
 import io.atomix.primitive.impl.DefaultPrimitiveTypeRegistry;
 import io.atomix.protocols.raft.RaftServer;
@@ -26,6 +28,7 @@ import io.vantage.cluster.raft.storage.ReopeningLogReader;
 import io.vantage.cluster.raft.storage.SnapshotFiles;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import io.vantage.cluster.raft.storage.WipingLogWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +48,7 @@ public final class RaftReplica extends RaftContext {
   }
 
   private static final long MUCH = 256;
+  private static final Duration WATCH = Duration.ofMillis(500);
 
   /** What this replica consists of and uses; thread-safe where their types say so. */
   public final PartitionId partition;
@@ -120,6 +124,10 @@ public final class RaftReplica extends RaftContext {
     maintenance = new LeaderMaintenance(this);
     waitQueue = new LeaderWaitQueue(this);
     voters = new Voters(this);
+    checkState(
+        !voters.wasSoleVoter() || getLogWriter().getLastIndex() > 0 || snapshotIndex() > 0,
+        "the log of partition %s is gone, and no other replica has it; start with an empty directory, and restore a backup",
+        partition);
     rejoin = new NonVotingRejoin(this, guard);
     compactor = new Compactor(this);
     recovery = new Recovery(this);
@@ -137,6 +145,9 @@ public final class RaftReplica extends RaftContext {
     rejoin.begin();
     recovery.start();
     comparison.start();
+    if (writer instanceof WipingLogWriter files) {
+      getThreadContext().schedule(WATCH, WATCH, () -> disk.watch(files::requireFiles));
+    }
     if (uses(Workaround.COMPACT)) {
       compactor.start();
     }

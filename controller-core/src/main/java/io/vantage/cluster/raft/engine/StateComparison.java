@@ -169,7 +169,7 @@ public final class StateComparison {
 
   private CompletableFuture<StateHashes> compare(long index, String own) {
     Map<ReplicaId, String> found = new ConcurrentHashMap<>(Map.of(replica.settings.local(), own));
-    List<ReplicaId> members = replica.settings.ids();
+    List<ReplicaId> members = replica.messaging.peers.roster().ids();
     return Async.allOf(
             members.stream()
                 .filter(id -> !found.containsKey(id))

@@ -128,6 +128,11 @@ public final class Voters {
     return now.voters();
   }
 
+  /** Returns whether this replica is the only voter of a log that has had a committed entry. */
+  boolean wasSoleVoter() {
+    return now.cluster() != 0 && ids().equals(List.of(local));
+  }
+
   /** Returns the voters except this replica. */
   List<ReplicaId> others() {
     return ids().stream().filter(id -> !id.equals(local)).toList();

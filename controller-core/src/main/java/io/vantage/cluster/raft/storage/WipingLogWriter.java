@@ -132,6 +132,14 @@ public final class WipingLogWriter extends RaftLogWriter {
     disk.watch(() -> clear(segment().file().file().toPath(), buffer.position()));
   }
 
+  /** Fails if somebody has deleted the file in use: no later process would find what it takes. */
+  public void requireFiles() {
+    File file = segment().file().file();
+    if (!file.exists()) {
+      throw new UncheckedIOException(new IOException(file + " is gone"));
+    }
+  }
+
   private void clear(Path file, int from) {
     int size = segment().descriptor().maxSegmentSize();
     ByteBuffer zeros = ByteBuffer.allocate(PAGE);
