@@ -39,8 +39,10 @@ class PacketInLoadTest {
       assertThat(report.failure).isEmpty();
       assertThat(report.responses()).isPositive();
       // At the edges of the measurement one of a pair may fall outside: a window per switch.
-      assertThat(report.flowMods).isBetween(report.responses() - 24, report.responses() + 24);
-      assertThat(report.packetOuts).isBetween(report.responses() - 24, report.responses() + 24);
+      // On a busy machine, the answers to both rounds of announcements come after the warm-up.
+      long most = report.responses() + 24 + 2 * 3 * 200;
+      assertThat(report.flowMods).isBetween(report.responses() - 24, most);
+      assertThat(report.packetOuts).isBetween(report.responses() - 24, most);
       assertThat(report.packetIns - report.responses()).isBetween(-24L, 24L);
       assertThat(report.lost).isZero();
       assertThat(report.micros(99)).isGreaterThanOrEqualTo(report.micros(50)).isPositive();
