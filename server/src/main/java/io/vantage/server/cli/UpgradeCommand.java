@@ -57,6 +57,7 @@ final class UpgradeCommand {
     String text = "the cluster is at level {level}";
     if (answer.path("level").asInt() >= answer.path("supported").asInt()) {
       text += ", the highest of this release";
+      text += answer.path("held").asBoolean() ? ", and will be held there after an upgrade" : "";
     } else if (answer.has("obstacle")) {
       text += "; level {supported} has to wait: {obstacle}";
     } else if (answer.path("held").asBoolean()) {

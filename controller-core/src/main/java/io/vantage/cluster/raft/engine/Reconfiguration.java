@@ -163,7 +163,7 @@ public final class Reconfiguration {
   public boolean begin(MemberChange change) {
     VoterList now = voters.now();
     Roster roster = now.roster();
-    if (!isLastStepCommitted() || !now.agreed()) {
+    if (!mayDecide()) {
       return false;
     }
     if (change.equals(MemberChange.NONE)) {
@@ -202,7 +202,7 @@ public final class Reconfiguration {
   public boolean addPartition(PartitionId id) {
     VoterList now = voters.now();
     PartitionCount count = now.partitions();
-    if (!isLastStepCommitted() || !now.agreed()) {
+    if (!mayDecide()) {
       return false;
     } else if (count.ids().contains(id)) {
       return true;
@@ -218,6 +218,22 @@ public final class Reconfiguration {
         now.next(replica.getTerm(), now.voters(), now.roster())
             .with(new PartitionCount(count.first(), count.now() + 1)));
     return false;
+  }
+
+  /**
+   * Returns whether a refusal would be final. The founders' list supersedes nothing (see {@link
+   * Voters#lead}), so a change that an earlier leader has begun could still come back: a step that
+   * changes nothing goes first.
+   */
+  private boolean mayDecide() {
+    VoterList now = voters.now();
+    if (!isLastStepCommitted() || !now.agreed()) {
+      return false;
+    }
+    if (!now.hasChanged()) {
+      step(now.voters(), now.roster());
+    }
+    return now.hasChanged();
   }
 
   private boolean cancel(VoterList now) {

@@ -82,6 +82,7 @@ public final class BackupCommands implements CommandProvider {
             .put("created", backup.created().toString())
             .put("bytes", bytes.length)
             .put("switches", backup.state().switches().size())
+            .put("values", backup.state().configuration().size())
             .put("flows", backup.state().flows().size())
             .put("groups", backup.state().groups().size())
             .put("meters", backup.state().meters().size())
@@ -90,7 +91,7 @@ public final class BackupCommands implements CommandProvider {
     api.print(
         answer,
         JsonText.fill(
-            "saved and checked {file} ({bytes} bytes): {switches} switches, {flows} flow rules, {groups} groups, {meters} meters, {entries} entries of apps, {jars} jars",
+            "saved and checked {file} ({bytes} bytes): {switches} switches, {flows} flow rules, {groups} groups, {meters} meters, {values} configuration values, {entries} entries of apps, {jars} jars",
             answer));
   }
 
