@@ -69,6 +69,24 @@ class MemberChangeTest {
     assertThat(load.quantileMillis(1)).isLessThan(100);
   }
 
+  /** Found by the hunt. Only the leader that is cut off has heard of the first request. */
+  @Test
+  void shouldNotTakeUpAnUnconfirmedChangeOnceALaterLeaderHasRefusedOne() {
+    start(3);
+    Simulation time = Simulation.current().orElseThrow();
+    time.sleep(Duration.ofSeconds(3));
+    ReplicaId old = cluster.leader(PartitionId.SYSTEM);
+    ReplicaId other = cluster.follower(PartitionId.SYSTEM);
+    network.isolate(old, cluster.ids());
+    var unconfirmed = cluster.at(old).changeMembers(MemberChange.remove(other));
+    assertThatThrownBy(unconfirmed::join).hasMessageContaining("no majority has confirmed");
+    assertThatThrownBy(() -> cluster.at(other).changeMembers(MemberChange.remove(other)).join())
+        .hasMessageContaining("would have no majority");
+    network.heal();
+    time.sleep(Duration.ofSeconds(10));
+    assertThat(cluster.at(old).ids()).contains(other);
+  }
+
   @Test
   void shouldRepairAnAddedMemberWhoseStateDiffers() {
     start(1);
