@@ -62,7 +62,10 @@ public final class NodeProcess {
     command.addAll(jvmOptions);
     // The class archive halves the startup time.
     inHome("target/vantage.jsa").ifPresent(file -> command.add("-XX:SharedArchiveFile=" + file));
-    command.addAll(options(System.getenv("VANTAGE_NODE_OPTS")));
+    String variable = System.getenv("VANTAGE_NODE_OPTS");
+    if (variable != null || jvmOptions.stream().noneMatch(option -> option.startsWith("-Xmx"))) {
+      command.addAll(options(variable));
+    }
     command.addAll(
         List.of(Main.class.getName(), "node", "--config", replica.configFile().toString()));
     return command;

@@ -116,6 +116,11 @@ public final class EmulatedHost {
     return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  /** Makes itself known as if the controller had asked, which spares the network a broadcast. */
+  public void announce() {
+    loop.execute(() -> send(Frames.arpReply(mac, address, Frames.CONTROLLER, address, 0)));
+  }
+
   /**
    * Sends one packet to a host, after an ARP request if need be.
    *
@@ -172,9 +177,10 @@ public final class EmulatedHost {
   /** Handles a frame that reaches the host. Must be called on the event loop. */
   void receive(Frame frame) {
     byte[] bytes = frame.bytes();
-    if (EthernetHeader.isComplete(bytes)
-        && !EthernetHeader.isDiscovery(bytes)
-        && EthernetHeader.src(bytes) != Frames.CONTROLLER.value()) {
+    if (!EthernetHeader.isComplete(bytes) || EthernetHeader.isDiscovery(bytes)) {
+      return;
+    }
+    if (EthernetHeader.src(bytes) != Frames.CONTROLLER.value()) {
       received.add(bytes);
       Optional.ofNullable(expected.get(ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES)))
           .ifPresent(arrival -> arrival.complete(null));

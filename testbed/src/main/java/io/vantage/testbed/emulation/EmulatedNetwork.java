@@ -1,5 +1,7 @@
 package io.vantage.testbed.emulation;
 
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -14,6 +16,7 @@ import io.vantage.testbed.topology.TopologySpec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +92,15 @@ public final class EmulatedNetwork implements LabNetwork {
       Duration patience,
       Function<TopologySpec.SwitchNode, List<InetSocketAddress>> controllers) {
     this.topology = topology;
-    topology.switches().forEach(node -> addSwitch(node, patience));
+    Multimap<Long, TopologySpec.End> ends =
+        Multimaps.index(
+            Stream.concat(
+                    topology.links().stream().flatMap(link -> Stream.of(link.a(), link.b())),
+                    topology.hosts().stream().map(TopologySpec.HostNode::attachedTo))
+                .distinct()
+                .iterator(),
+            TopologySpec.End::datapathId);
+    topology.switches().forEach(node -> addSwitch(node, ends.get(node.datapathId()), patience));
     topology.hosts().forEach(this::addHost);
     for (TopologySpec.SwitchLink link : topology.links()) {
       wires.put(link.a(), wireTo(link.b()));
@@ -100,15 +111,10 @@ public final class EmulatedNetwork implements LabNetwork {
         .forEach(node -> switches.get(node.datapathId()).connect(controllers.apply(node)));
   }
 
-  private void addSwitch(TopologySpec.SwitchNode node, Duration patience) {
+  private void addSwitch(
+      TopologySpec.SwitchNode node, Collection<TopologySpec.End> ends, Duration patience) {
     long id = node.datapathId();
-    List<Port> ports =
-        Stream.concat(
-                topology.links().stream().flatMap(link -> Stream.of(link.a(), link.b())),
-                topology.hosts().stream().map(TopologySpec.HostNode::attachedTo))
-            .filter(end -> end.datapathId() == id)
-            .map(end -> port(node, end.port()))
-            .toList();
+    List<Port> ports = ends.stream().map(end -> port(node, end.port())).toList();
     switches.put(
         id,
         new EmulatedSwitch(
@@ -137,7 +143,10 @@ public final class EmulatedNetwork implements LabNetwork {
     Wire up = wireTo(node.attachedTo());
     EmulatedHost host = new EmulatedHost(node, up.loop, frame -> carry(up, frame));
     hosts.add(host);
-    wires.put(node.attachedTo(), new Wire(up.loop, host::receive));
+    wires.merge( // hosts may share a port
+        node.attachedTo(),
+        new Wire(up.loop, host::receive),
+        (others, own) -> new Wire(up.loop, others.deliver.andThen(own.deliver)));
   }
 
   private Wire wireTo(TopologySpec.End end) {

@@ -11,6 +11,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Calls the REST API of a cluster's replicas, numbered from 0. Requests throw {@link IOException}
@@ -49,12 +51,28 @@ public record RestClient(List<String> urls, Duration timeout) {
     return send(replica, "DELETE", path, BodyPublishers.noBody());
   }
 
+  /** Returns a replica's metrics by their names with labels, such as {@code a_b{c="d"}}. */
+  public Map<String, Double> metrics(int replica) throws IOException {
+    return text(replica, "GET", "/metrics", BodyPublishers.noBody())
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .collect(
+            Collectors.toMap(
+                line -> line.substring(0, line.lastIndexOf(' ')),
+                line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1))));
+  }
+
   private JsonNode send(int replica, String method, String path, BodyPublisher body)
+      throws IOException {
+    return JSON.readTree(text(replica, method, path, body));
+  }
+
+  private String text(int replica, String method, String path, BodyPublisher body)
       throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(urls.get(replica) + path))
             .timeout(timeout)
-            .headers("Accept", "application/json", "Content-Type", "application/json")
+            .headers("Accept", "application/json, text/plain", "Content-Type", "application/json")
             .method(method, body)
             .build();
     try {
@@ -63,7 +81,7 @@ public record RestClient(List<String> urls, Duration timeout) {
         throw new IOException(
             request.uri() + " answered " + response.statusCode() + ": " + response.body());
       }
-      return JSON.readTree(response.body());
+      return response.body();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
       BenchFailoverCommand.class,
       BenchRestartCommand.class,
       BenchMembersCommand.class,
+      BenchScaleCommand.class,
       BenchTasksCommand.class,
       BenchPlacementCommand.class
     })

@@ -96,7 +96,7 @@ final class BenchRestartCommand extends LocalCommand {
     }
   }
 
-  private static Map<String, Object> rule(int number) {
+  static Map<String, Object> rule(int number) {
     Map<String, String> match =
         Map.of("eth_dst", new MacAddress(FIRST_ADDRESS + number).toString());
     return Map.of("priority", 77, "match", match, "actions", List.of("output:1"));

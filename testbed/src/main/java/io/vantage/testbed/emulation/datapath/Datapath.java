@@ -248,6 +248,9 @@ public final class Datapath {
 
   /** Removes expired rules. */
   public void expire() {
+    if (tables.stream().noneMatch(table -> table.mayExpire)) {
+      return;
+    }
     long now = clock.getAsLong();
     removeIf(each -> each.isTooOld(now), FlowRemoved.Reason.HARD_TIMEOUT);
     removeIf(each -> each.isIdle(now), FlowRemoved.Reason.IDLE_TIMEOUT);

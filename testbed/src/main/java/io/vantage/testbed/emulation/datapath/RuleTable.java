@@ -26,6 +26,9 @@ final class RuleTable {
   /** The highest priority first. */
   private final List<Shape> shapes = new ArrayList<>();
 
+  /** Whether a rule with a timeout was ever added. */
+  boolean mayExpire;
+
   Stream<Entry> rules() {
     return shapes.stream().flatMap(shape -> shape.rules.values().stream());
   }
@@ -43,6 +46,7 @@ final class RuleTable {
 
   /** Adds a rule, or replaces the one with the same key and continues its counters. */
   void put(Entry added) {
+    mayExpire |= added.rule.isTimed();
     remove(added.rule).ifPresent(before -> added.count = before.count);
     shapeOf(added.rule).rules.put(values(added.rule.match()), added);
   }
