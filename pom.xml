@@ -51,6 +51,7 @@
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
     <jgrapht.version>1.5.3</jgrapht.version>
+    <pcollections.version>4.0.2</pcollections.version>
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -234,6 +235,11 @@
         <groupId>org.commonmark</groupId>
         <artifactId>commonmark-ext-heading-anchor</artifactId>
         <version>${commonmark.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jgrapht</groupId>

@@ -47,6 +47,10 @@
       <artifactId>jgrapht-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vantage</groupId>
       <artifactId>simulator</artifactId>
       <scope>test</scope>

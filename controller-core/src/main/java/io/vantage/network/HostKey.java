@@ -18,10 +18,6 @@ public record HostKey(MacAddress mac, int vlan) implements Comparable<HostKey> {
       Comparator.comparingLong(Host::sinceMillis)
           .thenComparing(Host::location, Comparator.reverseOrder());
 
-  /** Orders hosts by MAC address, then VLAN. */
-  static final Comparator<Host> BY_IDENTITY =
-      Comparator.comparing(Host::mac).thenComparingInt(Host::vlan);
-
   public static HostKey of(Host host) {
     return new HostKey(host.mac(), host.vlan());
   }

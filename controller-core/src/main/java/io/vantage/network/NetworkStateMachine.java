@@ -113,7 +113,7 @@ public final class NetworkStateMachine implements StateMachine {
         });
     state = restored;
     restored.migration.byDevice.values().forEach(now -> copies.offer(partition, now));
-    copies.holderChanges.incrementAndGet();
+    copies.changedHolders();
     listeners.tell(partition, index, new NetworkEvent.PartitionRestored(partition));
   }
 }

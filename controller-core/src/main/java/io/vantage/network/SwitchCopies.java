@@ -1,22 +1,17 @@
 package io.vantage.network;
 
-import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.ImmutableSortedSet;
 import io.vantage.cluster.PartitionId;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
-import io.vantage.model.Link;
-import io.vantage.model.Port;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -24,120 +19,120 @@ import java.util.stream.Stream;
  * What this replica shows of the switches of all partitions: which copy of each, and the topology.
  *
  * <p>Partitions are applied independently, so when a switch is moved, the old one may release it
- * here before the new one has it: the released copy is kept until then. The topology is rebuilt
- * when it is read after a change; an unchanged half (hosts, or switches with ports and links) is
- * reused. Written by the apply threads of all partitions; read by any thread, without locks:
- * concurrent readers may build the same topology twice.
+ * here before the new one has it: the released copy is kept until then. When the topology is read
+ * after a change, the switches and hosts that have changed are brought up to date. Written by the
+ * apply threads of all partitions, which never wait; read by any thread, and only such a read takes
+ * a lock.
  */
 final class SwitchCopies {
-  private static final Topology EMPTY =
-      new Topology(
-          0, ImmutableSortedMap.of(), ImmutableSortedMap.of(), ImmutableSortedSet.of(), List.of());
+  private final AtomicLong changes = new AtomicLong();
 
-  /** Changes of switches, ports and links on this replica, in all partitions. */
-  final AtomicLong placeChanges = new AtomicLong();
+  /** Changes that may concern any switch or host. */
+  private final AtomicLong holderChanges = new AtomicLong();
 
-  final AtomicLong hostChanges = new AtomicLong();
-
-  /** Changes after which the next reader builds the whole topology anew. */
-  final AtomicLong holderChanges = new AtomicLong();
-
-  private final AtomicReference<Built> newest = new AtomicReference<>(new Built(0, 0, EMPTY));
-
+  private final Set<DatapathId> changedSwitches = new ConcurrentSkipListSet<>();
+  private final Set<HostKey> changedHosts = new ConcurrentSkipListSet<>();
   private final ConcurrentHashMap<DatapathId, Holder> holders = new ConcurrentHashMap<>();
 
-  /** A topology that shows at least this many changes. */
-  private record Built(long places, long hosts, Topology topology) {}
+  // Guarded by this.
+  private final TopologyDraft draft = new TopologyDraft();
+  private long holderChangesShown;
+  private Map<DatapathId, Holder> moved = Map.of();
+  private List<PartitionState> kept = List.of();
+
+  /** Shows at least as many changes as its version says. */
+  private volatile Topology newest = draft.build(0);
+
+  /** Must be called after the switch, its ports or the links from it have changed. */
+  void changed(DatapathId device) {
+    changedSwitches.add(device);
+    changes.incrementAndGet();
+  }
+
+  void changed(HostKey host) {
+    changedHosts.add(host);
+    changes.incrementAndGet();
+  }
+
+  /** Must be called after another copy of a switch or a partition has become the one to read. */
+  void changedHolders() {
+    holderChanges.incrementAndGet();
+    changes.incrementAndGet();
+  }
 
   /**
    * @param machines those of all partitions
    */
   Topology topology(Collection<NetworkStateMachine> machines) {
-    Built known = newest.get();
-    // Counted before the state is read: a change in between is shown now and built again later.
-    long moved = holderChanges.get();
-    long places = moved + placeChanges.get();
-    long hosts = moved + hostChanges.get();
-    if (known.places == places && known.hosts == hosts) {
-      return known.topology;
-    }
-    Built built = build(machines, known, places, hosts);
-    while (holderChanges.get() != moved) { // a switch may be missing or occur twice
-      moved = holderChanges.get();
-      built = build(machines, known, places, hosts);
-    }
-    return newest.accumulateAndGet(
-            built, (a, b) -> b.topology.version() > a.topology.version() ? b : a)
-        .topology;
+    long wanted = changes.get();
+    Topology known = newest;
+    return known.version() >= wanted ? known : update(machines, wanted);
   }
 
-  private Built build(
-      Collection<NetworkStateMachine> machines, Built known, long places, long hosts) {
-    Topology old = known.topology;
-    long version = places + hosts;
-    Map<DatapathId, Holder> moved = Map.copyOf(holders);
-    List<Host> allHosts =
-        known.hosts == hosts
-            ? old.hosts()
-            : shown(machines, TopologyStore::hosts, host -> host.location().device(), moved)
-                .toList();
-    if (known.places == places) {
-      return new Built(
-          places, hosts, new Topology(version, old.devices(), old.ports(), old.links(), allHosts));
+  private synchronized Topology update(Collection<NetworkStateMachine> machines, long wanted) {
+    if (newest.version() < wanted) {
+      // Counted before the state is read: a change in between is shown now and looked at again.
+      long version = changes.get();
+      do {
+        update(machines);
+      } while (holderChanges.get() != holderChangesShown); // a switch may be missing
+      newest = draft.build(version);
     }
-    Map<DatapathId, DeviceState> states = new TreeMap<>();
-    shown(machines, store -> store.devices.values(), state -> state.device().id(), moved)
-        .forEach(state -> states.put(state.device().id(), state));
-    return new Built(places, hosts, topology(version, states, allHosts));
+    return newest;
+  }
+
+  private void update(Collection<NetworkStateMachine> machines) {
+    Set<HostKey> hosts = drain(changedHosts);
+    Set<DatapathId> switches = drain(changedSwitches);
+    long moves = holderChanges.get();
+    if (moves != holderChangesShown) {
+      holderChangesShown = moves;
+      moved = Map.copyOf(holders);
+      kept = moved.values().stream().flatMap(holder -> holder.kept().stream()).toList();
+      hosts.addAll(draft.hosts());
+      shown(machines, TopologyStore::hosts, SwitchCopies::switchOf)
+          .forEach(host -> hosts.add(HostKey.of(host)));
+      switches.addAll(draft.switches());
+      shown(machines, store -> store.devices.keySet(), id -> id).forEach(switches::add);
+    }
+    for (HostKey key : hosts) {
+      draft.set(
+          key,
+          shown(machines, store -> store.host(key), SwitchCopies::switchOf)
+              .max(HostKey.BY_SIGHTING));
+    }
+    for (DatapathId id : switches) {
+      draft.set(id, shown(machines, store -> store.device(id), state -> id).reduce((a, b) -> b));
+    }
+  }
+
+  /** Removes what it returns, so that a later change is noted anew. */
+  private static <T> Set<T> drain(Set<T> changed) {
+    Set<T> taken = new HashSet<>(changed);
+    taken.forEach(changed::remove);
+    return taken;
+  }
+
+  private static DatapathId switchOf(Host host) {
+    return host.location().device();
   }
 
   /** Returns the records of all partitions; of two copies of a moved switch, only one. */
-  private static <T> Stream<T> shown(
+  private <T> Stream<T> shown(
       Collection<NetworkStateMachine> machines,
       Function<TopologyStore, Collection<T>> records,
-      Function<T, DatapathId> device,
-      Map<DatapathId, Holder> moved) {
-    return Stream.concat(
-        machines.stream()
-            .flatMap(
-                machine ->
-                    records.apply(machine.state().topology).stream()
-                        .filter(record -> isShown(device.apply(record), machine, moved))),
-        moved.values().stream()
-            .flatMap(holder -> holder.kept().stream())
-            .flatMap(kept -> records.apply(kept.topology).stream()));
-  }
-
-  private static boolean isShown(
-      DatapathId device, NetworkStateMachine machine, Map<DatapathId, Holder> moved) {
-    Holder holder = moved.get(device);
-    return holder == null || holder.isAt(machine.partition);
-  }
-
-  private static Topology topology(
-      long version, Map<DatapathId, DeviceState> states, List<Host> hosts) {
-    ImmutableSortedMap.Builder<DatapathId, Device> devices = ImmutableSortedMap.naturalOrder();
-    ImmutableSortedMap.Builder<ConnectPoint, Port> ports = ImmutableSortedMap.naturalOrder();
-    ImmutableSortedSet.Builder<Link> links = ImmutableSortedSet.naturalOrder();
-    states.forEach(
-        (id, state) -> {
-          devices.put(id, state.device());
-          ports.putAll(state.ports());
-          state.links().stream()
-              .filter(link -> carries(states, link.from()) && carries(states, link.to()))
-              .forEach(links::add);
-        });
-    return new Topology(
-        version, devices.buildOrThrow(), ports.buildOrThrow(), links.build(), hosts);
-  }
-
-  /**
-   * Returns whether the link's end is up. An unknown switch counts as up: its partition lags behind
-   * here, and if the port towards it passed for an edge port, floods would loop.
-   */
-  private static boolean carries(Map<DatapathId, DeviceState> states, ConnectPoint place) {
-    DeviceState state = states.get(place.device());
-    return state == null || state.hasUp(place);
+      Function<T, DatapathId> device) {
+    Stream.Builder<T> shown = Stream.builder();
+    for (NetworkStateMachine machine : machines) {
+      for (T record : records.apply(machine.state().topology)) {
+        Holder holder = moved.get(device.apply(record));
+        if (holder == null || holder.isAt(machine.partition)) {
+          shown.add(record);
+        }
+      }
+    }
+    kept.forEach(copy -> records.apply(copy.topology).forEach(shown));
+    return shown.build();
   }
 
   // ---- copies of moved switches
@@ -173,7 +168,7 @@ final class SwitchCopies {
     if (held && now.move() > 0 || now instanceof MigrationState.Frozen) {
       Holder next = new Holder(partition, now.move(), held, Optional.empty());
       holders.merge(now.device(), next, (old, given) -> given.isNewerThan(old) ? given : old);
-      holderChanges.incrementAndGet();
+      changedHolders();
     }
   }
 
@@ -186,6 +181,6 @@ final class SwitchCopies {
             old == null || old.isAt(partition)
                 ? new Holder(partition, move, false, Optional.of(last.copyOf(device)))
                 : old);
-    holderChanges.incrementAndGet();
+    changedHolders();
   }
 }

@@ -1,13 +1,7 @@
 package io.vantage.network;
 
-import com.google.common.base.Suppliers;
-import com.google.common.collect.ForwardingList;
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -18,18 +12,14 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
 import io.vantage.model.Stage;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.RandomAccess;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * An immutable snapshot of switches, ports, links and hosts.
@@ -47,14 +37,13 @@ public record Topology(
     SortedSet<Link> links,
     List<Host> hosts) {
   public Topology {
-    hosts = hosts instanceof HostTable ? hosts : new HostTable(hosts);
+    links = links instanceof LinkTable ? links : LinkTable.of(links);
+    hosts = hosts instanceof HostTable ? hosts : HostTable.of(hosts);
   }
 
   /** Returns the host with this MAC address on this VLAN (0 for untagged), if known. */
   public Optional<Host> host(MacAddress mac, int vlan) {
-    Host like = new Host(mac, vlan, Set.of(), ConnectPoint.NOWHERE, 0);
-    int position = Collections.binarySearch(hosts, like, HostKey.BY_IDENTITY);
-    return position < 0 ? Optional.empty() : Optional.of(hosts.get(position));
+    return Optional.ofNullable(((HostTable) hosts).byKey.get(new HostKey(mac, vlan)));
   }
 
   /** Returns the first host that has this address, if known; one without a VLAN before others. */
@@ -64,17 +53,22 @@ public record Topology(
 
   /** Returns the hosts that have this address, in any VLAN. */
   public List<Host> hostsWith(InetAddress address) {
-    return ((HostTable) hosts).byAddress.get().get(address);
+    return ((HostTable) hosts).having(address);
   }
 
   /** Returns the hosts that have this MAC address, in any VLAN. */
   public List<Host> hostsWith(MacAddress mac) {
-    return ((HostTable) hosts).byMac.get().get(mac);
+    return ((HostTable) hosts).having(mac);
   }
 
   /** Returns the hosts that are known at this port. */
   public List<Host> hostsAt(ConnectPoint port) {
-    return ((HostTable) hosts).byPlace.get().get(port);
+    return ((HostTable) hosts).at(port);
+  }
+
+  /** Returns the links that end at a switch. */
+  public List<Link> linksTo(DatapathId device) {
+    return ((LinkTable) links).to(device);
   }
 
   /** Returns the connected switches, in order. */
@@ -103,36 +97,5 @@ public record Topology(
   /** Returns the ports of one switch in ascending order. */
   public Collection<Port> portsOf(DatapathId device) {
     return ports.subMap(new ConnectPoint(device, 0), new ConnectPoint(device, -1)).values();
-  }
-
-  /** Distinct hosts by MAC address and VLAN; an index is built on first use. */
-  private static final class HostTable extends ForwardingList<Host> implements RandomAccess {
-    private final ImmutableList<Host> sorted;
-    private final Supplier<ListMultimap<InetAddress, Host>> byAddress =
-        Suppliers.memoize(this::indexAddresses);
-    private final Supplier<ListMultimap<MacAddress, Host>> byMac =
-        Suppliers.memoize(() -> Multimaps.index(this, Host::mac));
-    private final Supplier<ListMultimap<ConnectPoint, Host>> byPlace =
-        Suppliers.memoize(() -> Multimaps.index(this, Host::location));
-
-    /**
-     * @param sightings in any order, fast if sorted in parts; the newest sighting of a host counts
-     */
-    HostTable(Collection<Host> sightings) {
-      List<Host> all = new ArrayList<>(sightings);
-      all.sort(HostKey.BY_IDENTITY.thenComparing(HostKey.BY_SIGHTING.reversed()));
-      sorted = ImmutableSortedSet.copyOf(HostKey.BY_IDENTITY, all).asList(); // keeps the newest
-    }
-
-    private ListMultimap<InetAddress, Host> indexAddresses() {
-      ImmutableListMultimap.Builder<InetAddress, Host> index = ImmutableListMultimap.builder();
-      forEach(host -> host.addresses().forEach(address -> index.put(address, host)));
-      return index.build();
-    }
-
-    @Override
-    protected List<Host> delegate() {
-      return sorted;
-    }
   }
 }

@@ -15,6 +15,7 @@ import io.vantage.model.Port;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkEvent.PortChanged;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +45,18 @@ final class TopologyStore {
   /** Returns the hosts by MAC address, then VLAN. */
   Collection<Host> hosts() {
     return hosts.values();
+  }
+
+  /** Returns the host, or nothing. */
+  Collection<Host> host(HostKey key) {
+    Host host = hosts.get(key);
+    return host == null ? List.of() : List.of(host);
+  }
+
+  /** Returns the switch, or nothing. */
+  Collection<DeviceState> device(DatapathId id) {
+    DeviceState state = devices.get(id);
+    return state == null ? List.of() : List.of(state);
   }
 
   boolean knows(DatapathId device) {
@@ -78,7 +91,7 @@ final class TopologyStore {
     if (!knows(described.id())) {
       Device device = described.withConnected(false);
       restore(new DeviceState(device, ImmutableSortedMap.of(), ImmutableSortedSet.of()));
-      changes.placeChanges.incrementAndGet();
+      changes.changed(device.id());
       events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
     }
   }
@@ -102,7 +115,7 @@ final class TopologyStore {
     }
     rejectUnless(!old.device().connected(), "switch %s is connected and cannot be removed", id);
     devices.remove(id);
-    changes.placeChanges.incrementAndGet();
+    changes.changed(id);
     old.links().forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
     removeHosts(host -> host.location().device().equals(id));
     old.ports().values().forEach(p -> events.accept(new PortChanged(Change.REMOVED, p)));
@@ -176,7 +189,7 @@ final class TopologyStore {
   private void put(Host host) {
     Host old = hosts.put(HostKey.of(host), host);
     if (!host.equals(old)) {
-      changes.hostChanges.incrementAndGet();
+      changes.changed(HostKey.of(host));
       ConnectPoint before = old == null ? host.location() : old.location();
       events.accept(new NetworkEvent.HostChanged(Change.PUT, host, before));
     }
@@ -247,7 +260,7 @@ final class TopologyStore {
       return;
     }
     devices.put(device.id(), now);
-    changes.placeChanges.incrementAndGet();
+    changes.changed(device.id());
     if (!old.device().equals(device)) {
       events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
     }
@@ -283,7 +296,7 @@ final class TopologyStore {
 
   private void forget(Host host) {
     hosts.remove(HostKey.of(host));
-    changes.hostChanges.incrementAndGet();
+    changes.changed(HostKey.of(host));
     events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
   }
 }

@@ -8,6 +8,7 @@ import io.vantage.network.NetworkCommand.RemoveAddresses;
 import io.vantage.network.NetworkCommand.RemoveHost;
 import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.network.Receipt;
+import io.vantage.network.Topology;
 import io.vantage.northbound.ExpiringSet;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -126,11 +127,14 @@ final class HostLearning {
    * An owner that answers keeps its address: claims may be forged, and routers share addresses.
    */
   private void takeFromOthers(Host claimant) {
-    for (Host other : dispatcher.view.topology().hosts()) {
+    Topology topology = dispatcher.view.topology();
+    for (Host other :
+        claimant.addresses().stream()
+            .flatMap(each -> topology.hostsWith(each).stream())
+            .distinct()
+            .toList()) {
       Set<InetAddress> theirs = Sets.intersection(other.addresses(), claimant.addresses());
-      if (other.vlan() == claimant.vlan()
-          && !other.mac().equals(claimant.mac())
-          && !theirs.isEmpty()) {
+      if (other.vlan() == claimant.vlan() && !other.mac().equals(claimant.mac())) {
         dispatcher.probes.givenUp(other, theirs).thenAccept(taken -> take(taken, other, claimant));
       }
     }

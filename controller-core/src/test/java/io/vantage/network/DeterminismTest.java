@@ -2,18 +2,23 @@ package io.vantage.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
@@ -61,6 +66,57 @@ class DeterminismTest {
       ByteArrayOutputStream later = new ByteArrayOutputStream();
       image.getKey().writeTo(later);
       assertThat(later.toByteArray()).isEqualTo(image.getValue());
+    }
+  }
+
+  @RepeatedTest(5)
+  void shouldShowWhatIsStoredHoweverSeldomTheTopologyIsRead(RepetitionInfo repetition)
+      throws IOException {
+    int seed = repetition.getCurrentRepetition();
+    RandomCommands commands = new RandomCommands(seed);
+    Copy copy = new Copy();
+    byte[] empty = copy.snapshot();
+
+    for (int index = 1; index <= COMMANDS; index++) {
+      copy.apply(index, NetworkTypes.CODEC.encode(commands.next()));
+      if (index == COMMANDS / 2) {
+        copy.machine.restore(index, new ByteArrayInputStream(empty));
+      }
+      if (index % seed == 0) {
+        assertShows(copy.view.topology(), copy.machine.state().topology, seed + "/" + index);
+      }
+    }
+  }
+
+  private static void assertShows(Topology shown, TopologyStore stored, String when) {
+    var states = new TreeMap<>(stored.devices);
+    List<Link> links =
+        states.values().stream()
+            .flatMap(state -> state.links().stream())
+            .filter(
+                link ->
+                    !stored.knows(link.to().device())
+                        || states.get(link.to().device()).hasUp(link.to()))
+            .toList();
+    assertThat(shown.devices())
+        .as(when)
+        .isEqualTo(Maps.transformValues(states, DeviceState::device));
+    assertThat(shown.ports().values())
+        .as(when)
+        .containsExactlyElementsOf(
+            states.values().stream().flatMap(s -> s.ports().values().stream()).toList());
+    assertThat(shown.links()).as(when).containsExactlyElementsOf(links);
+    assertThat(shown.hosts()).as(when).containsExactlyElementsOf(stored.hosts());
+    for (DatapathId id : states.keySet()) {
+      assertThat(shown.linksTo(id))
+          .as(when)
+          .hasSameElementsAs(links.stream().filter(link -> link.to().device().equals(id)).toList());
+    }
+    for (InetAddress address : RandomCommands.ADDRESSES) {
+      assertThat(shown.hostsWith(address))
+          .as(when)
+          .isEqualTo(
+              stored.hosts().stream().filter(host -> host.addresses().contains(address)).toList());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import com.google.common.net.InetAddresses;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -12,13 +13,20 @@ import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Meter;
 import io.vantage.network.NetworkCommand.Report;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An endless mix of commands for a few switches of one partition, from a seed. */
 final class RandomCommands {
+  static final List<InetAddress> ADDRESSES =
+      Stream.of("10.0.0.1", "10.0.0.2", "10.0.0.3", "fe80::1")
+          .map(InetAddresses::forString)
+          .toList();
+
   private final Random random;
 
   RandomCommands(long seed) {
@@ -42,7 +50,11 @@ final class RandomCommands {
       case 9, 10 ->
           new NetworkCommand.UpdateHost(
               new Host(
-                  new MacAddress(random.nextInt(6)), 0, Set.of(), place, random.nextInt(1000)));
+                  new MacAddress(random.nextInt(6)),
+                  0,
+                  Set.of(ADDRESSES.get(number - 1)),
+                  place,
+                  random.nextInt(1000)));
       case 11 ->
           new NetworkCommand.RemoveHost(
               device, new MacAddress(random.nextInt(6)), 0, random.nextInt(1000));

@@ -101,10 +101,7 @@ final class LinkSightings {
     }
     indirect.values().removeIf(probes -> isOver(probes.lastRound()));
     Set<Link> ending = new HashSet<>();
-    for (Link link : topology().links()) {
-      if (!link.to().device().equals(context.device())) {
-        continue;
-      }
+    for (Link link : topology().linksTo(context.device())) {
       ending.add(link);
       if (isSilent(link.from().device())) {
         seen.put(link, round);

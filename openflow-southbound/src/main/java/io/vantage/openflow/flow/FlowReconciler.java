@@ -123,7 +123,8 @@ public final class FlowReconciler {
     return key.match()
         .get(Field.IN_PORT)
         .map(in -> new ConnectPoint(device, in.number()))
-        .filter(in -> view.topology().links().stream().noneMatch(link -> link.to().equals(in)))
+        .filter(
+            in -> view.topology().linksTo(device).stream().noneMatch(link -> link.to().equals(in)))
         .isPresent();
   }
 

@@ -220,7 +220,7 @@ record NetworkResource(ApiContext backend) {
       @Description("VLAN of the host, 0 for untagged; required if the host is on several.")
           @Bounds(max = 4094)
           Optional<Integer> vlan) {
-    List<Host> known = topology().hosts().stream().filter(host -> host.mac().equals(mac)).toList();
+    List<Host> known = topology().hostsWith(mac);
     List<Host> meant =
         known.stream().filter(host -> vlan.isEmpty() || vlan.get() == host.vlan()).toList();
     if (meant.isEmpty()) {

@@ -1,0 +1,44 @@
+package io.vantage.network;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ForwardingSortedSet;
+import com.google.common.collect.ImmutableSortedSet;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Supplier;
+
+/** Links in their order, which can also be found by the switch where they end. Immutable. */
+final class LinkTable extends ForwardingSortedSet<Link> {
+  private final SortedSet<Link> links;
+  private final Supplier<SortedSet<Link>> reversed;
+
+  /**
+   * @param reversed the reverse of each link
+   */
+  LinkTable(SortedSet<Link> links, Supplier<SortedSet<Link>> reversed) {
+    this.links = links;
+    this.reversed = reversed;
+  }
+
+  static LinkTable of(SortedSet<Link> links) {
+    return new LinkTable(
+        links,
+        Suppliers.memoize(
+            () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))));
+  }
+
+  List<Link> to(DatapathId device) {
+    Link first = new Link(new ConnectPoint(device, 0), ConnectPoint.NOWHERE);
+    Link beyond = new Link(new ConnectPoint(device, -1), ConnectPoint.NOWHERE);
+    return reversed.get().subSet(first, beyond).stream().map(Link::reversed).toList();
+  }
+
+  @Override
+  protected SortedSet<Link> delegate() {
+    return links;
+  }
+}

@@ -1,0 +1,104 @@
+package io.vantage.network;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Device;
+import io.vantage.model.Host;
+import io.vantage.model.Link;
+import io.vantage.model.Port;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * The next {@link Topology}, made from the last one switch by switch and host by host. A part that
+ * has not changed stays the same instance. Not thread-safe.
+ */
+final class TopologyDraft {
+  private final Map<DatapathId, DeviceState> states = new HashMap<>();
+
+  /** The links in {@link #states} by the switch where they end, whether they carry or not. */
+  private final SetMultimap<DatapathId, Link> ending = HashMultimap.create();
+
+  private TreePMap<DatapathId, Device> devices = TreePMap.empty();
+  private TreePMap<ConnectPoint, Port> ports = TreePMap.empty();
+  private TreePSet<Link> links = TreePSet.empty();
+  private TreePSet<Link> reversed = TreePSet.empty();
+  private LinkTable linkTable = LinkTable.of(links);
+  private HostTable hosts = HostTable.EMPTY;
+
+  Topology build(long version) {
+    return new Topology(version, devices, ports, linkTable, hosts);
+  }
+
+  /** Sets or removes a host. */
+  void set(HostKey key, Optional<Host> host) {
+    hosts = host.map(hosts::with).orElseGet(() -> hosts.without(key));
+  }
+
+  /** Sets or removes a switch with its ports and the links that start there. */
+  void set(DatapathId id, Optional<DeviceState> now) {
+    Optional<DeviceState> old =
+        Optional.ofNullable(now.isPresent() ? states.put(id, now.get()) : states.remove(id));
+    if (now.equals(old)) {
+      return;
+    }
+    if (!now.map(DeviceState::device).equals(old.map(DeviceState::device))) {
+      devices = now.isPresent() ? devices.plus(id, now.get().device()) : devices.minus(id);
+    }
+    setPorts(
+        old.map(DeviceState::ports).orElse(ImmutableSortedMap.of()),
+        now.map(DeviceState::ports).orElse(ImmutableSortedMap.of()));
+    Set<Link> before = old.map(DeviceState::links).orElse(ImmutableSortedSet.of());
+    Set<Link> after = now.map(DeviceState::links).orElse(ImmutableSortedSet.of());
+    for (Link gone : Sets.difference(before, after)) {
+      ending.remove(gone.to().device(), gone);
+      show(gone, false);
+    }
+    after.forEach(link -> ending.put(link.to().device(), link));
+    for (Link link : Iterables.concat(after, ending.get(id))) {
+      show(link, carries(link.from()) && carries(link.to()));
+    }
+  }
+
+  private void setPorts(Map<ConnectPoint, Port> before, Map<ConnectPoint, Port> after) {
+    ports = ports.minusAll(Sets.difference(before.keySet(), after.keySet()));
+    after.forEach(
+        (place, port) -> ports = port.equals(before.get(place)) ? ports : ports.plus(place, port));
+  }
+
+  private void show(Link link, boolean shown) {
+    if (shown != links.contains(link)) {
+      links = shown ? links.plus(link) : links.minus(link);
+      reversed = shown ? reversed.plus(link.reversed()) : reversed.minus(link.reversed());
+      linkTable = new LinkTable(links, Suppliers.ofInstance(reversed));
+    }
+  }
+
+  /**
+   * Returns whether the link's end is up. An unknown switch counts as up: its partition lags behind
+   * here, and if the port towards it passed for an edge port, floods would loop.
+   */
+  private boolean carries(ConnectPoint place) {
+    DeviceState state = states.get(place.device());
+    return state == null || state.hasUp(place);
+  }
+
+  Set<DatapathId> switches() {
+    return devices.keySet();
+  }
+
+  Set<HostKey> hosts() {
+    return hosts.byKey.keySet();
+  }
+}
