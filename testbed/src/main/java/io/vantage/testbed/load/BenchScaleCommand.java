@@ -21,6 +21,8 @@ import io.vantage.testbed.topology.TopologySpec.HostNode;
 import io.vantage.testbed.topology.TopologySpec.SwitchLink;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -143,7 +145,8 @@ final class BenchScaleCommand extends LocalCommand {
               json
                   ? memory
                   : JsonText.fill(
-                      "{replica}: {running?:has ended}[{liveMegabytes} MB of live heap]", memory));
+                      "{replica}: {running?runs:has ended}[, with {liveBytes /1e6 %.0f} MB of live heap]",
+                      memory));
     }
   }
 
@@ -336,10 +339,24 @@ final class BenchScaleCommand extends LocalCommand {
   }
 
   /** Comes last, because the collection that it takes stops the replica for seconds. */
-  private static ObjectNode memory(LocalReplica replica) throws InterruptedException {
+  private ObjectNode memory(LocalReplica replica) throws IOException {
     ObjectNode memory = JsonText.object().put("replica", replica.id());
     Optional<ProcessHandle> process = replica.process();
-    memory.put("running", process.isPresent());
-    return memory;
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    if (process.isPresent() && Files.isExecutable(jcmd)) {
+      Process asked =
+          new ProcessBuilder(jcmd.toString(), process.get().pid() + "", "GC.class_histogram")
+              .start();
+      asked
+          .onExit()
+          .orTimeout(deadline, TimeUnit.SECONDS)
+          .exceptionally(late -> asked.destroyForcibly());
+      asked
+          .inputReader()
+          .lines()
+          .filter(line -> line.startsWith("Total"))
+          .forEach(line -> memory.put("liveBytes", Long.valueOf(line.replaceFirst(".* ", ""))));
+    }
+    return memory.put("running", process.isPresent());
   }
 }
