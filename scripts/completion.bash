@@ -241,6 +241,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench failover" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench restart" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench members" ];    then _picocli_vantage_bench; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench scale" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench tasks" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench placement" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench relay" ];    then _picocli_vantage_bench; return $?; fi
@@ -340,27 +341,29 @@ function _complete_vantage() {
   local cmds84=(bench failover)
   local cmds85=(bench restart)
   local cmds86=(bench members)
-  local cmds87=(bench tasks)
-  local cmds88=(bench placement)
-  local cmds89=(bench relay)
-  local cmds90=(experiment run)
-  local cmds91=(wan run)
-  local cmds92=(wan bandwidth)
-  local cmds93=(wan cut)
-  local cmds94=(wan delay)
-  local cmds95=(wan heal)
-  local cmds96=(wan status)
+  local cmds87=(bench scale)
+  local cmds88=(bench tasks)
+  local cmds89=(bench placement)
+  local cmds90=(bench relay)
+  local cmds91=(experiment run)
+  local cmds92=(wan run)
+  local cmds93=(wan bandwidth)
+  local cmds94=(wan cut)
+  local cmds95=(wan delay)
+  local cmds96=(wan heal)
+  local cmds97=(wan status)
 
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_scale; return $?; fi
   if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_members; return $?; fi
   if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_bench_restart; return $?; fi
   if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_bench_failover; return $?; fi
@@ -1481,7 +1484,7 @@ function _picocli_vantage_bench() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="packet-in failover restart members tasks placement relay"
+  local commands="packet-in failover restart members scale tasks placement relay"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -3149,6 +3152,48 @@ function _picocli_vantage_bench_members() {
   local commands=""
   local flag_opts="'--json' '-h' '--help' '-V' '--version'"
   local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `scale` subcommand.
+function _picocli_vantage_bench_scale() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--switches' '--hosts' '--rules' '--heap' '--deadline' '--set'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--switches')
+      return
+      ;;
+    '--hosts')
+      return
+      ;;
+    '--rules')
+      return
+      ;;
+    '--heap')
+      return
+      ;;
+    '--deadline')
+      return
+      ;;
+    '--set')
+      return
+      ;;
+  esac
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
