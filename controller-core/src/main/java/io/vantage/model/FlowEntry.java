@@ -5,7 +5,7 @@ package io.vantage.model;
  *
  * @param revision number, counted per partition, of the last change to the desired rule; a
  *     confirmation applies only to the revision it was sent for
- * @param reason the switch's reason if {@code state} is {@link FlowState#FAILED}, else empty
+ * @param reason why, if {@code state} is {@link FlowState#FAILED}, else empty
  */
 public record FlowEntry(FlowRule rule, FlowState state, String reason, long revision)
     implements DesiredEntry {}

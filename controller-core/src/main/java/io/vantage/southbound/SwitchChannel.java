@@ -104,6 +104,12 @@ public interface SwitchChannel {
    */
   default void expectAnswer() {}
 
+  /**
+   * Takes the reply to another request as confirmation of what {@link #sendAndConfirm} has sent and
+   * will send, until the switch answers a barrier. Call it on the event loop.
+   */
+  default void distrustBarriers() {}
+
   /** Closes the connection; {@code reason} goes to the log and to the listener. */
   void close(String reason);
 

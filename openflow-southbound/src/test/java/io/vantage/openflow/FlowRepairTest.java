@@ -288,7 +288,7 @@ class FlowRepairTest {
 
   @Test
   void shouldDeleteARuleThatItWroteAgainBeforeItsExpiryWasCommitted() {
-    FlowRule timed = FlowRule.on(device.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
+    FlowRule timed = FlowRule.on(device.id()).priority(8).output(2).idleTimeoutSeconds(1).build();
     scenario.desire(device, timed);
     scenario.cluster().cutOff(1);
     scenario.pass(Duration.ofSeconds(1));

@@ -49,7 +49,7 @@ class FlowTest {
 
   /** Hardware often installs no more than 50 rules a second. */
   @Test
-  void shouldGiveASlowSwitchNoMoreThanItInstallsInASecond() {
+  void shouldGiveASlowSwitchNoMoreThanItInstallsInHalfASecond() {
     device.installSlowly(Duration.ofMillis(20));
     SimulatedChannel master =
         (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
@@ -61,7 +61,7 @@ class FlowTest {
     int before = master.onTheWay();
     scenario.pass(Duration.ofSeconds(14));
 
-    assertThat(before).isBetween(20, 60);
+    assertThat(before).isBetween(10, 30);
     assertThat(scenario.allFlowsAdded(device, 1000 + BASE_RULES)).isTrue();
   }
 
@@ -191,6 +191,7 @@ class FlowTest {
     scenario.desire(device, rule);
     scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
 
+    scenario.pass(Duration.ofSeconds(rule.idleTimeoutSeconds()));
     device.expire(rule.key());
     scenario.until(() -> scenario.state(rule.key()).isEmpty());
     scenario.pass(Duration.ofSeconds(6));
@@ -204,6 +205,7 @@ class FlowTest {
     scenario.desire(device, rule);
     scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
 
+    scenario.pass(Duration.ofSeconds(rule.idleTimeoutSeconds()));
     var unused =
         scenario
             .cluster()

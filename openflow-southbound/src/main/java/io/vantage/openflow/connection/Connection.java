@@ -161,7 +161,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   void read(ByteBuf frame) {
     try {
       int type = MessageType.of(frame);
-      if (MessageType.isAnswer(type)) {
+      if (MessageType.isAnswer(type) && transactions.isProgress(frame)) {
         liveness.answered();
       }
       if (type == MessageType.PACKET_IN) {
@@ -341,6 +341,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public void expectAnswer() {
     liveness.ask();
+  }
+
+  @Override
+  public void distrustBarriers() {
+    complain("{} does not answer barrier requests; asking in another way");
+    transactions.distrustBarriers();
   }
 
   /** Returns the writer of a message without a body. */

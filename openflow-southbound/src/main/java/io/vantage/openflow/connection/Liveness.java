@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends an echo request to a switch that has answered nothing for a while (OpenFlow 1.3, section
  * 6.3.3), and closes its connection if no reply arrives in time. Unsolicited messages do not count:
- * a switch that no longer reads may still send packet-ins. While reading from the switch is paused
- * because it does not read, its progress in reading counts instead. Confined to the event loop.
+ * a switch that no longer reads may still send packet-ins, errors or old replies. While reading
+ * from the switch is paused because it does not read, its progress in reading counts instead.
+ * Confined to the event loop.
  */
 final class Liveness {
   private final Connection connection;

@@ -11,6 +11,7 @@ import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
+import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchMessage;
@@ -89,25 +90,31 @@ final class Transactions {
   /** Messages without replies, whose IDs precede that of the barrier that follows them. */
   private static final class Batch extends Pending<Map<Integer, SwitchError>> {
     private final int firstXid;
+    private final OpenFlowVersion version;
 
     /** By position. */
     private final Map<Integer, SwitchError> errors = new HashMap<>();
 
-    Batch(int firstXid) {
+    Batch(int firstXid, OpenFlowVersion version) {
       super(MessageType.BARRIER_REPLY);
+      this.version = version;
       this.firstXid = firstXid;
     }
 
     @Override
     boolean accept(ByteBuf frame) {
-      future.complete(Map.copyOf(errors));
+      confirm();
       return true;
+    }
+
+    void confirm() {
+      future.complete(Map.copyOf(errors));
     }
 
     /** Some switches have no barriers, but process messages in order and refuse it in its turn. */
     @Override
     void refuse(SwitchError error) {
-      future.complete(Map.copyOf(errors));
+      confirm();
     }
   }
 
@@ -121,9 +128,13 @@ final class Transactions {
    */
   private final AtomicInteger nextXid = new AtomicInteger((int) (System.nanoTime() >>> 10));
 
+  /** Confined to the event loop. */
+  private int newestAnswered = nextXid.get() - 1;
+
   private final ConcurrentSkipListMap<Integer, Pending<?>> pending =
       new ConcurrentSkipListMap<>(Integer::compareUnsigned);
   private final AtomicInteger size = new AtomicInteger();
+  private volatile boolean ignoresBarriers;
   private volatile Optional<String> closed = Optional.empty();
 
   Transactions(Channel channel, OutboundQueue queue, Duration deadline) {
@@ -204,7 +215,7 @@ final class Transactions {
       OpenFlowVersion version, List<SwitchMessage> messages) {
     int first = block(messages.size() + 1);
     int barrier = first + messages.size();
-    Batch batch = new Batch(first);
+    Batch batch = new Batch(first, version);
     ByteBuf out = channel.alloc().ioBuffer(TYPICAL_MESSAGE_BYTES * (messages.size() + 1));
     for (int i = 0; i < messages.size(); i++) {
       try {
@@ -215,7 +226,38 @@ final class Transactions {
     }
     MessageType.write(version, MessageType.BARRIER_REQUEST, barrier, out);
     submit(barrier, batch, out);
+    if (ignoresBarriers) {
+      askInstead(barrier, batch);
+    }
     return batch.future;
+  }
+
+  /** See {@link SwitchChannel#distrustBarriers}. */
+  void distrustBarriers() {
+    ignoresBarriers = true;
+    pending.forEach(
+        (xid, request) -> {
+          if (request instanceof Batch batch) {
+            askInstead(xid, batch);
+          }
+        });
+  }
+
+  /** Sends a request that every switch answers, and most in its turn. */
+  private void askInstead(int barrier, Batch batch) {
+    var unused =
+        request(
+                MessageType.GET_CONFIG_REPLY,
+                (xid, out) ->
+                    MessageType.write(batch.version, MessageType.GET_CONFIG_REQUEST, xid, out),
+                reply -> true)
+            .exceptionally(failure -> failure instanceof SwitchRefusedException)
+            .thenAccept(
+                answered -> {
+                  if (answered && remove(barrier).isPresent()) {
+                    batch.confirm();
+                  }
+                });
   }
 
   /**
@@ -254,6 +296,7 @@ final class Transactions {
   private void setDeadline(int xid, Pending<?> request) {
     boolean slow =
         request.replyType == MessageType.BARRIER_REPLY
+            || request.replyType == MessageType.GET_CONFIG_REPLY
             || request.replyType == MessageType.MULTIPART_REPLY;
     long patience = deadline.toNanos() * (slow ? PATIENCE : 1);
     long left = request.beganNanos + MOST_EXTENSIONS * patience - System.nanoTime();
@@ -284,6 +327,23 @@ final class Transactions {
   }
 
   /**
+   * Returns whether a message shows that the switch reads: it continues a reply, or has the ID of a
+   * later message than any before, even if its deadline has passed. Call it once per message.
+   */
+  boolean isProgress(ByteBuf frame) {
+    int xid = MessageType.xid(frame);
+    if (xid - newestAnswered > 0 && nextXid.get() - xid > 0) {
+      newestAnswered = xid;
+      return true;
+    }
+    Pending<?> request = pending.get(xid);
+    return request != null
+        && request.replyType == MessageType.of(frame)
+        && (request.replyType != MessageType.MULTIPART_REPLY
+            || frame.readableBytes() > MULTIPART_HEADER_BYTES);
+  }
+
+  /**
    * Passes a reply to its request; a stray one (for example, after its deadline) is dropped.
    *
    * @throws RuntimeException if it is malformed; the request has then failed
@@ -293,6 +353,9 @@ final class Transactions {
     Pending<?> request = pending.get(xid);
     if (request == null || request.replyType != MessageType.of(frame)) {
       return;
+    }
+    if (request instanceof Batch) {
+      ignoresBarriers = false;
     }
     boolean last;
     try {

@@ -17,14 +17,14 @@ import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.Command;
 import io.vantage.southbound.SwitchMessage.FlowMod;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -50,9 +50,13 @@ final class FlowLedger {
   private final DatapathId device;
   private final NetworkView view;
   private final BooleanSupplier rulesToCome;
-  private final Set<FlowKey> rules = new LinkedHashSet<>();
+  private final Clock clock;
+  private final RuleQueue rules = new RuleQueue();
   private final Set<Resource.Key> resources = new HashSet<>();
-  private final Set<DesiredKey> inFlight = new HashSet<>();
+
+  /** Since when, in milliseconds. */
+  private final Map<DesiredKey, Long> inFlight = new HashMap<>();
+
   private final Map<DesiredKey, Settled> settled = new HashMap<>();
 
   /** In flight, in the form for an earlier egress. */
@@ -65,8 +69,9 @@ final class FlowLedger {
    * A settled rule, group or meter.
    *
    * @param revision the one that was sent; else {@link #DELETED} or {@link #PRESENT}
+   * @param sentMillis when it was sent; 0 if that is unknown
    */
-  private record Settled(long revision, long sequence) {}
+  private record Settled(long revision, long sequence, long sentMillis) {}
 
   /**
    * A change and its reason.
@@ -99,7 +104,8 @@ final class FlowLedger {
   /**
    * @param rulesToCome whether rules have changed that will be touched soon
    */
-  FlowLedger(DatapathId device, NetworkView view, BooleanSupplier rulesToCome) {
+  FlowLedger(DatapathId device, NetworkView view, Clock clock, BooleanSupplier rulesToCome) {
+    this.clock = clock;
     this.device = device;
     this.view = view;
     this.rulesToCome = rulesToCome;
@@ -108,7 +114,7 @@ final class FlowLedger {
   /** Marks a key as pending; if it is in flight, its turn comes after that. */
   void touch(DesiredKey key) {
     if (key instanceof FlowKey rule) {
-      rules.add(rule);
+      rules.add(rule, view.flow(rule).map(entry -> entry.rule().owner()).orElse(""));
     } else {
       resources.add((Resource.Key) key);
     }
@@ -153,27 +159,33 @@ final class FlowLedger {
 
   private void rewrite(DesiredKey key) {
     repair(key);
-    if (inFlight.contains(key)) {
+    keepOrder();
+    if (isInFlight(key)) {
       outdated.add(key);
     }
+  }
+
+  /** Has what is pending now confirmed before anything that follows, whoever owns it. */
+  void keepOrder() {
+    rules.keepOrder();
   }
 
   boolean hasPending() {
     return !rules.isEmpty() || !resources.isEmpty();
   }
 
-  boolean isInFlight(DesiredKey key) {
-    return inFlight.contains(key);
+  private boolean isInFlight(DesiredKey key) {
+    return inFlight.containsKey(key);
   }
 
   /**
    * Takes pending keys and returns what to send for them, at most this many changes. Groups and
    * meters are written first, and everything else waits until they are confirmed. Then come rules,
-   * in order of arrival. Groups and meters are removed last, since a switch deletes the rules that
-   * refer to them.
+   * as {@link RuleQueue} orders them. Groups and meters are removed last, since a switch deletes
+   * the rules that refer to them.
    */
   List<Change> take(int most) {
-    if (inFlight.stream().anyMatch(Resource.Key.class::isInstance)) {
+    if (inFlight.keySet().stream().anyMatch(Resource.Key.class::isInstance)) {
       return List.of();
     }
     List<Resource> pending = resources.isEmpty() ? List.of() : pendingResources();
@@ -184,7 +196,8 @@ final class FlowLedger {
     if (changes.isEmpty() && rules.isEmpty() && !rulesToCome.getAsBoolean()) {
       changes = takeResources(pending, true, most);
     }
-    changes.forEach(change -> inFlight.add(change.key()));
+    long now = clock.millis();
+    changes.forEach(change -> inFlight.put(change.key(), now));
     return changes;
   }
 
@@ -231,14 +244,11 @@ final class FlowLedger {
 
   private List<Change> takeRules(int most) {
     List<Change> changes = new ArrayList<>();
-    Iterator<FlowKey> next = rules.iterator();
-    while (next.hasNext() && changes.size() < most) {
-      FlowKey key = next.next();
-      if (!inFlight.contains(key)) {
-        next.remove();
-        change(key).ifPresent(changes::add);
-      }
-    }
+    List<FlowKey> next;
+    do {
+      next = rules.take(most - changes.size(), key -> !isInFlight(key));
+      next.forEach(key -> change(key).ifPresent(changes::add));
+    } while (!next.isEmpty() && changes.size() < most);
     return changes;
   }
 
@@ -313,13 +323,39 @@ final class FlowLedger {
 
   /** Records that the switch has this revision, or none if it is {@link #DELETED}. */
   void settle(DesiredKey key, long revision) {
-    inFlight.remove(key);
-    settled.put(key, new Settled(revision, ++sequence));
+    long sentMillis = Objects.requireNonNullElse(inFlight.remove(key), 0L);
+    settled.put(key, new Settled(revision, ++sequence, sentMillis));
   }
 
   /** Records that the switch already has this revision. */
   void seen(DesiredKey key, long revision) {
-    settled.putIfAbsent(key, new Settled(revision, sequence));
+    settled.putIfAbsent(key, new Settled(revision, sequence, 0));
+  }
+
+  /**
+   * Takes a rule out of the queue that the switch has listed, unless it was sent since {@code
+   * then}.
+   *
+   * @return whether it need not be sent
+   */
+  boolean skip(FlowKey key, long then) {
+    boolean skips = rules.contains(key) && !rules.isStrict() && isUnsentSince(key, then);
+    if (skips) {
+      rules.remove(key);
+    }
+    return skips;
+  }
+
+  /**
+   * Returns whether a timeout of a rule can have passed since it was last sent. Allows for a switch
+   * whose clock is coarse or fast.
+   *
+   * @param seconds 0 if the rule has no such timeout
+   */
+  boolean mayHavePassed(FlowKey key, int seconds) {
+    long sentMillis = settled.containsKey(key) ? settled.get(key).sentMillis() : 0;
+    return seconds > 0
+        && (sentMillis == 0 || Math.abs(clock.millis() - sentMillis) >= seconds * 900L - 1000);
   }
 
   boolean isSettled(DesiredKey key, long revision) {
@@ -334,11 +370,13 @@ final class FlowLedger {
 
   /** Returns whether the key has been left alone since {@code then}, and still is. */
   boolean isQuietSince(DesiredKey key, long then) {
+    boolean waits = key instanceof FlowKey rule ? rules.contains(rule) : resources.contains(key);
+    return !waits && isUnsentSince(key, then);
+  }
+
+  private boolean isUnsentSince(DesiredKey key, long then) {
     Settled known = settled.get(key);
-    return !inFlight.contains(key)
-        && !rules.contains(key)
-        && !resources.contains(key)
-        && (known == null || known.sequence() <= then);
+    return !isInFlight(key) && (known == null || known.sequence() <= then);
   }
 
   /** Forgets deletions that are confirmed by statistics requested after {@code then}. */

@@ -43,7 +43,12 @@ import org.slf4j.LoggerFactory;
 public final class FlowProgrammer {
   private static final Logger LOG = LoggerFactory.getLogger(FlowProgrammer.class);
 
+  /** Begins the reason of what has failed although the switch confirms it. */
+  private static final String NOT_KEPT = "the switch does not keep it: ";
+
   final FlowLedger ledger;
+  final Brake brake;
+  final Barriers barriers;
   private final SwitchContext context;
   private final DatapathId device;
   private final NetworkView view;
@@ -71,7 +76,9 @@ public final class FlowProgrammer {
     this.refusedAsSlave = refusedAsSlave;
     this.outbox = new ReportOutbox(context);
     this.window = new FlowWindow(context.clock());
-    this.ledger = new FlowLedger(device, view, () -> !changed.isEmpty());
+    this.ledger = new FlowLedger(device, view, context.clock(), () -> !changed.isEmpty());
+    this.brake = new Brake(context.clock());
+    this.barriers = new Barriers(context);
   }
 
   /**
@@ -80,6 +87,7 @@ public final class FlowProgrammer {
    */
   void start() {
     ledger.clear();
+    brake.clear();
     ledger.desiredResources().forEach(each -> ledger.touch(each.key()));
     // A switch deletes the rules of a group with it, and the last master may have left such rules.
     boolean rewrites = Egress.isShrinking(view, device);
@@ -87,6 +95,9 @@ public final class FlowProgrammer {
         .filter(entry -> entry.state() != FlowState.ADDED || rewrites)
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
         .forEach(entry -> ledger.touch(entry.rule().key()));
+    if (rewrites) {
+      ledger.keepOrder();
+    }
     proceed();
   }
 
@@ -144,6 +155,7 @@ public final class FlowProgrammer {
     if (egressChanged.getAndSet(false)) {
       ledger.followEgress(); // first: a confirmation of what follows then covers this, too
     }
+    keys.forEach(brake::forget);
     keys.forEach(ledger::touch);
     proceed();
   }
@@ -154,6 +166,32 @@ public final class FlowProgrammer {
     ledger.settle(key, FlowLedger.DELETED);
     outbox.put(Report.removed(key, entry.revision()));
     outbox.flush();
+  }
+
+  /**
+   * Takes note that the switch lacks what it has confirmed. If repairs have not helped, that is
+   * reported as a failure, until it is {@link #found}.
+   *
+   * @param how it went missing, for the user
+   */
+  void missed(DesiredKey key, DesiredEntry entry, String how) {
+    if (brake.isEngaged(key) && brake.setLost(key, true)) {
+      outbox.put(Report.failed(key, entry.revision(), NOT_KEPT + how));
+      outbox.flushSometimes();
+    }
+  }
+
+  /** Returns whether the switch has confirmed an entry, whether or not it has kept it. */
+  static boolean isConfirmed(DesiredEntry entry) {
+    return entry.state() == FlowState.ADDED || entry.reason().startsWith(NOT_KEPT);
+  }
+
+  /** Reports that the switch lists something as it is desired. */
+  void found(DesiredKey key, DesiredEntry entry) {
+    brake.setLost(key, false);
+    ledger.seen(key, entry.revision());
+    outbox.put(Report.added(key, entry.revision()));
+    outbox.flushSometimes();
   }
 
   /** Writes or removes something again, unless only the report on it is still to be committed. */
@@ -196,7 +234,7 @@ public final class FlowProgrammer {
     int size = changes.size();
     long sentAt = window.sent(size);
     context.whenDone(
-        context.channel().sendAndConfirm(changes.stream().map(FlowLedger.Change::message).toList()),
+        barriers.send(changes.stream().map(FlowLedger.Change::message).toList()),
         errors -> {
           window.confirmed(size, sentAt);
           if (context.isMaster()) {
@@ -251,6 +289,11 @@ public final class FlowProgrammer {
     if (change.removes()) {
       // The switch refuses to delete only what it refused to add, so it is not there.
       outbox.put(Report.removed(key, revision));
+      return;
+    }
+    if (error.isPresent() && brake.isLost(key)) {
+      brake.setLost(key, false); // now there is a better reason
+    } else if (brake.isLost(key)) {
       return;
     }
     Report<DesiredKey> report =

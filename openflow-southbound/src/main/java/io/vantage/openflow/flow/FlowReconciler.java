@@ -17,7 +17,6 @@ import io.vantage.southbound.SwitchListener.FlowRemoved;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,19 +52,14 @@ public final class FlowReconciler {
   /** Open vSwitch waits up to 8 s between attempts to connect. */
   private static final int ALL_CONNECTED_SECONDS = 10;
 
+  private static final String UNLISTED = "it confirms it, but does not list it";
+
   private final SwitchContext context;
   private final DatapathId device;
   private final NetworkView view;
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
-  private final RepairAttempts<FlowKey> repairs = new RepairAttempts<>();
-  private final RepairAttempts<Resource.Key> resourceRepairs = new RepairAttempts<>();
-
-  /**
-   * Rules restored immediately since the last comparison. If the switch removes one again, it is
-   * left to the next comparison, whose retries back off.
-   */
-  private final Set<FlowKey> restored = new HashSet<>();
+  private final Brake brake;
 
   /** The rules last found on the switch while this replica is its master. */
   private volatile Optional<List<FlowCounters>> found = Optional.empty();
@@ -86,6 +80,7 @@ public final class FlowReconciler {
     this.view = context.network().view();
     this.programmer = programmer;
     this.ledger = programmer.ledger;
+    this.brake = programmer.brake;
     context.every(device, INTERVAL, this::regularly);
   }
 
@@ -133,8 +128,6 @@ public final class FlowReconciler {
     epoch++;
     busy = false;
     restIntervals = 0; // they also count while another replica is master
-    repairs.clear();
-    resourceRepairs.clear();
     compared = ledger.sequence();
     programmer.start();
     // The master before may have been rewriting rules for the egress, which leaves no trace.
@@ -162,23 +155,34 @@ public final class FlowReconciler {
     }
     FlowKey key = removed.key();
     Optional<FlowEntry> entry = view.flow(key);
-    if (entry.isEmpty() || ledger.isInFlight(key) || !concerns(removed, entry.get(), key)) {
+    boolean isQuiet = ledger.isQuietSince(key, ledger.sequence());
+    if (entry.isEmpty() || !isQuiet || !concerns(removed, entry.get(), key)) {
       return;
     }
-    if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE) {
-      reconcile(); // others have deleted the group, and its rules with it
-    } else if (removed.reason() != FlowRemoved.Reason.DELETE && entry.get().rule().isTimed()) {
+    FlowRule rule = entry.get().rule();
+    int timeout =
+        switch (removed.reason()) {
+          case IDLE_TIMEOUT -> rule.idleTimeoutSeconds();
+          case HARD_TIMEOUT -> rule.hardTimeoutSeconds();
+          case DELETE, GROUP_DELETE -> 0;
+        };
+    if (ledger.mayHavePassed(key, timeout)) {
       programmer.expired(entry.get());
-    } else if (restored.add(key)) {
-      ledger.repair(key);
-      programmer.wake();
+    } else if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE && !brake.isEngaged(key)) {
+      reconcile(); // others have deleted the group, and its rules with it
+    } else {
+      programmer.missed(key, entry.get(), "it removes it again (" + removed.reason() + ")");
+      if (brake.allows(key)) { // else a comparison will do it
+        ledger.repair(key);
+        programmer.wake();
+      }
     }
   }
 
   /** Returns false if the rule has been replaced since, or is being removed anyway. */
   private boolean concerns(FlowRemoved removed, FlowEntry entry, FlowKey key) {
     boolean onSwitch =
-        entry.state() == FlowState.ADDED
+        FlowProgrammer.isConfirmed(entry)
             || (entry.state() == FlowState.PENDING_ADD && ledger.isSettled(key, entry.revision()));
     return onSwitch && Cookies.replicated(entry.rule()).cookie() == removed.cookie();
   }
@@ -226,14 +230,24 @@ public final class FlowReconciler {
       if (key.isGroup() == groups && !isRight && ledger.isQuietSince(key, since)) {
         if (FlowProgrammer.isPending(each.entry())) {
           programmer.finish(key);
-        } else if (resourceRepairs.isDue(key)) {
-          ledger.settle(key, isThere ? FlowLedger.PRESENT : FlowLedger.DELETED);
-          ledger.touch(key);
+        } else if (isThere && brake.isLost(key)) {
+          programmer.found(key, each.entry());
+        } else {
+          repair(each, isThere);
         }
       }
     }
-    resourceRepairs.endRound(key -> key.isGroup() != groups || !ledger.isQuietSince(key, since));
     programmer.proceed();
+  }
+
+  private void repair(Resource resource, boolean isThere) {
+    if (FlowProgrammer.isConfirmed(resource.entry())) {
+      programmer.missed(resource.key(), resource.entry(), UNLISTED);
+    }
+    if (brake.allows(resource.key())) {
+      ledger.settle(resource.key(), isThere ? FlowLedger.PRESENT : FlowLedger.DELETED);
+      ledger.touch(resource.key());
+    }
   }
 
   private void compareRules(long since) {
@@ -256,13 +270,21 @@ public final class FlowReconciler {
       onSwitch.put(key, flow.rule());
       blank &= !Cookies.isReplicated(flow.rule().cookie()) || !ledger.isQuietSince(key, compared);
     }
+    programmer.barriers.listed(onSwitch);
     ledger.prune(since);
+    List<FlowEntry> missing = new ArrayList<>();
     List<FlowKey> wrong = new ArrayList<>();
     List<FlowKey> unwanted = new ArrayList<>();
     for (FlowEntry entry : view.flows(device)) {
-      FlowRule there = onSwitch.remove(entry.rule().key());
-      if (ledger.isQuietSince(entry.rule().key(), since)) {
+      FlowKey key = entry.rule().key();
+      FlowRule there = onSwitch.remove(key);
+      if (ledger.isQuietSince(key, since)) {
         judge(entry, there, blank, wrong, unwanted);
+        if (there == null && FlowProgrammer.isConfirmed(entry) && ledger.isQuietSince(key, since)) {
+          missing.add(entry); // and it has not expired
+        }
+      } else if (isDone(entry, there) && ledger.skip(key, since)) {
+        programmer.found(key, entry);
       }
     }
     onSwitch.forEach(
@@ -271,22 +293,24 @@ public final class FlowReconciler {
             unwanted.add(key);
           }
         });
+    // Unwanted rules may be the missing ones, adapted by the switch.
+    if (unwanted.isEmpty()) {
+      missing.forEach(entry -> programmer.missed(entry.rule().key(), entry, UNLISTED));
+    }
     keepsLeftovers = unwanted.removeIf(mayLeave.negate());
-    unwanted.removeIf(key -> !repairs.isDue(key));
-    // Missing ones anyway if there are unwanted ones: these may be the same, adapted by the switch.
-    wrong.removeIf(key -> !repairs.isDue(key) && unwanted.isEmpty());
-    restored.clear();
+    unwanted.removeIf(key -> !brake.allows(key));
+    wrong.removeIf(key -> !brake.allows(key) && unwanted.isEmpty());
     programmer.repair(wrong, unwanted);
-    repairs.endRound(key -> !ledger.isQuietSince(key, since));
+    brake.relax(key -> ledger.isQuietSince(key, since));
     compared = ledger.sequence();
   }
 
   /**
    * Deals with a desired rule as it was found, or not, on the switch. A missing one with a timeout
-   * counts as expired (its FLOW_REMOVED may have been lost during a change of master), unless the
-   * switch is blank: then it was restarted or emptied, and the rule is written again like all
-   * others. A rule that was refused is left alone, unless it is there, or was refused for want of
-   * room or of a port, which there may be now.
+   * counts as expired (its FLOW_REMOVED may have been lost during a change of master), unless it is
+   * too young for that, or the switch is blank: then it was restarted or emptied, and the rule is
+   * written again like all others. A rule that was refused is left alone, unless it is there, or
+   * was refused for want of room or of a port, which there may be now.
    *
    * @param blank whether none of our rules is left but those written since the latest comparison
    * @param wrong receives rules that are missing or differ
@@ -295,31 +319,41 @@ public final class FlowReconciler {
   private void judge(
       FlowEntry entry, FlowRule there, boolean blank, List<FlowKey> wrong, List<FlowKey> unwanted) {
     FlowRule rule = entry.rule();
-    boolean right =
-        there != null && ledger.onSwitch(rule).withoutOwner().equals(there.withoutOwner());
-    switch (entry.state()) {
-      case ADDED -> {
-        if (right) {
-          ledger.seen(rule.key(), entry.revision());
-        } else if (there == null && rule.isTimed() && !blank) {
-          programmer.expired(entry);
-        } else {
-          wrong.add(rule.key());
-        }
+    FlowKey key = rule.key();
+    if (FlowProgrammer.isPending(entry)) {
+      programmer.finish(key);
+    } else if (isRight(rule, there)) {
+      if (entry.state() == FlowState.ADDED && !brake.isLost(key)) {
+        ledger.seen(key, entry.revision());
+      } else {
+        programmer.found(key, entry); // it stays now, or a former master has reported late
       }
-      case PENDING_ADD, PENDING_REMOVE -> programmer.finish(rule.key());
-      case FAILED -> {
-        if (right) {
-          programmer.finish(rule.key()); // a former master has reported late that it was refused
-        } else if (there != null && Cookies.isReplicated(there.cookie())) {
-          unwanted.add(rule.key()); // the version before the refused one
-        } else if (rule.isTimed()) {
-          programmer.expired(entry); // the next packet asks for it again, if its flow still exists
-        } else if (entry.reason().endsWith("_FULL") || entry.reason().endsWith("_PORT")) {
-          wrong.add(rule.key());
-        }
+    } else if (FlowProgrammer.isConfirmed(entry)) {
+      if (there == null
+          && !blank
+          && (ledger.mayHavePassed(key, rule.idleTimeoutSeconds())
+              || ledger.mayHavePassed(key, rule.hardTimeoutSeconds()))) {
+        programmer.expired(entry);
+      } else {
+        wrong.add(key);
       }
+    } else if (there != null && Cookies.isReplicated(there.cookie())) {
+      unwanted.add(key); // the version before the refused one
+    } else if (rule.isTimed()) {
+      programmer.expired(entry); // the next packet asks for it again, if its flow still exists
+    } else if (entry.reason().endsWith("_FULL") || entry.reason().endsWith("_PORT")) {
+      wrong.add(key);
     }
+  }
+
+  private boolean isRight(FlowRule rule, FlowRule there) {
+    return there != null && ledger.onSwitch(rule).withoutOwner().equals(there.withoutOwner());
+  }
+
+  /** Returns whether a rule need not be written; writing one with a timeout restarts that. */
+  private boolean isDone(FlowEntry entry, FlowRule there) {
+    FlowRule rule = entry.rule();
+    return entry.state() == FlowState.PENDING_ADD && !rule.isTimed() && isRight(rule, there);
   }
 
   /** Asks the switch and goes on, with or without a reply, unless mastership has changed. */

@@ -3,13 +3,13 @@ package io.vantage.openflow.flow;
 import java.time.Clock;
 
 /**
- * Limits the rules, groups or meters in flight to a switch to about as many as it installs in a
- * second: some 50 for hardware, thousands for Open vSwitch. So confirmations arrive in time, and
+ * Limits the rules, groups or meters in flight to a switch to about as many as it installs in half
+ * a second: some 25 for hardware, a thousand for Open vSwitch. So confirmations arrive in time, and
  * other requests do not wait for long. Like TCP's, the window grows while confirmations are fast
  * and shrinks when they are slow. Confined to the switch's event loop.
  */
 final class FlowWindow {
-  private static final int FIRST = 64;
+  private static final int FIRST = 32;
   private static final int SMALLEST = 4;
   private static final int LARGEST = 1000;
 
@@ -18,6 +18,11 @@ final class FlowWindow {
 
   /** Some switches work through all that they have read, and then confirm it at once. */
   private static final int TOGETHER_MILLIS = 10;
+
+  private static final int TARGET_MILLIS = 500;
+
+  /** After such a pause the window starts small again (as in RFC 5681, section 4.1). */
+  private static final int IDLE_MILLIS = 1000;
 
   private final Clock clock;
   private int limit = FIRST;
@@ -35,6 +40,9 @@ final class FlowWindow {
 
   /** Returns the maximum size of the next batch; 0 if it must wait. */
   int room() {
+    if (underWay == 0 && clock.millis() - confirmedAt > IDLE_MILLIS) {
+      limit = Math.min(limit, FIRST);
+    }
     int batch = Math.max(1, limit / BATCHES);
     return underWay + batch <= limit ? batch : 0;
   }
@@ -57,11 +65,11 @@ final class FlowWindow {
     burstSince = together ? burstSince : Math.max(sentAt, confirmedAt);
     burst = together ? burst + rules : rules;
     confirmedAt = now;
-    long perSecond = 1000L * burst / Math.max(1, now - burstSince);
-    if (perSecond > limit) {
-      limit = (int) Math.min(Math.min(perSecond, LARGEST), 2L * limit);
+    long fits = (long) TARGET_MILLIS * burst / Math.max(1, now - burstSince);
+    if (fits > limit) {
+      limit = (int) Math.min(Math.min(fits, LARGEST), 2L * limit);
     } else if (rules >= limit / BATCHES) { // otherwise it had too little to do
-      limit = (int) Math.max(SMALLEST, (3L * limit + perSecond) / 4);
+      limit = (int) Math.max(SMALLEST, (limit + fits) / 2);
     }
   }
 

@@ -95,7 +95,9 @@ public final class Events {
     Match match = old ? Match10.read(in) : Match.ANY;
     long cookie = in.readLong();
     int priority = in.readUnsignedShort();
-    FlowRemoved.Reason reason = FlowRemoved.Reason.values()[in.readUnsignedByte()];
+    int code = in.readUnsignedByte();
+    FlowRemoved.Reason[] known = FlowRemoved.Reason.values(); // later versions have more
+    FlowRemoved.Reason reason = code < known.length ? known[code] : FlowRemoved.Reason.DELETE;
     int table = in.readUnsignedByte();
     in.skipBytes(28);
     FlowKey key = new FlowKey(device, old ? 0 : table, priority, old ? match : Oxm.readMatch(in));

@@ -15,6 +15,8 @@ public final class MessageType {
   public static final int ECHO_REPLY = 3;
   public static final int FEATURES_REQUEST = 5;
   public static final int FEATURES_REPLY = 6;
+  public static final int GET_CONFIG_REQUEST = 7;
+  public static final int GET_CONFIG_REPLY = 8;
   public static final int SET_CONFIG = 9;
   public static final int PACKET_IN = 10;
   public static final int FLOW_REMOVED = 11;

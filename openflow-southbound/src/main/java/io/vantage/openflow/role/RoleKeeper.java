@@ -11,7 +11,10 @@ import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchRefusedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * that a little: the switch demotes it by itself when the new master arrives, and until then
  * packets still reach a replica. At most one role transaction is in flight.
  *
- * <p>OpenFlow 1.0 has no roles: mastership is leadership.
+ * <p>OpenFlow 1.0 has no roles, and some switches refuse or ignore them: mastership is then
+ * leadership.
  */
 public final class RoleKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
@@ -72,6 +76,7 @@ public final class RoleKeeper {
 
   private Role held = Role.EQUAL;
   private int confirmations;
+  private boolean answersRoles;
   private boolean roleless;
   private boolean slaveless;
   private boolean busy;
@@ -174,7 +179,36 @@ public final class RoleKeeper {
 
   private void request(Role role, long generation, Consumer<RoleReply> then) {
     busy = true;
-    context.whenDone(context.channel().requestRole(role, generation), then, this::failed);
+    CompletableFuture<RoleReply> reply = context.channel().requestRole(role, generation);
+    context.whenDone(reply, any -> answersRoles = true, error -> {});
+    if (answersRoles || backoff.failures() == 0) {
+      context.whenDone(reply, then, this::failed);
+      return;
+    }
+    // A switch that is only slow does not answer the barrier behind the request either.
+    CompletableFuture<?> barrier = context.channel().sendAndConfirm(List.of());
+    CompletableFuture<Boolean> ignored =
+        reply.handle(
+            (any, error) ->
+                error instanceof TimeoutException
+                    && barrier.isDone()
+                    && !barrier.isCompletedExceptionally());
+    context.whenDone(
+        ignored,
+        yes -> {
+          if (yes) {
+            doWithoutRoles();
+          } else {
+            context.whenDone(reply, then, this::failed);
+          }
+        },
+        this::failed);
+  }
+
+  private void doWithoutRoles() {
+    LOG.info("Switch {} has no roles; the leader alone will talk to it", device);
+    roleless = true;
+    done();
   }
 
   private void seekMaster(Leadership own) {
@@ -295,9 +329,7 @@ public final class RoleKeeper {
     }
     boolean refused = error instanceof SwitchRefusedException;
     if (refused && !((SwitchRefusedException) error).error().isOneOf("OFPRRFC_STALE")) {
-      LOG.info("Switch {} has no roles; the leader alone will talk to it", device);
-      roleless = true;
-      reconsider();
+      doWithoutRoles();
       return;
     }
     Duration pause = backoff.next();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LivenessTest extends ServerTest {
   private void waitForAnEcho(Duration timeout) throws Exception {
@@ -63,8 +65,9 @@ class LivenessTest extends ServerTest {
   }
 
   /** One that reads nothing more gets no rules, whatever it sends. */
-  @Test
-  void shouldHangUpOnASwitchThatSendsPacketsButNoAnswers() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {10, 1, 3, 4})
+  void shouldHangUpOnASwitchThatSendsMessagesButNoAnswers(int type) throws Exception {
     waitForAnEcho(Duration.ofMillis(300));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
@@ -74,7 +77,7 @@ class LivenessTest extends ServerTest {
               () -> {
                 try {
                   while (true) {
-                    peer.send(4, 10, 1, packet);
+                    peer.send(4, type, 1, packet);
                     java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
                   }
                 } catch (java.io.IOException closed) {

@@ -97,6 +97,23 @@ class RequestTest extends ServerTest {
   }
 
   @Test
+  void shouldConfirmRulesOfASwitchThatIgnoresBarriersByAnotherRequest() throws Exception {
+    try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
+      SwitchChannel channel = listener.connected();
+      var first = channel.sendAndConfirm(List.of(add(1), add(2)));
+      peer.send(4, 1, peer.read(14).xid(), "0005 0001");
+
+      channel.eventLoop().execute(channel::distrustBarriers);
+      peer.send(4, 8, peer.read(7).xid(), "0000 ffff");
+      assertThat(get(first)).containsOnlyKeys(0);
+
+      var second = channel.sendAndConfirm(List.of(add(3)));
+      peer.send(4, 1, peer.read(7).xid(), "0001 0001");
+      assertThat(get(second)).isEmpty();
+    }
+  }
+
+  @Test
   void shouldSendTheRestOfABatchWhenOneMessageCannotBeExpressed() throws Exception {
     try (RawSwitch peer = new RawSwitch(address()).handshake10(1)) {
       SwitchChannel channel = listener.connected();

@@ -26,9 +26,10 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
   private int mostOnTheWay;
   private int unanswered;
   private int mostUnanswered = Integer.MAX_VALUE;
-  private Optional<RuntimeException> roleFailure = Optional.empty();
+  private Optional<Exception> roleFailure = Optional.empty();
   private Duration statisticsDelay = Duration.ZERO;
   private Duration distance = Duration.ZERO;
+  private CompletableFuture<Void> barriersHeard = CompletableFuture.completedFuture(null);
   private boolean borrowed;
   private Runnable whenClosed = () -> {};
 
@@ -46,7 +47,7 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
   }
 
   /** Makes role requests fail with this error, such as a timeout or a refusal. */
-  public void failRoles(RuntimeException error) {
+  public void failRoles(Exception error) {
     roleFailure = Optional.of(error);
   }
 
@@ -131,7 +132,18 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
     }
     onTheWay += messages.size();
     mostOnTheWay = Math.max(mostOnTheWay, onTheWay);
-    return super.sendAndConfirm(messages);
+    CompletableFuture<Void> heard = barriersHeard;
+    return super.sendAndConfirm(messages).thenCombine(heard, (errors, now) -> errors);
+  }
+
+  /** Makes the switch carry out changes, but confirm them only when it is asked in another way. */
+  public void ignoreBarriers() {
+    barriersHeard = new CompletableFuture<>();
+  }
+
+  @Override
+  public void distrustBarriers() {
+    barriersHeard.complete(null);
   }
 
   @Override
@@ -148,9 +160,7 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
     if (roleFailure.isPresent()) {
       CompletableFuture<RoleReply> failed = new CompletableFuture<>();
       loop.schedule(
-          () -> failed.completeExceptionally(roleFailure.orElseThrow()),
-          500,
-          TimeUnit.MICROSECONDS);
+          () -> failed.completeExceptionally(roleFailure.orElseThrow()), 5, TimeUnit.MILLISECONDS);
       return failed;
     }
     return super.requestRole(wanted, generation);

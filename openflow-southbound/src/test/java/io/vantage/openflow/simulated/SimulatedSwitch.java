@@ -205,7 +205,12 @@ public final class SimulatedSwitch extends PlainSwitch {
   }
 
   public void expire(FlowKey key) {
-    tellRemoved(flows.remove(key), FlowRemoved.Reason.IDLE_TIMEOUT);
+    remove(key, FlowRemoved.Reason.IDLE_TIMEOUT);
+  }
+
+  /** Removes a rule, if it is there, and claims this reason. */
+  public void remove(FlowKey key, FlowRemoved.Reason reason) {
+    Optional.ofNullable(flows.remove(key)).ifPresent(rule -> tellRemoved(rule, reason));
   }
 
   public void putForeign(FlowRule rule) {

@@ -1,0 +1,83 @@
+package io.vantage.openflow.flow;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
+import io.vantage.model.FlowKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The rules that wait to be sent to a switch, in order of arrival. An owner with a few of them does
+ * not wait for one with many: it gets up to half of each batch. The rules of one owner keep their
+ * order, on which policies rely. Confined to the switch's event loop.
+ */
+final class RuleQueue {
+  private static final int FEW = 32;
+
+  private final Map<FlowKey, String> owners = new LinkedHashMap<>();
+  private final Multiset<String> waiting = HashMultiset.create();
+  private boolean strict;
+
+  /** Adds a rule, which keeps its place if it has one. */
+  void add(FlowKey key, String owner) {
+    waiting.remove(owners.put(key, owner));
+    waiting.add(owner);
+  }
+
+  void remove(FlowKey key) {
+    waiting.remove(owners.remove(key));
+    strict &= !isEmpty();
+  }
+
+  /** Lets no rule overtake another until the queue is empty. */
+  void keepOrder() {
+    strict = !isEmpty();
+  }
+
+  /** Returns whether the order of all rules matters, not only that of each owner's. */
+  boolean isStrict() {
+    return strict;
+  }
+
+  boolean contains(FlowKey key) {
+    return owners.containsKey(key);
+  }
+
+  boolean isEmpty() {
+    return owners.isEmpty();
+  }
+
+  /** Removes and returns at most so many rules, of those that are ready. */
+  List<FlowKey> take(int most, Predicate<FlowKey> ready) {
+    List<FlowKey> taken = new ArrayList<>();
+    Set<String> modest =
+        Set.copyOf(Sets.filter(waiting.elementSet(), o -> waiting.count(o) <= FEW));
+    if (!strict && !modest.isEmpty() && modest.size() < waiting.elementSet().size()) {
+      taken.addAll(take((most + 1) / 2, modest::contains, ready));
+    }
+    taken.addAll(take(most - taken.size(), any -> true, ready));
+    return taken;
+  }
+
+  private List<FlowKey> take(int most, Predicate<String> owner, Predicate<FlowKey> ready) {
+    List<FlowKey> keys =
+        owners.entrySet().stream()
+            .filter(each -> owner.test(each.getValue()) && ready.test(each.getKey()))
+            .limit(most)
+            .map(Map.Entry::getKey)
+            .toList();
+    keys.forEach(this::remove);
+    return keys;
+  }
+
+  void clear() {
+    owners.clear();
+    waiting.clear();
+    strict = false;
+  }
+}
