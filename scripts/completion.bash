@@ -178,6 +178,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app" ];    then _picocli_vantage; return $?; fi
@@ -223,6 +224,8 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer strategy" ];    then _picocli_vantage_seer; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device forget" ];    then _picocli_vantage_device; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device move" ];    then _picocli_vantage_device; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port disable" ];    then _picocli_vantage_port; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port enable" ];    then _picocli_vantage_port; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow add" ];    then _picocli_vantage_flow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow remove" ];    then _picocli_vantage_flow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent add" ];    then _picocli_vantage_intent; return $?; fi
@@ -278,155 +281,161 @@ function _complete_vantage() {
   local cmds21=(leader)
   local cmds22=(seer)
   local cmds23=(device)
-  local cmds24=(flow)
-  local cmds25=(intent)
-  local cmds26=(app)
-  local cmds27=(policy)
-  local cmds28=(counters)
-  local cmds29=(trace)
-  local cmds30=(events)
-  local cmds31=(doctor)
-  local cmds32=(support)
-  local cmds33=(completion)
-  local cmds34=(demo)
-  local cmds35=(docs)
-  local cmds36=(bench)
-  local cmds37=(evaluate)
-  local cmds38=(experiment)
-  local cmds39=(hunt)
-  local cmds40=(places)
-  local cmds41=(wan)
-  local cmds42=(backup)
-  local cmds43=(restore)
-  local cmds44=(export)
-  local cmds45=(import)
-  local cmds46=(help)
-  local cmds47=(cluster start)
-  local cmds48=(cluster stop)
-  local cmds49=(cluster status)
-  local cmds50=(cluster kill)
-  local cmds51=(cluster restart)
-  local cmds52=(cluster verify)
-  local cmds53=(member add)
-  local cmds54=(member cancel)
-  local cmds55=(member remove)
-  local cmds56=(member replace)
-  local cmds57=(replica drain)
-  local cmds58=(replica undrain)
-  local cmds59=(upgrade finish)
-  local cmds60=(upgrade hold)
-  local cmds61=(upgrade status)
-  local cmds62=(partition add)
-  local cmds63=(leader transfer)
-  local cmds64=(seer explain)
-  local cmds65=(seer status)
-  local cmds66=(seer strategy)
-  local cmds67=(device forget)
-  local cmds68=(device move)
-  local cmds69=(flow add)
-  local cmds70=(flow remove)
-  local cmds71=(intent add)
-  local cmds72=(intent remove)
-  local cmds73=(intent show)
-  local cmds74=(app new)
-  local cmds75=(app dev)
-  local cmds76=(app install)
-  local cmds77=(app log)
-  local cmds78=(app remove)
-  local cmds79=(app settings)
-  local cmds80=(app start)
-  local cmds81=(app stop)
-  local cmds82=(policy test)
-  local cmds83=(bench packet-in)
-  local cmds84=(bench failover)
-  local cmds85=(bench restart)
-  local cmds86=(bench members)
-  local cmds87=(bench scale)
-  local cmds88=(bench tasks)
-  local cmds89=(bench placement)
-  local cmds90=(bench relay)
-  local cmds91=(experiment run)
-  local cmds92=(wan run)
-  local cmds93=(wan bandwidth)
-  local cmds94=(wan cut)
-  local cmds95=(wan delay)
-  local cmds96=(wan heal)
-  local cmds97=(wan status)
+  local cmds24=(port)
+  local cmds25=(flow)
+  local cmds26=(intent)
+  local cmds27=(app)
+  local cmds28=(policy)
+  local cmds29=(counters)
+  local cmds30=(trace)
+  local cmds31=(events)
+  local cmds32=(doctor)
+  local cmds33=(support)
+  local cmds34=(completion)
+  local cmds35=(demo)
+  local cmds36=(docs)
+  local cmds37=(bench)
+  local cmds38=(evaluate)
+  local cmds39=(experiment)
+  local cmds40=(hunt)
+  local cmds41=(places)
+  local cmds42=(wan)
+  local cmds43=(backup)
+  local cmds44=(restore)
+  local cmds45=(export)
+  local cmds46=(import)
+  local cmds47=(help)
+  local cmds48=(cluster start)
+  local cmds49=(cluster stop)
+  local cmds50=(cluster status)
+  local cmds51=(cluster kill)
+  local cmds52=(cluster restart)
+  local cmds53=(cluster verify)
+  local cmds54=(member add)
+  local cmds55=(member cancel)
+  local cmds56=(member remove)
+  local cmds57=(member replace)
+  local cmds58=(replica drain)
+  local cmds59=(replica undrain)
+  local cmds60=(upgrade finish)
+  local cmds61=(upgrade hold)
+  local cmds62=(upgrade status)
+  local cmds63=(partition add)
+  local cmds64=(leader transfer)
+  local cmds65=(seer explain)
+  local cmds66=(seer status)
+  local cmds67=(seer strategy)
+  local cmds68=(device forget)
+  local cmds69=(device move)
+  local cmds70=(port disable)
+  local cmds71=(port enable)
+  local cmds72=(flow add)
+  local cmds73=(flow remove)
+  local cmds74=(intent add)
+  local cmds75=(intent remove)
+  local cmds76=(intent show)
+  local cmds77=(app new)
+  local cmds78=(app dev)
+  local cmds79=(app install)
+  local cmds80=(app log)
+  local cmds81=(app remove)
+  local cmds82=(app settings)
+  local cmds83=(app start)
+  local cmds84=(app stop)
+  local cmds85=(policy test)
+  local cmds86=(bench packet-in)
+  local cmds87=(bench failover)
+  local cmds88=(bench restart)
+  local cmds89=(bench members)
+  local cmds90=(bench scale)
+  local cmds91=(bench tasks)
+  local cmds92=(bench placement)
+  local cmds93=(bench relay)
+  local cmds94=(experiment run)
+  local cmds95=(wan run)
+  local cmds96=(wan bandwidth)
+  local cmds97=(wan cut)
+  local cmds98=(wan delay)
+  local cmds99=(wan heal)
+  local cmds100=(wan status)
 
-  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_scale; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_members; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_bench_restart; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_partition_add; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_member_replace; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_remove; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_member_cancel; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_member_add; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_import; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_export; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_restore; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_backup; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_completion; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_support; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_doctor; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_events; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_trace; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_counters; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_policy; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_scale; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_restart; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_port_enable; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_port_disable; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_partition_add; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_member_replace; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_member_remove; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_cancel; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_member_add; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_import; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_export; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_restore; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_backup; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_support; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_doctor; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_events; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_trace; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_counters; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_policy; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_app; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_port; return $?; fi
   if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_device; return $?; fi
   if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_seer; return $?; fi
   if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_leader; return $?; fi
@@ -461,7 +470,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1170,6 +1179,24 @@ function _picocli_vantage_device() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `port` subcommand.
+function _picocli_vantage_port() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="disable enable"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `flow` subcommand.
 function _picocli_vantage_flow() {
   # Get completion data
@@ -1835,7 +1862,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 
@@ -2504,6 +2531,60 @@ function _picocli_vantage_device_move() {
       return
       ;;
     '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `disable` subcommand.
+function _picocli_vantage_port_disable() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `enable` subcommand.
+function _picocli_vantage_port_enable() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
       return
       ;;
   esac

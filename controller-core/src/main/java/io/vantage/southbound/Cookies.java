@@ -45,7 +45,11 @@ public final class Cookies {
 
   /** Returns the cookie as its owner chose it; that of a foreign rule is returned unchanged. */
   public static long owners(long onSwitch) {
-    boolean ours = isReplicated(onSwitch) || (onSwitch & ~OWNERS_BITS) == EPHEMERAL;
-    return ours ? onSwitch & OWNERS_BITS : onSwitch;
+    return isForeign(onSwitch) ? onSwitch : onSwitch & OWNERS_BITS;
+  }
+
+  /** Returns whether a cookie from a switch belongs to a rule that Vantage has not written. */
+  public static boolean isForeign(long onSwitch) {
+    return !isReplicated(onSwitch) && (onSwitch & ~OWNERS_BITS) != EPHEMERAL;
   }
 }

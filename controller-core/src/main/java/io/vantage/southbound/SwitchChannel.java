@@ -1,6 +1,7 @@
 package io.vantage.southbound;
 
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortCounters;
@@ -94,6 +95,16 @@ public interface SwitchChannel {
 
   /** Requests the IDs of all meters; empty with OpenFlow 1.0. */
   CompletableFuture<List<Integer>> meterIds();
+
+  /** Requests the counters of all groups; empty with OpenFlow 1.0. */
+  default CompletableFuture<List<EntryCounters>> groupStatistics() {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
+  /** Requests the counters of all meters; empty with OpenFlow 1.0. */
+  default CompletableFuture<List<EntryCounters>> meterStatistics() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /** Measures the round-trip time of an OFPT_ECHO_REQUEST. */
   CompletableFuture<Duration> echo();

@@ -3,6 +3,7 @@ package io.vantage.southbound;
 import io.vantage.model.Action;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
+import io.vantage.model.MacAddress;
 import io.vantage.model.Meter;
 import java.util.List;
 
@@ -45,6 +46,13 @@ public sealed interface SwitchMessage {
 
   /** Adds, changes or deletes a meter. */
   record MeterMod(Command command, Meter meter) implements SwitchMessage {}
+
+  /**
+   * Switches a port on or off, and leaves the rest of its configuration alone.
+   *
+   * @param mac of the port; the switch refuses another one, as the number may have been reused
+   */
+  record PortMod(int port, MacAddress mac, boolean enabled) implements SwitchMessage {}
 
   /** The operation on a group or meter, in the order of their numbers in OpenFlow. */
   enum Command {

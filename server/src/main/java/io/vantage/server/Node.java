@@ -22,6 +22,7 @@ import io.vantage.server.rest.ApiContext;
 import io.vantage.server.rest.Health;
 import io.vantage.server.rest.RestServer;
 import io.vantage.server.rest.SwitchConnectivity;
+import io.vantage.server.switches.SwitchRequests;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -78,6 +79,7 @@ public final class Node implements AutoCloseable {
             this::health,
             counters::rules,
             counters::ports,
+            new SwitchRequests(cluster.messaging(), southbound::leaderOf, southbound::channel),
             this::ways,
             southbound.reach()::isSilent,
             controller.seer(),

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
@@ -321,11 +322,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public CompletableFuture<List<Integer>> groupIds() {
-    return statistics(MultipartType.GROUPS, device());
+    return groupStatistics().thenApply(all -> all.stream().map(EntryCounters::id).toList());
   }
 
   @Override
   public CompletableFuture<List<Integer>> meterIds() {
+    return meterStatistics().thenApply(all -> all.stream().map(EntryCounters::id).toList());
+  }
+
+  @Override
+  public CompletableFuture<List<EntryCounters>> groupStatistics() {
+    return statistics(MultipartType.GROUPS, device());
+  }
+
+  @Override
+  public CompletableFuture<List<EntryCounters>> meterStatistics() {
     return statistics(MultipartType.METERS, device());
   }
 

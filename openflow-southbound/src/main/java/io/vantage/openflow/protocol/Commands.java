@@ -18,6 +18,7 @@ import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchMessage.GroupMod;
 import io.vantage.southbound.SwitchMessage.MeterMod;
 import io.vantage.southbound.SwitchMessage.PacketOut;
+import io.vantage.southbound.SwitchMessage.PortMod;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,7 @@ public final class Commands {
   private static final int PACKETS_PER_SECOND = 2;
   private static final int BURST = 4;
   private static final int STATISTICS = 8;
+  private static final int PORT_DOWN = 1;
 
   private Commands() {}
 
@@ -66,6 +68,9 @@ public final class Commands {
         check(!old, "OpenFlow 1.0 has no meters");
         MessageType.begin(version, MessageType.METER_MOD, xid, out);
         write(mod, out);
+      } else if (message instanceof PortMod mod) {
+        MessageType.begin(version, MessageType.PORT_MOD, xid, out);
+        write(mod, old, out);
       }
       MessageType.finish(start, out);
     } catch (RuntimeException e) {
@@ -231,6 +236,17 @@ public final class Commands {
       buckets.add(new Group.Bucket(weight, watchPort, actions));
     }
     return new GroupMod(command, new Group(device, id, type, buckets, ""));
+  }
+
+  // ---- port-mod (OpenFlow 1.3, section A.3.4.3; 1.0, section 5.3.3)
+
+  private static void write(PortMod mod, boolean old, ByteBuf out) {
+    if (old) {
+      out.writeShort(PortNumbers10.toWire(mod.port())).writeBytes(mod.mac().toBytes());
+    } else {
+      out.writeInt(mod.port()).writeInt(0).writeBytes(mod.mac().toBytes()).writeShort(0);
+    }
+    out.writeInt(mod.enabled() ? 0 : PORT_DOWN).writeInt(PORT_DOWN).writeZero(8);
   }
 
   // ---- meter-mod (OpenFlow 1.3, section A.3.4.4)

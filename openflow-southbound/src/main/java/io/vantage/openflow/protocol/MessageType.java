@@ -24,8 +24,10 @@ public final class MessageType {
   public static final int PACKET_OUT = 13;
   public static final int FLOW_MOD = 14;
 
-  /** Not in OpenFlow 1.0, like roles and meters. */
+  /** Not in OpenFlow 1.0, like roles and meters; there, {@link #PORT_MOD} has this number. */
   public static final int GROUP_MOD = 15;
+
+  public static final int PORT_MOD = 16;
 
   /** Called OFPT_STATS_REQUEST in OpenFlow 1.0. */
   public static final int MULTIPART_REQUEST = 18;
@@ -40,7 +42,7 @@ public final class MessageType {
   /** Length in bytes of the header that every message starts with. */
   public static final int HEADER_BYTES = 8;
 
-  /** In OpenFlow 1.0, the types above {@link #GROUP_MOD} have lower numbers by this. */
+  /** In OpenFlow 1.0, the types above {@link #PORT_MOD} have lower numbers by this. */
   private static final int MORE_IN_13 = 2;
 
   private MessageType() {}
@@ -58,7 +60,10 @@ public final class MessageType {
   /** Returns the message type of a frame, with its number in OpenFlow 1.3. */
   public static int of(ByteBuf frame) {
     int type = frame.getUnsignedByte(frame.readerIndex() + 1);
-    return type > GROUP_MOD && isOld(frame) ? type + MORE_IN_13 : type;
+    if (type < GROUP_MOD || !isOld(frame)) {
+      return type;
+    }
+    return type == GROUP_MOD ? PORT_MOD : type + MORE_IN_13;
   }
 
   /** Returns the transaction ID of a frame. */
@@ -85,7 +90,7 @@ public final class MessageType {
   static int begin(OpenFlowVersion version, int type, int xid, ByteBuf out) {
     int start = out.writerIndex();
     boolean lower = type > GROUP_MOD && version == OpenFlowVersion.OF_1_0;
-    out.writeByte(version.wire()).writeByte(lower ? type - MORE_IN_13 : type);
+    out.writeByte(version.wire()).writeByte(lower ? Math.max(GROUP_MOD, type - MORE_IN_13) : type);
     out.writeShort(0).writeInt(xid);
     return start;
   }

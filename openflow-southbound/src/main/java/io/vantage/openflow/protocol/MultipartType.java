@@ -3,6 +3,8 @@ package io.vantage.openflow.protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
+import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
@@ -21,8 +23,8 @@ import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731
 
 /**
  * The multipart messages, one row for each type (OpenFlow 1.3, section A.3.5; 1.0, section 5.3.5).
- * Requests ask for everything. Of groups and meters, only the IDs are read. Durations, errors and
- * counters that Vantage does not read are written as 0.
+ * Requests ask for everything. Durations, errors and counters that Vantage does not read are
+ * written as 0.
  *
  * @param number type in both versions; 1.0 lacks groups, meters and port descriptions
  * @param all what stands for all ports, groups or meters in the request; 0 if nothing does
@@ -35,9 +37,9 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
       new MultipartType<>(1, 0, each(MultipartType::flow), MultipartType::write);
   public static final MultipartType<PortCounters> PORT_COUNTERS =
       new MultipartType<>(4, PortNumbers.ANY, each(MultipartType::counters), MultipartType::write);
-  public static final MultipartType<Integer> GROUPS =
+  public static final MultipartType<EntryCounters> GROUPS =
       new MultipartType<>(6, 0xfffffffc, each(MultipartType::group), MultipartType::writeGroup);
-  public static final MultipartType<Integer> METERS =
+  public static final MultipartType<EntryCounters> METERS =
       new MultipartType<>(9, 0xffffffff, each(MultipartType::meter), MultipartType::writeMeter);
   public static final MultipartType<Port> PORTS =
       new MultipartType<>(13, 0, MultipartType::ports, Setup::write);
@@ -52,6 +54,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   private static final int HEADER_BYTES = 16;
   private static final int PORT_BYTES = 64;
+  private static final int COUNT_BYTES = 16;
 
   /** Less than that is padding. */
   private static final int LEAST_ITEM_BYTES = 24;
@@ -256,26 +259,41 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return counters;
   }
 
-  /** Writes a group with one bucket, as OpenFlowJava fails without any. */
-  private static void writeGroup(int id, boolean old, ByteBuf out) {
-    out.writeShort(56).writeShort(0).writeInt(id).writeZero(48);
+  private static void writeGroup(EntryCounters group, boolean old, ByteBuf out) {
+    out.writeShort(length(group)).writeShort(0).writeInt(group.id()).writeZero(8);
+    writeCounts(group, out);
   }
 
-  private static int group(ByteBuf in, boolean old, DatapathId device) {
-    int length = in.readUnsignedShort();
-    int id = in.skipBytes(2).readInt();
-    in.skipBytes(length - 8);
-    return id;
+  private static EntryCounters group(ByteBuf all, boolean old, DatapathId device) {
+    int length = all.readUnsignedShort();
+    return counts(all.skipBytes(2).readInt(), all.readSlice(length - 8).skipBytes(8));
   }
 
-  /** Writes a meter with one band. */
-  private static void writeMeter(int id, boolean old, ByteBuf out) {
-    out.writeInt(id).writeShort(56).writeZero(50);
+  private static void writeMeter(EntryCounters meter, boolean old, ByteBuf out) {
+    writeCounts(meter, out.writeInt(meter.id()).writeShort(length(meter)).writeZero(10));
   }
 
-  private static int meter(ByteBuf in, boolean old, DatapathId device) {
-    int id = in.readInt();
-    in.skipBytes(in.readUnsignedShort() - 6);
-    return id;
+  private static EntryCounters meter(ByteBuf all, boolean old, DatapathId device) {
+    return counts(all.readInt(), all.readSlice(all.readUnsignedShort() - 6).skipBytes(10));
+  }
+
+  private static int length(EntryCounters entry) {
+    return 40 + COUNT_BYTES * entry.parts().size();
+  }
+
+  /** Groups and meters end alike: the total, a duration, and a count for each bucket or band. */
+  private static void writeCounts(EntryCounters entry, ByteBuf out) {
+    out.writeLong(entry.total().packets()).writeLong(entry.total().bytes()).writeZero(8);
+    entry.parts().forEach(part -> out.writeLong(part.packets()).writeLong(part.bytes()));
+  }
+
+  private static EntryCounters counts(int id, ByteBuf in) {
+    Count total = new Count(in.readLong(), in.readLong());
+    List<Count> parts = new ArrayList<>();
+    in.skipBytes(Math.min(8, in.readableBytes())); // OpenFlow 1.2 has no duration
+    while (in.isReadable(COUNT_BYTES)) {
+      parts.add(new Count(in.readLong(), in.readLong()));
+    }
+    return new EntryCounters(id, total, parts);
   }
 }

@@ -255,8 +255,8 @@ class FlowRoundTripTest {
     shouldReadWhatItWrites(version, MultipartType.FLOWS, SampleMessages.FLOW);
     shouldReadWhatItWrites(version, MultipartType.PORT_COUNTERS, SampleMessages.COUNTERS);
     if (version == OpenFlowVersion.OF_1_3) {
-      shouldReadWhatItWrites(version, MultipartType.GROUPS, 1);
-      shouldReadWhatItWrites(version, MultipartType.METERS, 2);
+      shouldReadWhatItWrites(version, MultipartType.GROUPS, SampleMessages.ENTRY);
+      shouldReadWhatItWrites(version, MultipartType.METERS, SampleMessages.ENTRY);
       shouldReadWhatItWrites(version, MultipartType.PORTS, PORT);
     }
   }

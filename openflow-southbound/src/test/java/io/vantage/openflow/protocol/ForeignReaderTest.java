@@ -118,8 +118,8 @@ class ForeignReaderTest {
               "OFPT_ROLE_REQUEST (xid=0x1): role=secondary generation_id=77",
               "OFPT_ROLE_REPLY (xid=0x1): role=secondary generation_id=77",
               "group_id=ALL",
-              "group_id=1,duration=0s,ref_count=0,packet_count=0,byte_count=0",
-              "meter:2 flow_count:0 packet_in_count:0 byte_in_count:0 ",
+              "group_id=1,duration=0s,ref_count=0,packet_count=5,byte_count=500,bucket0:packet_count=2,byte_count=200,",
+              "meter:1 flow_count:0 packet_in_count:5 byte_in_count:500 ",
               "OFPST_PORT_DESC reply (xid=0x1):\n 7(eth7): addr:02:00:00:00:00:07");
     }
   }

@@ -6,6 +6,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
+import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
@@ -52,6 +54,8 @@ final class SampleMessages {
   static final SwitchDescription DESCRIPTION =
       new SwitchDescription("maker", "hardware", "software", "serial", "datapath");
   static final FlowCounters FLOW = new FlowCounters(RULE, 11, 22, 3_500);
+  static final EntryCounters ENTRY =
+      new EntryCounters(1, new Count(5, 500), List.of(new Count(2, 200), new Count(3, 300)));
   static final PortCounters COUNTERS = new PortCounters(1, 2, 3, 4, 5, 6, 7, 8, 9);
 
   private SampleMessages() {}
@@ -102,8 +106,8 @@ final class SampleMessages {
     add(version, MultipartType.FLOWS, FLOW, all);
     add(version, MultipartType.PORT_COUNTERS, COUNTERS, all);
     if (!old) {
-      add(version, MultipartType.GROUPS, 1, all);
-      add(version, MultipartType.METERS, 2, all);
+      add(version, MultipartType.GROUPS, ENTRY, all);
+      add(version, MultipartType.METERS, ENTRY, all);
       add(version, MultipartType.PORTS, PORT, all);
     }
     return all;

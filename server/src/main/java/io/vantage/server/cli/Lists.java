@@ -195,7 +195,7 @@ final class Lists {
               names = "--all",
               description =
                   "Also lists rules that are only on the switches: those of other controllers, and"
-                      + " short-lived ones of apps. They have no owner. Shows at most about 10,000"
+                      + " short-lived ones of apps. Shows at most about 10,000"
                       + " per switch.")
           boolean all) {
     read.list(
@@ -203,7 +203,11 @@ final class Lists {
         new Columns("DEVICE=device, TABLE=table, PRIORITY=priority")
             .with("MATCH", Lists::match)
             .with("ACTIONS", Lists::actions)
-            .with("STATE=" + STATE + ", PACKETS=packets, OWNER=owner"));
+            .with("STATE=" + STATE + ", PACKETS=packets")
+            .with(
+                "OWNER",
+                each ->
+                    fill(is(each, "foreign") ? "(foreign, cookie {cookie})" : "{owner}", each)));
   }
 
   static String match(JsonNode flow) {
@@ -216,15 +220,14 @@ final class Lists {
     return actions.isEmpty() ? "drop" : actions.strip();
   }
 
-  @Command(
-      description =
-          "Lists the groups of all switches or one, and whether the switches have confirmed them.")
+  @Command(description = "Lists the groups of all switches or one, with their states and counters.")
   static void groups(@Mixin ReadOptions read, @Mixin DeviceArgument device) {
     read.list(
         device.path("groups"),
         new Columns("DEVICE=device, GROUP=id, TYPE=type")
             .with("BUCKETS", each -> buckets(each.path("buckets")))
-            .with("STATE=" + STATE + ", OWNER=owner"));
+            .with("STATE=" + STATE + ", PACKETS=packets, BYTES=bytes, BY BUCKET=bucketPackets")
+            .with("OWNER=owner"));
   }
 
   /** Formats buckets; equal ones appear once with their count, as {@code 21*[output:1]}. */
@@ -236,14 +239,13 @@ final class Lists {
         .collect(joining(" "));
   }
 
-  @Command(
-      description =
-          "Lists the meters of all switches or one, and whether the switches have confirmed them.")
+  @Command(description = "Lists the meters of all switches or one, with their states and counters.")
   static void meters(@Mixin ReadOptions read, @Mixin DeviceArgument device) {
     read.list(
         device.path("meters"),
         new Columns("DEVICE=device, METER=id, RATE=rate, UNIT=unit, BURST=burst")
-            .with("STATE=" + STATE + ", OWNER=owner"));
+            .with("STATE=" + STATE + ", PACKETS=packets, BYTES=bytes, DROPPED=droppedPackets")
+            .with("OWNER=owner"));
   }
 
   @Command(description = "Lists the intents and their state.")

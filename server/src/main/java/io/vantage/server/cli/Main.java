@@ -62,6 +62,7 @@ public final class Main implements Runnable {
           .put("leader", LeaderCommand.class)
           .put("seer", SeerCommand.class)
           .put("device", DeviceCommand.class)
+          .put("port", PortCommand.class)
           .put("flow", FlowCommand.class)
           .put("intent", IntentCommand.class)
           .put("app", AppCommand.class)

@@ -25,6 +25,8 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.TooFewReplicasException;
 import io.vantage.server.config.NodeSettings;
+import io.vantage.server.switches.RefusedException;
+import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchGoneException;
 import java.time.Duration;
 import java.util.Collection;
@@ -47,6 +49,7 @@ import java.util.function.Supplier;
  * @param settings those of this replica; the port for switches is taken to be the same on all
  * @param switchRules returns the rules that are on a switch, also those of other controllers
  * @param portCounters reads the port counters of a switch, whichever replica is its master
+ * @param switches passes other requests on to switches
  * @param ways the replicas through which a switch can be reached
  * @param isSilent whether a replica does not answer this one
  * @param hiddenKeys configuration keys that are internal to the cluster: never shown nor changed
@@ -59,6 +62,7 @@ public record ApiContext(
     Supplier<Health> health,
     Function<DatapathId, CompletableFuture<List<FlowCounters>>> switchRules,
     Function<DatapathId, CompletableFuture<List<PortCounters>>> portCounters,
+    SwitchRequests switches,
     Function<DatapathId, SwitchConnectivity> ways,
     Predicate<ReplicaId> isSilent,
     Seer seer,
@@ -71,6 +75,8 @@ public record ApiContext(
 
   private static final Duration CATCHING_UP = Duration.ofSeconds(1);
 
+  private static final String UNCONFIRMED =
+      "the switch has not confirmed; the change may still happen";
   private static final String UNCOMMITTED =
       "not committed by the deadline; the change may still happen";
 
@@ -195,6 +201,15 @@ public record ApiContext(
     return pending.stream().map(ApiContext::committed).toList();
   }
 
+  /** Waits until a switch has confirmed a change that does not pass the log. */
+  static <T> T confirmed(CompletableFuture<T> pending) {
+    try {
+      return await(pending, WRITE_DEADLINE, UNCONFIRMED);
+    } catch (IllegalStateException e) { // a connection has ended on the way
+      throw Problem.timeout(UNCONFIRMED + " (" + e.getCause().getMessage() + ")");
+    }
+  }
+
   /** Waits for a commit. */
   static <T> T committed(CompletableFuture<T> pending) {
     return await(pending, WRITE_DEADLINE, UNCOMMITTED);
@@ -230,6 +245,7 @@ public record ApiContext(
     } else if (cause instanceof StaleVersionException) {
       return Problem.preconditionFailed(message);
     } else if (cause instanceof CommandRejectedException
+        || cause instanceof RefusedException
         || cause instanceof MemberChangeException
         || cause instanceof LevelTooLowException) {
       return Problem.conflict(message);

@@ -1,8 +1,10 @@
 package io.vantage.server.rest;
 
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.Action;
@@ -49,7 +51,9 @@ public record FlowsResource(ApiContext backend) {
       @JsonUnwrapped FlowSent rule,
       @JsonUnwrapped Json.ProgressAnswer progress,
       @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
-      @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes) {
+      @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
+      @Description("True if its cookie shows that Vantage has not written it.")
+          Optional<Boolean> foreign) {
     static final Comparator<FlowAnswer> ORDER =
         Comparator.comparing((FlowAnswer flow) -> flow.rule.device.orElseThrow())
             .thenComparing(flow -> flow.rule.table)
@@ -60,7 +64,8 @@ public record FlowsResource(ApiContext backend) {
       Json.ProgressAnswer progress =
           new Json.ProgressAnswer(entry.state(), reason, entry.revision());
       Optional<Long> packets = onSwitch.map(FlowCounters::packets);
-      return new FlowAnswer(rule, progress, packets, onSwitch.map(FlowCounters::bytes));
+      return new FlowAnswer(
+          rule, progress, packets, onSwitch.map(FlowCounters::bytes), Optional.empty());
     }
 
     /** Returns a rule that is on a switch although it is not in the replicated state. */
@@ -68,7 +73,11 @@ public record FlowsResource(ApiContext backend) {
       FlowSent rule = FlowSent.of(remote.withOwner(found.rule()), found.rule().cookie());
       Json.ProgressAnswer progress = new Json.ProgressAnswer(FlowState.ADDED, "", 0);
       return new FlowAnswer(
-          rule, progress, Optional.of(found.packets()), Optional.of(found.bytes()));
+          rule,
+          progress,
+          Optional.of(found.packets()),
+          Optional.of(found.bytes()),
+          Optional.of(Cookies.isForeign(found.rule().cookie())));
     }
   }
 
@@ -337,7 +346,8 @@ public record FlowsResource(ApiContext backend) {
 
   @Route(
       value = "DELETE devices/{device}/flows",
-      notes = "Deletes the rules in the body or the one in the query; they must all exist.")
+      notes =
+          "Deletes the rules in the body or the one in the query; they must all exist. They may be those of other controllers.")
   @Description("Deletes flow rules from a switch")
   RulesAnswer removeFlowsOfDevice(
       DatapathId device,
@@ -365,13 +375,19 @@ public record FlowsResource(ApiContext backend) {
         .map(FlowKey::device)
         .distinct()
         .forEach(backend::catchUp);
-    for (FlowKey key : keys) {
-      if (backend.view().flow(key).isEmpty()) {
+    Map<DatapathId, List<FlowKey>> foreign =
+        keys.stream()
+            .filter(key -> backend.view().flow(key).isEmpty())
+            .collect(groupingBy(FlowKey::device));
+    RulesOnSwitches found = new RulesOnSwitches(backend, foreign.keySet());
+    for (FlowKey key : Iterables.concat(foreign.values())) {
+      if (found.of(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {
         throw Problem.notFound(
             "switch %s has no rule with table %d, priority %d and match '%s'"
                 .formatted(key.device(), key.table(), key.priority(), MatchText.text(key.match())));
       }
     }
+    foreign.forEach((id, rules) -> ApiContext.confirmed(backend.switches().delete(id, rules)));
     List<Receipt> commits = backend.commitAll(NetworkCommands.removeFlows(keys));
     return answer(device, keys.size(), commits, Optional.empty(), List.of());
   }

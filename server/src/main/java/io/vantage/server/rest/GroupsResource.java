@@ -3,6 +3,8 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
+import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.PortNumbers;
@@ -17,6 +19,7 @@ import io.vantage.server.openapi.Sent;
 import io.vantage.server.openapi.Tagged;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 @Description("Groups of switches.")
 public record GroupsResource(ApiContext backend) {
@@ -28,14 +31,33 @@ public record GroupsResource(ApiContext backend) {
       DatapathId device,
       @Description("Group ID.") long id,
       @JsonUnwrapped GroupSent group,
-      @JsonUnwrapped Json.ProgressAnswer progress) {
+      @JsonUnwrapped Json.ProgressAnswer progress,
+      @Description("Packets that have entered the group; only in lists, and if the switch tells.")
+          Optional<Long> packets,
+      @Description("The same in bytes.") Optional<Long> bytes,
+      @Description("Packets that each bucket has taken.") Optional<List<Long>> bucketPackets,
+      @Description("The same in bytes.") Optional<List<Long>> bucketBytes) {
     static GroupAnswer of(GroupEntry entry) {
+      return of(entry, EntryCounters.unsupported(entry.group().id()));
+    }
+
+    static GroupAnswer of(GroupEntry entry, EntryCounters counted) {
       Group group = entry.group();
       return new GroupAnswer(
           group.device(),
           Integer.toUnsignedLong(group.id()),
           GroupSent.of(group),
-          Json.ProgressAnswer.of(entry));
+          Json.ProgressAnswer.of(entry),
+          Counted.known(counted.total().packets()),
+          Counted.known(counted.total().bytes()),
+          byBucket(counted, Count::packets),
+          byBucket(counted, Count::bytes));
+    }
+
+    private static Optional<List<Long>> byBucket(
+        EntryCounters counted, Function<Count, Long> what) {
+      return Optional.of(counted.parts().stream().map(what).toList())
+          .filter(all -> all.stream().allMatch(count -> count >= 0));
     }
   }
 
@@ -88,11 +110,19 @@ public record GroupsResource(ApiContext backend) {
   }
 
   @Route({"GET groups", "GET devices/{device}/groups"})
-  @Description("Lists the groups of all switches or one")
-  List<GroupEntry> listGroups(Optional<DatapathId> device, Json.Filter filter) {
-    return backend.devices(device).stream()
-        .flatMap(each -> backend.view().groups(each).stream())
-        .filter(entry -> filter.takes(entry.state(), entry.group().owner()))
+  @Description("Lists the groups of all switches or one, with their counters")
+  List<GroupAnswer> listGroups(Optional<DatapathId> device, Json.Filter filter) {
+    List<GroupEntry> entries =
+        backend.devices(device).stream()
+            .flatMap(each -> backend.view().groups(each).stream())
+            .filter(entry -> filter.takes(entry.state(), entry.group().owner()))
+            .toList();
+    Counted counted =
+        new Counted(
+            entries.stream().map(entry -> entry.group().device()),
+            backend.switches()::groupCounters);
+    return entries.stream()
+        .map(entry -> GroupAnswer.of(entry, counted.of(entry.group().device(), entry.group().id())))
         .toList();
   }
 

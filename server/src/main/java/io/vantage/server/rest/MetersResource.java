@@ -2,6 +2,8 @@ package io.vantage.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
+import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
 import io.vantage.network.NetworkCommand;
@@ -26,11 +28,28 @@ public record MetersResource(ApiContext backend) {
       DatapathId device,
       @Description("Meter ID.") int id,
       @JsonUnwrapped MeterSent definition,
-      @JsonUnwrapped Json.ProgressAnswer progress) {
+      @JsonUnwrapped Json.ProgressAnswer progress,
+      @Description("Packets that have entered the meter; only in lists, and if the switch tells.")
+          Optional<Long> packets,
+      @Description("The same in bytes.") Optional<Long> bytes,
+      @Description("Packets that it has dropped.") Optional<Long> droppedPackets,
+      @Description("The same in bytes.") Optional<Long> droppedBytes) {
     static MeterAnswer of(MeterEntry entry) {
+      return of(entry, EntryCounters.unsupported(entry.meter().id()));
+    }
+
+    static MeterAnswer of(MeterEntry entry, EntryCounters counted) {
+      Optional<Count> dropped = counted.parts().stream().findFirst();
       Meter meter = entry.meter();
       return new MeterAnswer(
-          meter.device(), meter.id(), MeterSent.of(meter), Json.ProgressAnswer.of(entry));
+          meter.device(),
+          meter.id(),
+          MeterSent.of(meter),
+          Json.ProgressAnswer.of(entry),
+          Counted.known(counted.total().packets()),
+          Counted.known(counted.total().bytes()),
+          dropped.map(Count::packets).flatMap(Counted::known),
+          dropped.map(Count::bytes).flatMap(Counted::known));
     }
   }
 
@@ -58,11 +77,19 @@ public record MetersResource(ApiContext backend) {
   }
 
   @Route({"GET meters", "GET devices/{device}/meters"})
-  @Description("Lists the meters of all switches or one")
-  List<MeterEntry> listMeters(Optional<DatapathId> device, Json.Filter filter) {
-    return backend.devices(device).stream()
-        .flatMap(each -> backend.view().meters(each).stream())
-        .filter(entry -> filter.takes(entry.state(), entry.meter().owner()))
+  @Description("Lists the meters of all switches or one, with their counters")
+  List<MeterAnswer> listMeters(Optional<DatapathId> device, Json.Filter filter) {
+    List<MeterEntry> entries =
+        backend.devices(device).stream()
+            .flatMap(each -> backend.view().meters(each).stream())
+            .filter(entry -> filter.takes(entry.state(), entry.meter().owner()))
+            .toList();
+    Counted counted =
+        new Counted(
+            entries.stream().map(entry -> entry.meter().device()),
+            backend.switches()::meterCounters);
+    return entries.stream()
+        .map(entry -> MeterAnswer.of(entry, counted.of(entry.meter().device(), entry.meter().id())))
         .toList();
   }
 

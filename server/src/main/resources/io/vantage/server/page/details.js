@@ -60,7 +60,7 @@ export class Details {
   async #load(chosen) {
     const of = `devices/${chosen.id}`;
     try {
-      const [flows, groups, meters] = await Promise.all([`flows?limit=${MOST_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
+      const [flows, groups, meters] = await Promise.all([`flows?all=true&limit=${MOST_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
       if (this.#chosen === chosen) this.#tables = { flows, groups, meters };
     } catch (failure) {
       console.debug(failure);
@@ -147,12 +147,13 @@ export class Details {
     const more = flows.total > flows.flows.length ? `, first ${flows.flows.length} of ${flows.total}` : ` (${flows.total})`;
     return [
       part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
-      part("Flow rules", flows.flows, ["priority", "table", "match", "actions", "state", "packets"], flow => [
-        flow.priority, flow.table, matchText(flow.match), flow.actions.join(", ") || "drop", state(flow), flow.packets ?? "–"], more),
-      part("Groups", groups.groups, ["group", "type", "buckets", "state"], group =>
-        [group.id, group.type, group.buckets.length, state(group)]),
-      part("Meters", meters.meters, ["meter", "rate", "state"], meter =>
-        [meter.id, `${meter.rate} ${meter.unit}`, state(meter)]),
+      part("Flow rules", flows.flows, ["priority", "table", "match", "actions", "state", "packets", "owner"], flow => [
+        flow.priority, flow.table, matchText(flow.match), flow.actions.join(", ") || "drop", state(flow), flow.packets ?? "–",
+        flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app"], more),
+      part("Groups", groups.groups, ["group", "type", "buckets", "state", "packets", "by bucket"], group =>
+        [group.id, group.type, group.buckets.length, state(group), group.packets ?? "–", group.bucketPackets?.join(", ") ?? "–"]),
+      part("Meters", meters.meters, ["meter", "rate", "state", "packets", "dropped"], meter =>
+        [meter.id, `${meter.rate} ${meter.unit}`, state(meter), meter.packets ?? "–", meter.droppedPackets ?? "–"]),
     ];
   }
 

@@ -237,6 +237,9 @@ class ApiTest {
     assertThat(all).extracting(flow -> flow.path("owner").asText()).containsExactly("rest", "");
     assertThat(all.get(1).path("packets").asInt()).isEqualTo(5);
     assertThat(all.get(1).path("cookie").asText()).isEqualTo("0x0");
+    assertThat(all)
+        .extracting(flow -> flow.path("foreign").asBoolean())
+        .containsExactly(false, true);
   }
 
   @Test

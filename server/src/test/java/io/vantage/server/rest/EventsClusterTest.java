@@ -34,6 +34,7 @@ import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.rest.EventTap.Told;
+import io.vantage.server.switches.SwitchRequests;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -139,6 +140,8 @@ class EventsClusterTest {
             () -> new Health(List.of()),
             device -> CompletableFuture.completedFuture(List.of()),
             device -> CompletableFuture.completedFuture(List.of()),
+            new SwitchRequests(
+                cluster.messaging(), device -> Optional.empty(), device -> Optional.empty()),
             device -> new SwitchConnectivity(List.of(), List.of(), Optional.empty()),
             drained -> false,
             seer,

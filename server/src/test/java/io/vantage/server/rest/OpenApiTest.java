@@ -78,6 +78,10 @@ class OpenApiTest {
       listPorts            | 200 | GET    /api/v1/ports?device=1
       listPorts            | 404 | GET    /api/v1/ports?device=77
       listPortsOfDevice    | 200 | GET    /api/v1/devices/1/ports
+      setStateOfPort       | 200 | PUT    /api/v1/devices/1/ports/1/state | {"enabled":true}
+      setStateOfPort       | 404 | PUT    /api/v1/devices/1/ports/9/state | {"enabled":true}
+      setStateOfPort       | 409 | PUT    /api/v1/devices/1/ports/2/state | {"enabled":true}
+      setStateOfPort       | 503 | PUT    /api/v1/devices/2/ports/1/state | {"enabled":true}
       getCountersOfDevice  | 200 | GET    /api/v1/devices/1/ports/counters
       getCountersOfDevice  | 200 | GET    /api/v1/devices/1/ports/counters?seconds=1
       getCountersOfDevice  | 404 | GET    /api/v1/devices/77/ports/counters

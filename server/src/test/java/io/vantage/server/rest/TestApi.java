@@ -14,6 +14,8 @@ import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
+import io.vantage.model.EntryCounters;
+import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
@@ -59,9 +61,15 @@ import io.vantage.server.rest.WideArea.WideAreaEndSent;
 import io.vantage.server.rest.WideArea.WideAreaPathSent;
 import io.vantage.server.rest.WideArea.WideAreaReplicaAnswer;
 import io.vantage.server.rest.WideArea.WideAreaSwitchAnswer;
+import io.vantage.server.switches.SwitchRequests;
+import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
+import io.vantage.southbound.SwitchMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -81,6 +89,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -116,6 +125,9 @@ public final class TestApi implements AutoCloseable {
 
   /** What is on the switches, if anything. */
   final Map<DatapathId, List<FlowCounters>> onSwitches = new ConcurrentHashMap<>();
+
+  /** The messages that the first switch has got directly. */
+  public final List<Object> sent = new CopyOnWriteArrayList<>();
 
   /** Replicas that do not answer this one. */
   public final Set<ReplicaId> deadReplicas = ConcurrentHashMap.newKeySet();
@@ -208,6 +220,8 @@ public final class TestApi implements AutoCloseable {
                     ? new CompletableFuture<>()
                     : completedFuture(onSwitches.getOrDefault(device, List.of())),
             this::portCounters,
+            new SwitchRequests(
+                cluster.messaging(), device -> Optional.of(cluster.local()), this::channel),
             device -> ways,
             deadReplicas::contains,
             seer,
@@ -250,6 +264,25 @@ public final class TestApi implements AutoCloseable {
         return network.await(receipt, deadline);
       }
     };
+  }
+
+  /** Only the first switch is connected. It counts for ID 7, and refuses to touch port 2. */
+  private Optional<SwitchChannel> channel(DatapathId device) {
+    InvocationHandler answers =
+        (proxy, method, arguments) -> {
+          if (!method.getName().equals("sendAndConfirm")) {
+            List<Count> parts = List.of(new Count(2, 200), new Count(-1, -1));
+            return completedFuture(List.of(new EntryCounters(7, new Count(5, 500), parts)));
+          }
+          List<?> messages = (List<?>) arguments[0];
+          sent.addAll(messages);
+          boolean refuses = messages.get(0) instanceof SwitchMessage.PortMod mod && mod.port() == 2;
+          return completedFuture(refuses ? Map.of(0, new SwitchError(7, 0, "BAD_PORT")) : Map.of());
+        };
+    Class<?>[] type = {SwitchChannel.class};
+    return Optional.of(
+            (SwitchChannel) Proxy.newProxyInstance(getClass().getClassLoader(), type, answers))
+        .filter(any -> device.equals(S1));
   }
 
   /** Simulates port counters: the first switch receives 1 MB between two reads. */

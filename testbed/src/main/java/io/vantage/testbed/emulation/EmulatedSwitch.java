@@ -17,6 +17,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
@@ -132,14 +133,18 @@ final class EmulatedSwitch implements Datapath.Outlet {
         });
   }
 
+  private static List<EntryCounters> uncounted(List<Integer> ids) {
+    return ids.stream().map(EntryCounters::unsupported).toList();
+  }
+
   /** Returns the parts of the reply to a multipart request; runs on the event loop. */
   private List<ByteBuf> answer(ByteBuf request, ByteBufAllocator alloc) {
     return switch (MultipartType.of(request)) {
       case 0 -> MultipartType.DESCRIPTION.reply(request, List.of(description), alloc);
       case 1 -> MultipartType.FLOWS.reply(request, datapath.flowStatistics(), alloc);
       case 4 -> MultipartType.PORT_COUNTERS.reply(request, datapath.portStatistics(), alloc);
-      case 6 -> MultipartType.GROUPS.reply(request, datapath.groups(), alloc);
-      case 9 -> MultipartType.METERS.reply(request, datapath.meters(), alloc);
+      case 6 -> MultipartType.GROUPS.reply(request, uncounted(datapath.groups()), alloc);
+      case 9 -> MultipartType.METERS.reply(request, uncounted(datapath.meters()), alloc);
       case 13 -> MultipartType.PORTS.reply(request, datapath.ports(), alloc);
       default -> throw new SwitchRefusedException(Errors.named("OFPBRC_BAD_TYPE"));
     };

@@ -389,6 +389,10 @@ class PageTest {
         "document.getElementById('details').textContent.includes('Switch Denver')"
             + " && /Ports.*\\d packets/s.test(document.getElementById('tables').textContent)");
     browser.await(
+        "the owners of its rules",
+        SOON,
+        "/Flow rules.*owner.*core/s.test(document.getElementById('tables').textContent)");
+    browser.await(
         "delays of its control channels",
         SOON,
         "/\\d ms/.test(document.getElementById('details').textContent)");
