@@ -133,7 +133,11 @@ public final class Southbound implements SwitchListener, AutoCloseable {
         cluster.partitions().values().stream()
                 .allMatch(log -> log.leadership().leader().isPresent())
             && sessions.keySet().stream().allMatch(this::isServed);
-    sessions.forEach((id, session) -> session.check(isServed(id), allServed));
+    long rules =
+        sessions.values().stream()
+            .mapToLong(session -> session.reconciler.found().map(List::size).orElse(0))
+            .sum();
+    sessions.forEach((id, session) -> session.check(isServed(id), allServed, rules));
   }
 
   /** Returns whether a switch has a master, as far as is known here. */

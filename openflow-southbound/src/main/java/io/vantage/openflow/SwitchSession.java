@@ -62,12 +62,14 @@ final class SwitchSession {
    *
    * @param served whether the switch has a master
    * @param networkServed whether all partitions have a leader, and all switches a master
+   * @param rules how many this replica has last found on all its switches
    */
-  void check(boolean served, boolean networkServed) {
+  void check(boolean served, boolean networkServed, long rules) {
     context.run(
         () -> {
           role.reconsider();
           reporter.check();
+          reconciler.share(rules);
           reconciler.tick(served, networkServed);
         });
   }

@@ -98,6 +98,24 @@ class FlowRepairTest {
     assertThat(two.replica(2).rulesOn(served.id())).isEmpty();
   }
 
+  @Test
+  void shouldReadSwitchesLessOftenIfTheyHaveVeryManyRules() {
+    for (int i = 0; i < FlowReconciler.RULES_PER_INTERVAL; i++) {
+      device.putForeign(FlowRule.on(device.id()).match(Field.IN_PORT.is(100 + i)).build());
+    }
+    scenario.pass(FlowReconciler.INTERVAL.multipliedBy(2));
+    Southbound master = scenario.replica(scenario.masters(device).get(0));
+    int reads = 0;
+
+    for (int i = 0; i < 4; i++) {
+      Object before = master.rulesOn(device.id()).orElseThrow();
+      scenario.pass(FlowReconciler.INTERVAL);
+      reads += master.rulesOn(device.id()).orElseThrow() == before ? 0 : 1;
+    }
+
+    assertThat(reads).isEqualTo(2);
+  }
+
   /** After a power cut, say. */
   @Test
   void shouldWriteTheRulesOfAnEmptySwitchAsSoonAsThereIsALeader() {

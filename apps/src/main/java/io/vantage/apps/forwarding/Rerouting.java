@@ -47,10 +47,14 @@ public final class Rerouting {
   /** By then all replicas know of a change, and what they had in flight is committed. */
   private static final Duration SETTLED = Duration.ofSeconds(1);
 
+  /** A check visits every switch: in a large network, it waits so that it serves more changes. */
+  private static final Duration DELAY_PER_100_SWITCHES = Duration.ofMillis(5);
+
   private final AppContext context;
   private final String owner;
   private final int priority;
   private final Wakeup wakeup;
+  private volatile Duration delay = Duration.ZERO;
 
   /**
    * Begins at once.
@@ -61,7 +65,7 @@ public final class Rerouting {
     this.context = context;
     this.owner = owner;
     this.priority = priority;
-    this.wakeup = new Wakeup(context, Duration.ZERO, this::repair);
+    this.wakeup = new Wakeup(context, () -> delay, this::repair);
     wakeup.follow(Rerouting::mayBreakRules);
     context.every(LOOK, this::repair);
   }
@@ -85,6 +89,7 @@ public final class Rerouting {
 
   private void repair() {
     Topology topology = context.network().topology();
+    delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.devices().size() / 100);
     List<FlowRule> rules = new ArrayList<>();
     Set<Pair> changed = new HashSet<>();
     for (Pair pair : broken(topology)) {

@@ -5,6 +5,7 @@ import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Runs a task on the app's thread soon after it is requested; one run serves many requests.
@@ -12,11 +13,15 @@ import java.util.function.Predicate;
  */
 public final class Wakeup {
   private final AppContext context;
-  private final Duration delay;
+  private final Supplier<Duration> delay;
   private final Runnable task;
   private final AtomicBoolean requested = new AtomicBoolean();
 
   public Wakeup(AppContext context, Duration delay, Runnable task) {
+    this(context, () -> delay, task);
+  }
+
+  public Wakeup(AppContext context, Supplier<Duration> delay, Runnable task) {
     this.context = context;
     this.delay = delay;
     this.task = task;
@@ -48,7 +53,7 @@ public final class Wakeup {
   public void request() {
     if (requested.compareAndSet(false, true)) {
       try {
-        context.schedule(delay, this::run);
+        context.schedule(delay.get(), this::run);
       } catch (RuntimeException e) {
         requested.set(false);
       }

@@ -1,5 +1,6 @@
 package io.vantage.openflow.flow;
 
+import com.google.common.hash.Hashing;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
@@ -49,6 +50,9 @@ public final class FlowReconciler {
   /** A switch that has been served for so long was compared by its master. */
   private static final int COMPARED_SECONDS = 3;
 
+  /** About so many rules does a replica read in an interval, from all its switches together. */
+  public static final int RULES_PER_INTERVAL = 50_000;
+
   /** Open vSwitch waits up to 8 s between attempts to connect. */
   private static final int ALL_CONNECTED_SECONDS = 10;
 
@@ -74,6 +78,11 @@ public final class FlowReconciler {
   private boolean again;
   private int restIntervals;
 
+  /** The switch has its turn in one of so many intervals. */
+  private int turns = 1;
+
+  private long intervals;
+
   public FlowReconciler(SwitchContext context, FlowProgrammer programmer) {
     this.context = context;
     this.device = context.device();
@@ -85,12 +94,19 @@ public final class FlowReconciler {
   }
 
   /** Leaves a slow switch alone for as long as it took to answer, so that it can do its work. */
+  /** Makes the switches take turns if this replica has last found so many rules on all of them. */
+  public void share(long rules) {
+    turns = (int) (1 + rules / RULES_PER_INTERVAL);
+  }
+
   private void regularly() {
     if (busy) {
       restIntervals++;
     } else if (restIntervals > 0) {
       restIntervals--;
-    } else {
+    } else if (Math.floorMod(
+            Hashing.murmur3_32_fixed().hashLong(device.value()).asInt() + intervals++, turns)
+        == 0) {
       reconcile();
     }
   }

@@ -33,7 +33,9 @@ public final class Reach {
   /** How often {@link #tell} reports everything. */
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
+  /** For every 250 switches, since a report lists them all. */
   private static final Duration PAUSE = Duration.ofMillis(50);
+
   private static final String SUBJECT = "reach";
   private static final RecordCodec CODEC = RecordCodec.forMessages(Report.class);
 
@@ -231,7 +233,7 @@ public final class Reach {
     if (!pausing) {
       pausing = true;
       timers.after(
-          PAUSE,
+          PAUSE.multipliedBy(1 + own.size() / 250),
           () -> {
             pausing = false;
             if (changed) {
