@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.RateLimiter;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
@@ -61,6 +62,8 @@ final class BenchScaleCommand extends LocalCommand {
   private static final Duration PING = Duration.ofSeconds(10);
   private static final Duration REST = Duration.ofSeconds(15);
 
+  private static final String CONNECTED = "vantage_switches_connected";
+
   private static final String TEXT =
       "{stage}: {reached %.0f} of {goal %.0f} after {seconds %.1f} s{holds?: (NOT REACHED)};"
           + " {elections} elections; CPU: replicas {replicaCpuSeconds %.0f} s, switches"
@@ -68,6 +71,13 @@ final class BenchScaleCommand extends LocalCommand {
 
   @Option(names = "--switches", paramLabel = "N", description = "Switches (default: 5000).")
   private int switches = 5_000;
+
+  @Option(
+      names = "--at-once",
+      paramLabel = "N",
+      description =
+          "Switches that connect together; the next ones wait for half of them (default: 200).")
+  private int atOnce = 200;
 
   @Option(names = "--hosts", paramLabel = "N", description = "Hosts (default: 100000).")
   private int hosts = 100_000;
@@ -91,6 +101,7 @@ final class BenchScaleCommand extends LocalCommand {
   private boolean json;
 
   private ClusterProcesses cluster;
+  private EmulatedNetwork network;
 
   /** The terms of the partitions, as high as any replica has shown them. */
   private final Map<String, Double> terms = new HashMap<>();
@@ -111,8 +122,9 @@ final class BenchScaleCommand extends LocalCommand {
             new ClusterProcesses(scratch.path(), plan, List.of("-Xmx" + heap + "m"))) {
       cluster = started;
       least("vantage_ready");
-      try (EmulatedNetwork network = new EmulatedNetwork(tree, cluster.controllers())) {
-        run(network.hosts());
+      stage("switches", switches, deadline, end -> connect(tree, end));
+      try (EmulatedNetwork connected = network) {
+        run(connected.hosts());
       }
     }
     return holds ? ExitCode.OK : ExitCode.FAILED;
@@ -121,8 +133,6 @@ final class BenchScaleCommand extends LocalCommand {
   /** Ends with the first stage that fails, since the next ones build on it. */
   private void run(List<EmulatedHost> all) throws Exception {
     String added = "vantage_flows{state=\"ADDED\"}";
-    stage(
-        "switches", switches, deadline, end -> await("vantage_switches_connected", switches, end));
     stage(
         "links",
         switches - 1,
@@ -155,6 +165,7 @@ final class BenchScaleCommand extends LocalCommand {
     checkArgument(switches >= 1, "--switches must be positive, not %s", switches);
     checkArgument(
         hosts >= 2 && hosts < 1 << 23, "--hosts must be from 2 to 8388607, not %s", hosts);
+    checkArgument(atOnce >= 1, "--at-once must be positive, not %s", atOnce);
     checkArgument(rules >= 0, "--rules must not be negative, got %s", rules);
     return new TopologySpec(
         "scale",
@@ -236,13 +247,29 @@ final class BenchScaleCommand extends LocalCommand {
   }
 
   /** Waits until a metric has reached a goal at all replicas; returns its lowest value. */
-  private long await(String metric, long goal, long endNanos) throws InterruptedException {
+  private long await(String metric, long goal, long endNanos) {
     long now = least(metric);
     while (now < goal && System.nanoTime() - endNanos < 0) {
-      TimeUnit.SECONDS.sleep(1);
+      // Metrics count all rules, which must not become the load.
+      Uninterruptibles.sleepUninterruptibly(
+          Duration.ofMillis(metric.contains("flows") ? 2000 : 300));
       now = least(metric);
     }
     return now;
+  }
+
+  private long connect(TopologySpec tree, long endNanos) {
+    network =
+        new EmulatedNetwork(
+            tree,
+            node -> {
+              long before = node.datapathId() - 1;
+              if (before % atOnce == 0 && System.nanoTime() - endNanos < 0) {
+                await(CONNECTED, before - atOnce / 2, endNanos);
+              }
+              return System.nanoTime() - endNanos < 0 ? cluster.controllers() : List.of();
+            });
+    return await(CONNECTED, switches, endNanos);
   }
 
   /** Has every host announce itself, and again while some are unknown. */
@@ -312,7 +339,7 @@ final class BenchScaleCommand extends LocalCommand {
   /** Shows what it costs to keep the network; returns the switches that are still connected. */
   private long rest() throws InterruptedException {
     TimeUnit.SECONDS.sleep(REST.toSeconds());
-    return least("vantage_switches_connected");
+    return least(CONNECTED);
   }
 
   private static long ping(List<EmulatedHost> all) throws InterruptedException {
