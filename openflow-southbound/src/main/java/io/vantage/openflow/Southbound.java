@@ -17,6 +17,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.discovery.LinkDiscovery;
+import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.reach.Reach;
 import io.vantage.openflow.reach.SwitchLoans;
 import io.vantage.openflow.reach.SwitchRtt;
@@ -53,6 +54,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   final Clock clock;
   final Mastership mastership;
   final SwitchRtt rtt;
+  final ProbeRequests probes;
 
   private final Cluster cluster;
   private final NetworkView view;
@@ -114,6 +116,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.reach = new Reach(cluster, this.timers, this::reconsider, this::connectedElsewhere);
     this.rtt = new SwitchRtt(echoInterval, random, reach, sessions::size);
     this.mastership = new Mastership(cluster, view, assignment, reach);
+    this.probes =
+        new ProbeRequests(
+            cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
     this.connections =
         new ConnectionKeeper(
             network,

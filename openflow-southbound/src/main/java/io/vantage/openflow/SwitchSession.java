@@ -43,7 +43,8 @@ final class SwitchSession {
     this.reporter = new DeviceReporter(context, device, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer);
-    this.discovery = new SwitchDiscovery(context, shared.discovery, shared::isServed);
+    this.discovery =
+        new SwitchDiscovery(context, shared.discovery, shared.probes, shared::isServed);
     shared.rtt.watch(context);
   }
 

@@ -1,5 +1,8 @@
 package io.vantage.openflow.discovery;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.SetMultimap;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -30,6 +33,12 @@ public final class LinkDiscovery implements PortKnowledge {
   /** Time from a port's first probe until it counts as an edge port if no link was found there. */
   static final Duration SETTLING = Duration.ofSeconds(1);
 
+  /** Time between two probes over a known link, unless there are very many. */
+  static final Duration HEARTBEAT = Duration.ofMillis(300);
+
+  /** Maximum for the whole cluster. */
+  private static final int HEARTBEATS_PER_SECOND = 5000;
+
   private static final Logger LOG = LoggerFactory.getLogger(LinkDiscovery.class);
 
   private final Network network;
@@ -44,6 +53,9 @@ public final class LinkDiscovery implements PortKnowledge {
   private final Map<String, ProbeCodec> codecs = new ConcurrentHashMap<>();
   private final AtomicBoolean proposing = new AtomicBoolean();
   private final WarningLimiter warnings = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
+  private volatile LinkIndex index = new LinkIndex(Set.of(), ImmutableSetMultimap.of());
+
+  private record LinkIndex(Set<Link> all, SetMultimap<DatapathId, Link> bySwitch) {}
 
   /**
    * @param random source of the key; must be secure outside of tests
@@ -137,6 +149,37 @@ public final class LinkDiscovery implements PortKnowledge {
               });
     }
     return key.map(known -> codecs.computeIfAbsent(known, ProbeCodec::new));
+  }
+
+  /** Returns the known links that start or end at a switch. */
+  @SuppressWarnings("ReferenceEquality") // the view keeps the set while no link changes
+  Set<Link> linksAt(DatapathId device) {
+    Set<Link> all = network.view().topology().links();
+    LinkIndex known = index;
+    if (known.all() != all) {
+      ImmutableSetMultimap.Builder<DatapathId, Link> ends = ImmutableSetMultimap.builder();
+      all.forEach(link -> ends.put(link.from().device(), link).put(link.to().device(), link));
+      index = known = new LinkIndex(all, ends.build());
+    }
+    return known.bySwitch().get(device);
+  }
+
+  /**
+   * Returns the time between two probes over a known link, on which all replicas agree. It grows
+   * with the network, up to the interval of the rounds, which then are the only probes.
+   */
+  Duration heartbeat() {
+    Topology topology = network.view().topology();
+    long count = Math.max(topology.links().size(), topology.devices().size());
+    Duration affordable = Duration.ofMillis(1000 * count / HEARTBEATS_PER_SECOND);
+    return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
+  }
+
+  /** Takes a port out of use; unlike {@link #unsettle}, remembers whether its cable is direct. */
+  boolean suspend(ConnectPoint port) {
+    boolean wasSettled = settled.remove(port);
+    changed(wasSettled);
+    return wasSettled;
   }
 
   void settle(ConnectPoint port) {

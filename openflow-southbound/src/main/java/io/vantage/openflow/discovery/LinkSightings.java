@@ -69,10 +69,17 @@ final class LinkSightings {
     underWay.clear();
   }
 
-  void seen(Link link, Probe.Kind kind) {
+  /**
+   * @param wanted false if the link must not be used, although it works
+   */
+  void seen(Link link, Probe.Kind kind, boolean wanted) {
     if (kind == Probe.Kind.DIRECT) {
       direct.put(link.to().port(), round);
       discovery.direct(link.to(), true);
+    }
+    if (!wanted) {
+      withdraw(link, "flaps");
+      return;
     }
     if (kind != Probe.Kind.BDDP) {
       lldp.put(link.to().port(), round);
@@ -122,6 +129,14 @@ final class LinkSightings {
     indirect.put(link, new Indirect(round, 0));
   }
 
+  /** Removes a link whose cable is still there, so that its port stays undecided for a while. */
+  void withdraw(Link link, String why) {
+    doubt(link);
+    if (isKnown(link) && propose(new NetworkCommand.RemoveLink(link))) {
+      LOG.info("Link {} -> {} {}", link.from(), link.to(), why);
+    }
+  }
+
   /** Returns whether BDDP that arrived on the port may still turn out to show a link. */
   boolean isUndecided(ConnectPoint port) {
     return indirect.keySet().stream().anyMatch(link -> link.to().equals(port) && !isKnown(link));
@@ -132,7 +147,7 @@ final class LinkSightings {
     lldp.remove(port.port());
     direct.remove(port.port());
     indirect.keySet().removeIf(link -> link.to().equals(port));
-    for (Link link : topology().links()) {
+    for (Link link : discovery.linksAt(context.device())) {
       if ((link.to().equals(port) || link.from().equals(port))
           && propose(new NetworkCommand.RemoveLink(link))
           && link.from().equals(port)) {

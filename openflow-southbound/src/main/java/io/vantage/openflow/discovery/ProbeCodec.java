@@ -6,16 +6,20 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
+import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
+import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -69,9 +73,15 @@ final class ProbeCodec {
   }
 
   /**
-   * @param port address of the port by which the probe leaves
+   * @param address address of the port by which the probe leaves
    */
-  byte[] encode(Probe probe, MacAddress port) {
+  PacketOut packetOut(Probe probe, MacAddress address, int port) {
+    List<Action> output = List.of(new Action.Output(port));
+    return new PacketOut(
+        PacketIn.NO_BUFFER, PortNumbers.CONTROLLER, output, encode(probe, address));
+  }
+
+  private byte[] encode(Probe probe, MacAddress port) {
     ByteBuffer out = ByteBuffer.allocate(160);
     out.put(probe.kind().destination(port).toBytes());
     out.put(probe.kind().source(port).toBytes());

@@ -1,6 +1,5 @@
 package io.vantage.openflow.discovery;
 
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -8,31 +7,50 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.openflow.session.SwitchContext;
-import io.vantage.southbound.SwitchMessage.PacketOut;
+import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
  * Link discovery at one switch while this replica is its master: sends probes out of every up port
- * and evaluates those that arrive. Confined to the switch's event loop.
+ * in rounds, and heartbeats over links in between, and evaluates those that arrive. Confined to the
+ * switch's event loop.
  */
 public final class SwitchDiscovery {
   private static final List<Duration> MORE_PROBES =
       List.of(Duration.ofMillis(200), Duration.ofMillis(500));
+
+  /** LLDP comes first, so that it arrives before the BDDP that it makes redundant. */
+  private static final List<Probe.Kind> ALL_KINDS = List.of(Probe.Kind.values());
+
   private static final Duration RETRY = Duration.ofMillis(50);
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
+
+  /** A port whose link is gone goes on for so many heartbeats, so that it is back at once. */
+  private static final int HEARTBEATS_WITHOUT_LINK = 200;
 
   private final SwitchContext context;
   private final LinkDiscovery discovery;
   private final LinkSightings sightings;
+  private final LinkWatch watch;
+  private final FlapDamping damping;
   private final Map<Integer, UpPort> ports = new HashMap<>();
+
+  /** Number of heartbeats left, by port. */
+  private final Map<Integer, Integer> beating = new HashMap<>();
+
+  private int masterships;
 
   /** What this round has yet to probe: thousands of ports fill the outbound queue. */
   private final Queue<UpPort> due = new ArrayDeque<>();
@@ -50,10 +68,15 @@ public final class SwitchDiscovery {
    * @param served whether a switch has a master, as far as is known here
    */
   public SwitchDiscovery(
-      SwitchContext context, LinkDiscovery discovery, Predicate<DatapathId> served) {
+      SwitchContext context,
+      LinkDiscovery discovery,
+      ProbeRequests requests,
+      Predicate<DatapathId> served) {
     this.context = context;
     this.discovery = discovery;
     this.sightings = new LinkSightings(context, discovery, served);
+    this.watch = new LinkWatch(context, discovery, requests, this::fellSilent);
+    this.damping = new FlapDamping(context);
     context.every(context.device(), discovery.interval, this::round);
   }
 
@@ -63,19 +86,26 @@ public final class SwitchDiscovery {
    */
   public void start(Collection<Port> present) {
     sightings.reset();
+    damping.start();
     ports.clear();
     for (Port port : present) {
       portChanged(port);
-      if (port.up() && discovery.isLongKnown(port.connectPoint())) {
+      if (port.up()
+          && discovery.isLongKnown(port.connectPoint())
+          && !damping.isDamped(port.number())) {
         discovery.settle(port.connectPoint());
       }
     }
+    int mastership = ++masterships;
+    context.run(() -> beat(mastership));
   }
 
   /** Ends a mastership. */
   public void stop() {
     ports.values().forEach(up -> discovery.unsettle(up.port.connectPoint()));
     ports.clear();
+    beating.clear();
+    watch.forget(link -> true);
   }
 
   public void portChanged(Port port) {
@@ -101,6 +131,9 @@ public final class SwitchDiscovery {
     if (context.isMaster() && before != null) {
       discovery.unsettle(before.port.connectPoint());
       sightings.portDown(before.port.connectPoint());
+      beating.remove(number);
+      watch.forget(link -> link.to().port() == number);
+      damping.lost(number);
     }
   }
 
@@ -115,6 +148,12 @@ public final class SwitchDiscovery {
   }
 
   private void judge(Probe probe, ConnectPoint to) {
+    if (!PortNumbers.isOrdinary(probe.from().port())) {
+      if (probe.from().device().equals(context.device())) {
+        watch.loopbackReturned(probe);
+      }
+      return;
+    }
     long age = context.clock().millis() - probe.sentMillis();
     Link link = new Link(probe.from(), to);
     UpPort up = ports.get(to.port());
@@ -129,13 +168,84 @@ public final class SwitchDiscovery {
         settle(up);
       }
     } else {
-      sightings.seen(link, probe.kind());
+      boolean damped = damping.isDamped(link);
+      sightings.seen(link, probe.kind(), !damped);
+      watch.heard(link, probe.kind(), age);
+      beating.put(to.port(), HEARTBEATS_WITHOUT_LINK);
+      if (damped) {
+        suspend(up);
+      }
       // A second managed port was plugged into the unmanaged switch: broadcasts would circle.
       if (discovery.isShared(to) && sightings.isUndecided(to)) {
         discovery.unsettle(to);
         settle(up);
       }
     }
+  }
+
+  private void fellSilent(Link link, boolean wasHeard) {
+    sightings.withdraw(link, "carries nothing");
+    UpPort up = ports.get(link.to().port());
+    if (up != null && !discovery.isShared(link.to())) { // else its hosts would be cut off
+      suspend(up);
+    }
+    if (wasHeard
+        && discovery.linksAt(context.device()).stream()
+            .noneMatch(other -> other.to().equals(link.to()) && !other.equals(link))) {
+      damping.lost(link.to().port());
+    }
+  }
+
+  /** Keeps a port whose link is withdrawn from passing for an edge: broadcasts would circle. */
+  private void suspend(UpPort up) {
+    if (discovery.suspend(up.port.connectPoint())) {
+      context.after(RETRY.multipliedBy(4), () -> settle(up));
+    }
+  }
+
+  /** Sends LLDP over known links, and all probes where a link may come back. */
+  private void beat(int mastership) {
+    if (mastership != masterships || !context.isMaster()) {
+      return;
+    }
+    Duration period = discovery.heartbeat();
+    context.after(period, () -> beat(mastership));
+    Set<Integer> linked = new HashSet<>();
+    for (Link link : discovery.linksAt(context.device())) {
+      if (link.from().device().equals(context.device())) {
+        linked.add(link.from().port());
+        beating.put(link.from().port(), HEARTBEATS_WITHOUT_LINK);
+      }
+      if (link.to().device().equals(context.device())) {
+        watch.watch(link);
+      }
+    }
+    beating.replaceAll((port, left) -> left - 1);
+    beating.values().removeIf(left -> left == 0);
+    for (int port : beating.keySet()) {
+      if (period.compareTo(discovery.interval) < 0 && !context.channel().isCongested()) {
+        probes(port, linked.contains(port) ? List.of(Probe.Kind.LLDP) : ALL_KINDS)
+            .forEach(context.channel()::send);
+      }
+    }
+  }
+
+  /** Probes a port, and returns whether the switch has confirmed that; thread-safe. */
+  CompletableFuture<Boolean> probeNow(int port) {
+    CompletableFuture<Boolean> sent = new CompletableFuture<>();
+    context.run(
+        () -> {
+          List<SwitchMessage> probes = probes(port, ALL_KINDS);
+          if (probes.isEmpty() || context.channel().isCongested()) {
+            sent.complete(false);
+          } else {
+            context.whenDone(
+                context.channel().sendAndConfirm(probes),
+                errors -> sent.complete(errors.isEmpty() && ports.containsKey(port)),
+                error -> sent.complete(false));
+          }
+        });
+    return sent;
   }
 
   /** Without the key, probes can be neither sent nor checked, so all links stay as they are. */
@@ -146,6 +256,7 @@ public final class SwitchDiscovery {
         probe();
       }
       sightings.round();
+      damping.round();
     }
   }
 
@@ -174,7 +285,8 @@ public final class SwitchDiscovery {
 
   /** A port joined with other managed ports would bring back the frames that hosts are sent. */
   private void settle(UpPort up) {
-    if (isStillUp(up) && sightings.isUndecided(up.port.connectPoint())) {
+    if (isStillUp(up)
+        && (damping.isDamped(up.port.number()) || sightings.isUndecided(up.port.connectPoint()))) {
       context.after(RETRY.multipliedBy(4), () -> settle(up));
     } else if (isStillUp(up)) {
       discovery.settle(up.port.connectPoint());
@@ -185,25 +297,21 @@ public final class SwitchDiscovery {
     return context.isMaster() && ports.get(up.port.number()) == up;
   }
 
-  /**
-   * Sends LLDP first, so that it arrives before the BDDP that it makes redundant.
-   *
-   * @return false if not all probes could be sent
-   */
+  /** Returns false if not all probes could be sent. */
   private boolean send(UpPort up) {
-    Optional<ProbeCodec> codec = isStillUp(up) ? discovery.codec() : Optional.empty();
-    if (codec.isEmpty()) {
-      return false;
+    List<SwitchMessage> probes = isStillUp(up) ? probes(up.port.number(), ALL_KINDS) : List.of();
+    return !probes.isEmpty() && probes.stream().allMatch(context.channel()::send);
+  }
+
+  /** Returns none if the port is down, or the key is not known. */
+  private List<SwitchMessage> probes(int number, List<Probe.Kind> kinds) {
+    UpPort up = ports.get(number);
+    Optional<ProbeCodec> codec = up == null ? Optional.empty() : discovery.codec();
+    List<SwitchMessage> probes = new ArrayList<>();
+    for (Probe.Kind kind : codec.isPresent() ? kinds : List.<Probe.Kind>of()) {
+      Probe probe = new Probe(up.port.connectPoint(), kind, context.clock().millis());
+      probes.add(codec.get().packetOut(probe, up.port.mac(), number));
     }
-    Port port = up.port;
-    List<Action> output = List.of(new Action.Output(port.number()));
-    boolean sent = true;
-    for (Probe.Kind kind : Probe.Kind.values()) {
-      Probe probe = new Probe(port.connectPoint(), kind, context.clock().millis());
-      byte[] frame = codec.get().encode(probe, port.mac());
-      PacketOut out = new PacketOut(PacketIn.NO_BUFFER, PortNumbers.CONTROLLER, output, frame);
-      sent &= context.channel().send(out);
-    }
-    return sent;
+    return probes;
   }
 }

@@ -8,6 +8,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
+import io.vantage.openflow.discovery.DampedPort;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
 import java.time.Instant;
@@ -21,6 +22,7 @@ record StatisticsResource(ApiContext backend) {
     UTILISATION,
     ERRORS,
     FLAPS,
+    DAMPED,
     UNREACHABLE,
     NO_MAJORITY,
     STATE_DIFFERS,
@@ -59,6 +61,9 @@ record StatisticsResource(ApiContext backend) {
       unreachable(each)
           .ifPresent(why -> alarms.add(alarm(Optional.of(each), Trouble.UNREACHABLE, why)));
     }
+    DampedPort.all(backend.view(), System.currentTimeMillis()).stream()
+        .filter(damped -> devices.contains(damped.port().device()))
+        .forEach(damped -> alarms.add(raised(damped)));
     backend.view().states(Statistics.NAME, StateKey.ofMap(Statistics.MAP)).values().stream()
         .filter(entry -> Alarm.kindOf(entry.key().key()).isPresent())
         .map(StatisticsResource::raised)
@@ -89,6 +94,15 @@ record StatisticsResource(ApiContext backend) {
         Trouble.valueOf(alarm.kind().name()),
         Optional.of(alarm.since()),
         "partition " + log.id() + ": " + alarm.what());
+  }
+
+  private static AlarmAnswer raised(DampedPort damped) {
+    return new AlarmAnswer(
+        Optional.of(damped.port().device()),
+        Optional.of(new Json.PortNumber(damped.port().port())),
+        Trouble.DAMPED,
+        Optional.of(Instant.ofEpochMilli(damped.sinceMillis())),
+        "the port or its link flaps, and is not used until it is stable; check the cable");
   }
 
   private static AlarmAnswer raised(StateEntry entry) {

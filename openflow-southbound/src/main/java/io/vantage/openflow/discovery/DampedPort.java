@@ -1,0 +1,66 @@
+package io.vantage.openflow.discovery;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.NetworkCommand.RemoveState;
+import io.vantage.network.NetworkView;
+import io.vantage.network.StateEntry;
+import io.vantage.network.StateKey;
+import io.vantage.openflow.flow.BaseRules;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A port that is not used because it, or its link, flaps. Its master keeps this in the replicated
+ * state: for alarms, for the master at the other end of the link, and for its own successor.
+ *
+ * @param renewedMillis when the master last wrote it, by its wall clock
+ */
+public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis) {
+  private static final String COLLECTION = StateKey.ofMap("damped");
+
+  /** The switch may be gone, or have a master of a release that does not remove the entry. */
+  static final long VALID_MILLIS = 60_000;
+
+  /** Returns the ports that are damped now. */
+  public static List<DampedPort> all(NetworkView view, long nowMillis) {
+    return stored(view).filter(each -> each.isValid(nowMillis)).toList();
+  }
+
+  static Stream<DampedPort> stored(NetworkView view) {
+    return view.states(BaseRules.OWNER, COLLECTION).values().stream().map(DampedPort::of);
+  }
+
+  static Optional<DampedPort> at(ConnectPoint port, NetworkView view) {
+    return view.state(key(port)).map(DampedPort::of);
+  }
+
+  private static DampedPort of(StateEntry entry) {
+    String[] place = entry.key().key().split("/", 2);
+    String[] times = entry.value().split(" ", 3);
+    return new DampedPort(
+        new ConnectPoint(DatapathId.parse(place[0]), Integer.parseInt(place[1])),
+        Long.parseLong(times[0]),
+        Long.parseLong(times[1]));
+  }
+
+  private static StateKey key(ConnectPoint port) {
+    return new StateKey(BaseRules.OWNER, COLLECTION, port.device() + "/" + port.port());
+  }
+
+  boolean isValid(long nowMillis) {
+    return Math.abs(nowMillis - renewedMillis) < VALID_MILLIS;
+  }
+
+  NetworkCommand put(NetworkView view) {
+    String value = sinceMillis + " " + renewedMillis;
+    return new PutState(view.partitionOf(key(port)), key(port), value, PutState.ANY_VERSION);
+  }
+
+  NetworkCommand remove(NetworkView view) {
+    return new RemoveState(view.partitionOf(key(port)), key(port), PutState.ANY_VERSION);
+  }
+}

@@ -1,0 +1,118 @@
+package io.vantage.openflow.discovery;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkView;
+import io.vantage.openflow.session.SwitchContext;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the ports of one switch that flap: that went down, or whose link fell silent, five times in
+ * ten rounds of probes. They are damped until two whole rounds have passed without that. Confined
+ * to the switch's event loop.
+ */
+final class FlapDamping {
+  private static final Logger LOG = LoggerFactory.getLogger(FlapDamping.class);
+  private static final int LOSSES = 5;
+  private static final int ROUNDS_REMEMBERED = 10;
+  private static final int ROUNDS_CALM = 2;
+
+  /** Maximum number of entries written in a round; the rest follows in the next ones. */
+  private static final int WRITES = 100;
+
+  private final SwitchContext context;
+  private final NetworkView view;
+
+  /** The rounds of the latest losses, by port. */
+  private final Map<Integer, Deque<Integer>> losses = new HashMap<>();
+
+  /** Since when ports are damped, by the wall clock. */
+  private final Map<Integer, Long> damped = new HashMap<>();
+
+  private int round;
+  private int writes;
+
+  FlapDamping(SwitchContext context) {
+    this.context = context;
+    this.view = context.network().view();
+  }
+
+  /** Starts a mastership: what the master before has damped has to be calm for this one. */
+  void start() {
+    losses.clear();
+    damped.clear();
+    for (DampedPort each : DampedPort.all(view, context.clock().millis())) {
+      if (each.port().device().equals(context.device())) {
+        damped.put(each.port().port(), each.sinceMillis());
+        losses.put(each.port().port(), new ArrayDeque<>(List.of(round)));
+      }
+    }
+  }
+
+  void lost(int port) {
+    Deque<Integer> rounds = losses.computeIfAbsent(port, first -> new ArrayDeque<>());
+    rounds.add(round);
+    if (rounds.size() > LOSSES) {
+      rounds.remove();
+    }
+    boolean flaps = rounds.size() == LOSSES && round - rounds.getFirst() <= ROUNDS_REMEMBERED;
+    if (flaps && damped.putIfAbsent(port, context.clock().millis()) == null) {
+      LOG.warn("Port {} flaps, and is not used until it is stable", place(port));
+      publish(port);
+    }
+  }
+
+  boolean isDamped(int port) {
+    return damped.containsKey(port);
+  }
+
+  /** Returns whether either end of a link into this switch is damped. */
+  boolean isDamped(Link link) {
+    return isDamped(link.to().port())
+        || DampedPort.at(link.from(), view)
+            .filter(far -> far.isValid(context.clock().millis()))
+            .isPresent();
+  }
+
+  /** Ends a round of probes, and repeats the writes that have failed. */
+  void round() {
+    round++;
+    writes = 0;
+    damped.keySet().removeIf(port -> round - losses.get(port).getLast() > ROUNDS_CALM);
+    losses.values().removeIf(rounds -> round - rounds.getLast() > ROUNDS_REMEMBERED);
+    damped.keySet().forEach(this::publish);
+    DampedPort.stored(view)
+        .filter(each -> each.port().device().equals(context.device()))
+        .filter(each -> !isDamped(each.port().port()))
+        .forEach(each -> write(each.remove(view)));
+  }
+
+  private void publish(int port) {
+    long now = context.clock().millis();
+    if (DampedPort.at(place(port), view)
+        .filter(known -> Math.abs(now - known.renewedMillis()) < DampedPort.VALID_MILLIS / 2)
+        .isEmpty()) {
+      write(new DampedPort(place(port), damped.get(port), now).put(view));
+    }
+  }
+
+  private void write(NetworkCommand command) {
+    if (++writes <= WRITES) {
+      context.whenDone(
+          context.network().submit(command),
+          receipt -> {},
+          error -> LOG.debug("{} failed: {}", command, error.toString()));
+    }
+  }
+
+  private ConnectPoint place(int port) {
+    return new ConnectPoint(context.device(), port);
+  }
+}

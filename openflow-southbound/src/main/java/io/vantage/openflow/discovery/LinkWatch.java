@@ -1,0 +1,192 @@
+package io.vantage.openflow.discovery;
+
+import com.google.common.primitives.Longs;
+import io.vantage.concurrent.Async;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.model.PortNumbers;
+import io.vantage.openflow.session.Backoff;
+import io.vantage.openflow.session.SwitchContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Notices quickly that a link into one switch carries nothing. A late heartbeat is only a
+ * suspicion: a replica, a switch or a control channel may be slow. The verdict needs evidence, each
+ * step of which waits for the one before, however long that takes (ADR 44):
+ *
+ * <ol>
+ *   <li>A <i>loopback</i>, a probe sent through this switch's own table, comes back: probes that
+ *       arrive here do reach this replica.
+ *   <li>The other switch confirms that it has sent several probes. Each has a loopback beside it,
+ *       since a flooded switch drops packet-ins.
+ *   <li>They get time to cross the link, and a last loopback comes back.
+ * </ol>
+ *
+ * <p>Any probe over the link ends the inquiry. Confined to the switch's event loop.
+ */
+final class LinkWatch {
+  private static final int PROBES = 5;
+  private static final Duration SPACING = Duration.ofMillis(30);
+
+  /** Bounds of the time that a probe gets to cross; between them, what the last one took. */
+  private static final long LEAST_CROSSING_MILLIS = 100;
+
+  private static final long MOST_CROSSING_MILLIS = 1000;
+
+  private final SwitchContext context;
+  private final LinkDiscovery discovery;
+  private final ProbeRequests requests;
+  private final BiConsumer<Link, Boolean> silent;
+  private final Map<Link, Watched> watched = new HashMap<>();
+
+  /** Loopbacks under way, by the time that they carry. */
+  private final Map<Long, CompletableFuture<Void>> loopbacks = new HashMap<>();
+
+  private long lastLoopback;
+
+  /**
+   * @param silent gets a link that carries nothing, and whether it did in this mastership
+   */
+  LinkWatch(
+      SwitchContext context,
+      LinkDiscovery discovery,
+      ProbeRequests requests,
+      BiConsumer<Link, Boolean> silent) {
+    this.context = context;
+    this.discovery = discovery;
+    this.requests = requests;
+    this.silent = silent;
+  }
+
+  /** Expects probes over a link from now on, unless it does already. */
+  void watch(Link link) {
+    watched.computeIfAbsent(link, Watched::new);
+  }
+
+  void heard(Link link, Probe.Kind kind, long ageMillis) {
+    watch(link);
+    watched.get(link).heard(kind, ageMillis);
+  }
+
+  void forget(Predicate<Link> which) {
+    watched.keySet().removeIf(which);
+  }
+
+  void loopbackReturned(Probe probe) {
+    Optional.ofNullable(loopbacks.remove(probe.sentMillis())).ifPresent(it -> it.complete(null));
+  }
+
+  private CompletableFuture<Void> loopback() {
+    long time = lastLoopback = Math.max(lastLoopback + 1, context.clock().millis());
+    CompletableFuture<Void> back = new CompletableFuture<>();
+    loopbacks.put(time, back);
+    context.after(
+        ProbeRequests.DEADLINE,
+        () -> {
+          if (loopbacks.remove(time) != null) {
+            back.completeExceptionally(new TimeoutException());
+          }
+        });
+    ConnectPoint self = new ConnectPoint(context.device(), PortNumbers.CONTROLLER);
+    Probe probe = new Probe(self, Probe.Kind.LLDP, time);
+    discovery
+        .codec()
+        .map(codec -> codec.packetOut(probe, new MacAddress(0x0200_0000_0000L), PortNumbers.TABLE))
+        .ifPresent(context.channel()::send);
+    return back;
+  }
+
+  /** A link, which has one timer or one step of an inquiry pending at any time. */
+  private final class Watched {
+    private final Link link;
+    private final Backoff backoff = new Backoff(LinkDiscovery.HEARTBEAT, Duration.ofSeconds(2));
+    private long heardMillis = context.clock().millis();
+    private long crossingMillis = LEAST_CROSSING_MILLIS;
+    private boolean everHeard;
+    private boolean carriesLldp;
+    private boolean suspected;
+
+    Watched(Link link) {
+      this.link = link;
+      context.after(patience(), this::look);
+    }
+
+    void heard(Probe.Kind kind, long ageMillis) {
+      heardMillis = context.clock().millis();
+      crossingMillis =
+          Longs.constrainToRange(ageMillis, LEAST_CROSSING_MILLIS, MOST_CROSSING_MILLIS);
+      everHeard = true;
+      carriesLldp |= kind != Probe.Kind.BDDP;
+      suspected = false;
+      backoff.reset();
+    }
+
+    /** Heartbeats are LLDP, which most unmanaged switches drop. */
+    private Duration patience() {
+      Duration period = everHeard && !carriesLldp ? discovery.interval : discovery.heartbeat();
+      return period.plus(period.dividedBy(3));
+    }
+
+    private void look() {
+      if (watched.get(link) != this) {
+        return;
+      }
+      Duration left = patience().minusMillis(Math.abs(context.clock().millis() - heardMillis));
+      if (left.toMillis() > 0) {
+        context.after(left, this::look);
+      } else {
+        suspected = true;
+        then(loopback(), () -> ask(new ArrayList<>()));
+      }
+    }
+
+    private void ask(List<CompletableFuture<Void>> asked) {
+      asked.add(CompletableFuture.allOf(requests.send(link.from()), loopback()));
+      if (asked.size() < PROBES) {
+        context.after(SPACING, () -> step(() -> ask(asked)));
+      } else {
+        then(Async.allOf(asked), this::letCross);
+      }
+    }
+
+    private void letCross() {
+      context.after(
+          Duration.ofMillis(crossingMillis), () -> step(() -> then(loopback(), this::conclude)));
+    }
+
+    private void conclude() {
+      watched.remove(link);
+      silent.accept(link, everHeard);
+    }
+
+    private void then(CompletableFuture<?> evidence, Runnable next) {
+      context.whenDone(evidence, done -> step(next), error -> step(this::giveUp));
+    }
+
+    private void step(Runnable next) {
+      if (suspected && watched.get(link) == this) {
+        next.run();
+      } else {
+        look();
+      }
+    }
+
+    private void giveUp() {
+      if (discovery.linksAt(context.device()).contains(link)) {
+        context.after(backoff.next(), this::look);
+      } else {
+        watched.remove(link);
+      }
+    }
+  }
+}
