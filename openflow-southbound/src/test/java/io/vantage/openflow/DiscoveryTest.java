@@ -99,9 +99,9 @@ class DiscoveryTest {
     Link there = new Link(pair.get(0).at(1), pair.get(1).at(1));
 
     pair.get(0).breakOutgoing(1);
-    scenario.pass(Duration.ofSeconds(5));
-    assertThat(links(1)).contains(there);
-    scenario.pass(Duration.ofSeconds(5));
+    scenario.pass(Duration.ofSeconds(1));
+    assertThat(links(1)).containsExactly(there.reversed());
+    scenario.pass(Duration.ofSeconds(10));
 
     assertThat(links(1)).containsExactly(there.reversed());
   }

@@ -6,43 +6,46 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
-import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Meter;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
-import io.vantage.model.PortCounters;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Errors;
-import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
-import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
-import io.vantage.southbound.SwitchRefusedException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An in-memory switch that speaks OpenFlow 1.3: flow table, roles with generation IDs, and ports
- * with cables to other switches. It has neither groups nor meters, and refuses no rule.
+ * with cables to other switches, groups and meters.
  */
 public class PlainSwitch {
   record Cable(PlainSwitch peer, int port) {}
 
   final ScheduledExecutorService time;
   int tables = 254;
+  int mostGroups = Integer.MAX_VALUE;
+  final Map<Integer, Group> groups = new TreeMap<>();
+  final Map<Integer, Meter> meters = new TreeMap<>();
   final Map<Integer, Cable> cables = new HashMap<>();
   final Controllers<PlainChannel> controllers = new Controllers<>();
   final Map<FlowKey, FlowRule> flows = new LinkedHashMap<>();
@@ -73,6 +76,10 @@ public class PlainSwitch {
 
   public Map<FlowKey, FlowRule> flows() {
     return flows;
+  }
+
+  public List<Port> ports() {
+    return List.copyOf(ports.values());
   }
 
   private Port port(int number, boolean up) {
@@ -127,6 +134,8 @@ public class PlainSwitch {
     List<PlainChannel> before = List.copyOf(byListener.values());
     before.forEach(channel -> disconnect(channel.listener));
     flows.clear();
+    groups.clear();
+    meters.clear();
     controllers.generation = -1;
     before.forEach(channel -> connect(channel.listener, channel.loop));
   }
@@ -148,6 +157,10 @@ public class PlainSwitch {
     }
     if (message instanceof SwitchMessage.FlowMod mod) {
       return change(mod);
+    } else if (message instanceof SwitchMessage.GroupMod mod) {
+      return change(mod);
+    } else if (message instanceof SwitchMessage.MeterMod mod) {
+      return change(mod);
     } else if (message instanceof SwitchMessage.PacketOut out) {
       out.actions().forEach(action -> emit(((Action.Output) action).port(), out.data()));
     } else if (message instanceof SwitchMessage.ClearCookies clear) {
@@ -161,11 +174,93 @@ public class PlainSwitch {
   Optional<SwitchError> change(SwitchMessage.FlowMod mod) {
     FlowRule rule = mod.rule().withoutOwner();
     if (mod.command() != SwitchMessage.FlowMod.Command.DELETE) {
+      if (!groups.keySet().containsAll(groupsIn(rule.actions().stream()))) {
+        return refused("OFPBAC_BAD_OUT_GROUP");
+      }
       flows.put(rule.key(), rule);
     } else if (flows.containsKey(rule.key())) {
       tellRemoved(flows.remove(rule.key()), FlowRemoved.Reason.DELETE);
     }
     return Optional.empty();
+  }
+
+  Optional<SwitchError> change(SwitchMessage.GroupMod mod) {
+    int number = mod.group().id();
+    switch (mod.command()) {
+      case ADD -> {
+        if (groups.size() == mostGroups && !groups.containsKey(number)) {
+          return refused("OFPGMFC_OUT_OF_GROUPS");
+        }
+        if (!groups.keySet().containsAll(usedBy(mod.group()))) {
+          return refused("OFPBAC_BAD_OUT_GROUP");
+        }
+        return groups.putIfAbsent(number, mod.group()) == null
+            ? Optional.empty()
+            : refused("OFPGMFC_GROUP_EXISTS");
+      }
+      case MODIFY -> {
+        return groups.replace(number, mod.group()) == null
+            ? refused("OFPGMFC_UNKNOWN_GROUP")
+            : Optional.empty();
+      }
+      case DELETE -> {
+        if (groups.values().stream().anyMatch(group -> usedBy(group).contains(number))) {
+          return refused("OFPGMFC_CHAINED_GROUP");
+        }
+        deleteGroup(number);
+      }
+    }
+    return Optional.empty();
+  }
+
+  static Optional<SwitchError> refused(String code) {
+    return Optional.of(Errors.named(code));
+  }
+
+  private static Set<Integer> usedBy(Group group) {
+    return groupsIn(group.buckets().stream().flatMap(bucket -> bucket.actions().stream()));
+  }
+
+  private static Set<Integer> groupsIn(Stream<Action> actions) {
+    return actions
+        .filter(Action.ToGroup.class::isInstance)
+        .map(action -> ((Action.ToGroup) action).group())
+        .collect(Collectors.toSet());
+  }
+
+  /** Deletes a group and the rules that use it. */
+  public void deleteGroup(int number) {
+    groups.remove(number);
+    Action used = new Action.ToGroup(number);
+    removeUsers(rule -> rule.actions().contains(used), FlowRemoved.Reason.GROUP_DELETE);
+  }
+
+  private void removeUsers(Predicate<FlowRule> which, FlowRemoved.Reason reason) {
+    for (FlowRule rule : flows.values().stream().filter(which).toList()) {
+      tellRemoved(flows.remove(rule.key()), reason);
+    }
+  }
+
+  private Optional<SwitchError> change(SwitchMessage.MeterMod mod) {
+    int number = mod.meter().id();
+    switch (mod.command()) {
+      case ADD -> {
+        return meters.putIfAbsent(number, mod.meter()) == null
+            ? Optional.empty()
+            : refused("OFPMMFC_METER_EXISTS");
+      }
+      case MODIFY -> meters.put(number, mod.meter());
+      case DELETE -> {
+        meters.remove(number);
+        removeUsers(rule -> rule.meter().equals(OptionalInt.of(number)), FlowRemoved.Reason.DELETE);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the IDs of groups or meters, as far as the switch tells them. */
+  List<Integer> listed(Map<Integer, ?> resources) {
+    return List.copyOf(resources.keySet());
   }
 
   void tellRemoved(FlowRule rule, FlowRemoved.Reason reason) {
@@ -180,6 +275,9 @@ public class PlainSwitch {
   // ---- frames
 
   private void emit(int port, byte[] frame) {
+    if (port == PortNumbers.TABLE) {
+      receive(PortNumbers.CONTROLLER, frame);
+    }
     taps.getOrDefault(port, unobserved -> {}).accept(frame);
     Cable cable = cables.get(port);
     if (cable != null && ports.get(port).up()) {
@@ -189,148 +287,10 @@ public class PlainSwitch {
 
   /** Receives a frame and sends it to the master, as the rules for probes demand. */
   public void receive(int port, byte[] frame) {
-    if (!ports.get(port).up()) {
+    if (port != PortNumbers.CONTROLLER && !ports.get(port).up()) {
       return;
     }
     PacketIn packet = new PacketIn(id, port, PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame);
     controllers.listening().forEach(c -> c.run(() -> c.listener.packetIn(c, packet)));
-  }
-
-  /** A replica's connection to the switch: half a millisecond each way. */
-  static class PlainChannel implements SwitchChannel {
-    private static final long ONE_WAY_NANOS = 500_000;
-    private static final TimeUnit NANOS = TimeUnit.NANOSECONDS;
-
-    final SwitchListener listener;
-    final ScheduledExecutorService loop;
-    boolean open = true;
-    private final PlainSwitch device;
-
-    PlainChannel(PlainSwitch device, SwitchListener listener, ScheduledExecutorService loop) {
-      this.device = device;
-      this.listener = listener;
-      this.loop = loop;
-    }
-
-    /** Runs a task on the replica's thread, unless the connection has ended by then. */
-    void run(Runnable task) {
-      loop.execute(() -> ifOpen(task));
-    }
-
-    private void ifOpen(Runnable task) {
-      if (open) {
-        task.run();
-      }
-    }
-
-    /**
-     * Runs a request at the switch and returns its answer.
-     *
-     * @param changes number of messages that it contains and that change the switch
-     */
-    <T> CompletableFuture<T> ask(int changes, Supplier<T> request) {
-      CompletableFuture<T> answer = new CompletableFuture<>();
-      device.time.schedule(
-          () -> device.inTurn(changes, () -> atSwitch(request, answer)), ONE_WAY_NANOS, NANOS);
-      return answer;
-    }
-
-    private <T> void atSwitch(Supplier<T> request, CompletableFuture<T> answer) {
-      if (!open) {
-        answer.completeExceptionally(new SwitchGoneException("cut"));
-        return;
-      }
-      try {
-        T value = request.get();
-        loop.schedule(() -> answer.complete(value), ONE_WAY_NANOS, NANOS);
-      } catch (SwitchRefusedException e) {
-        loop.schedule(() -> answer.completeExceptionally(e), ONE_WAY_NANOS, NANOS);
-      }
-    }
-
-    @Override
-    public DatapathId device() {
-      return device.id();
-    }
-
-    @Override
-    public OpenFlowVersion version() {
-      return OpenFlowVersion.OF_1_3;
-    }
-
-    @Override
-    public ScheduledExecutorService eventLoop() {
-      return loop;
-    }
-
-    @Override
-    public boolean isCongested() {
-      return false;
-    }
-
-    @Override
-    public boolean send(SwitchMessage message) {
-      if (open) {
-        device.time.schedule(
-            () -> ifOpen(() -> device.execute(this, message).ifPresent(error -> {})),
-            ONE_WAY_NANOS,
-            NANOS);
-      }
-      return open;
-    }
-
-    @Override
-    public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(
-        List<SwitchMessage> messages) {
-      return ask(messages.size(), () -> execute(messages));
-    }
-
-    Map<Integer, SwitchError> execute(List<SwitchMessage> messages) {
-      Map<Integer, SwitchError> errors = new HashMap<>();
-      for (int i = 0; i < messages.size(); i++) {
-        int place = i;
-        device.execute(this, messages.get(i)).ifPresent(error -> errors.put(place, error));
-      }
-      return errors;
-    }
-
-    @Override
-    public CompletableFuture<RoleReply> requestRole(Role wanted, long generation) {
-      return ask(0, () -> device.changeRole(this, new RoleReply(wanted, generation)));
-    }
-
-    @Override
-    public CompletableFuture<List<FlowCounters>> flowStatistics() {
-      return ask(0, device::statistics);
-    }
-
-    @Override
-    public CompletableFuture<List<PortCounters>> portStatistics() {
-      return ask(0, List::of);
-    }
-
-    @Override
-    public CompletableFuture<List<Integer>> groupIds() {
-      return ask(0, List::of);
-    }
-
-    @Override
-    public CompletableFuture<List<Integer>> meterIds() {
-      return ask(0, List::of);
-    }
-
-    @Override
-    public CompletableFuture<Duration> echo() {
-      return ask(0, () -> Duration.ofNanos(2 * ONE_WAY_NANOS));
-    }
-
-    @Override
-    public void close(String reason) {
-      if (open) {
-        open = false;
-        device.controllers.remove(this);
-        loop.execute(() -> listener.disconnected(this, reason));
-      }
-    }
   }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** A connection to a {@link SimulatedSwitch} that tests can make slow, full or borrowed. */
-public final class SimulatedChannel extends PlainSwitch.PlainChannel {
+public final class SimulatedChannel extends PlainChannel {
   /** Maximum number of messages in flight to the switch. */
   public static final int QUEUE = 1000;
 
@@ -169,16 +169,6 @@ public final class SimulatedChannel extends PlainSwitch.PlainChannel {
   @Override
   public CompletableFuture<List<FlowCounters>> flowStatistics() {
     return later(super.flowStatistics(), statisticsDelay);
-  }
-
-  @Override
-  public CompletableFuture<List<Integer>> groupIds() {
-    return ask(0, () -> device.listed(device.groups));
-  }
-
-  @Override
-  public CompletableFuture<List<Integer>> meterIds() {
-    return ask(0, () -> device.listed(device.meters));
   }
 
   @Override

@@ -1,11 +1,8 @@
 package io.vantage.openflow.simulated;
 
-import io.vantage.model.Action;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
-import io.vantage.model.Meter;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel.Role;
@@ -22,30 +19,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
- * A switch with groups and meters, of any OpenFlow version, that records all requests. Tests make
- * it refuse, slow or forgetful.
+ * A switch of any OpenFlow version, that records all requests. Tests make it refuse, slow or
+ * forgetful.
  */
 public final class SimulatedSwitch extends PlainSwitch {
   private final OpenFlowVersion version;
   private final List<String> requests = new ArrayList<>();
-  final Map<Integer, Group> groups = new TreeMap<>();
-  final Map<Integer, Meter> meters = new TreeMap<>();
   private Function<FlowRule, Optional<SwitchError>> refusal = rule -> Optional.empty();
   private UnaryOperator<FlowRule> display = rule -> rule;
   private UnaryOperator<FlowRule> adaptation = rule -> rule;
   private boolean listsRulesOnly;
   private boolean listsNothing;
   private boolean hasNoSlaves;
-  private int mostGroups = Integer.MAX_VALUE;
   private Duration perMessage = Duration.ZERO;
   private CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
@@ -112,13 +104,6 @@ public final class SimulatedSwitch extends PlainSwitch {
     return byListener.containsKey(listener);
   }
 
-  @Override
-  public void restart() {
-    groups.clear();
-    meters.clear();
-    super.restart();
-  }
-
   /** Makes the switch refuse rules. */
   public void refuse(Function<FlowRule, Optional<SwitchError>> rule) {
     refusal = rule;
@@ -149,12 +134,12 @@ public final class SimulatedSwitch extends PlainSwitch {
     listsRulesOnly = true;
   }
 
-  /** The ids, as far as the switch tells them. */
+  @Override
   List<Integer> listed(Map<Integer, ?> resources) {
     if (listsRulesOnly) {
       throw new SwitchRefusedException(Errors.named("OFPBRC_BAD_MULTIPART"));
     }
-    return List.copyOf(resources.keySet());
+    return super.listed(resources);
   }
 
   /** Makes the switch refuse to tell which rules it has, until further notice. */
@@ -228,25 +213,10 @@ public final class SimulatedSwitch extends PlainSwitch {
   }
 
   @Override
-  Optional<SwitchError> execute(PlainChannel from, SwitchMessage message) {
-    if (!controllers.isSlave(from) && message instanceof SwitchMessage.GroupMod mod) {
-      return change(mod);
-    } else if (!controllers.isSlave(from) && message instanceof SwitchMessage.MeterMod mod) {
-      return change(mod);
-    }
-    return super.execute(from, message);
-  }
-
-  @Override
   Optional<SwitchError> change(SwitchMessage.FlowMod mod) {
     FlowRule rule = adaptation.apply(mod.rule().withoutOwner());
     requests.add(mod.command() + " " + rule.priority());
     if (mod.command() != SwitchMessage.FlowMod.Command.DELETE) {
-      for (Action action : rule.actions()) {
-        if (action instanceof Action.ToGroup group && !groups.containsKey(group.group())) {
-          return refused("OFPBAC_BAD_OUT_GROUP");
-        }
-      }
       Optional<SwitchError> refused = refusal.apply(rule);
       if (refused.isPresent()) {
         return refused;
@@ -255,70 +225,9 @@ public final class SimulatedSwitch extends PlainSwitch {
     return super.change(new SwitchMessage.FlowMod(mod.command(), rule, mod.notifyRemoval()));
   }
 
-  private Optional<SwitchError> change(SwitchMessage.GroupMod mod) {
-    int number = mod.group().id();
-    requests.add("group " + mod.command() + " " + number);
-    switch (mod.command()) {
-      case ADD -> {
-        if (groups.size() == mostGroups && !groups.containsKey(number)) {
-          return refused("OFPGMFC_OUT_OF_GROUPS");
-        }
-        if (!groups.keySet().containsAll(usedBy(mod.group()))) {
-          return refused("OFPBAC_BAD_OUT_GROUP");
-        }
-        return groups.putIfAbsent(number, mod.group()) == null
-            ? Optional.empty()
-            : refused("OFPGMFC_GROUP_EXISTS");
-      }
-      case MODIFY -> {
-        return groups.replace(number, mod.group()) == null
-            ? refused("OFPGMFC_UNKNOWN_GROUP")
-            : Optional.empty();
-      }
-      case DELETE -> {
-        if (groups.values().stream().anyMatch(group -> usedBy(group).contains(number))) {
-          return refused("OFPGMFC_CHAINED_GROUP");
-        }
-        deleteGroup(number);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static Optional<SwitchError> refused(String code) {
-    return Optional.of(Errors.named(code));
-  }
-
-  private static Set<Integer> usedBy(Group group) {
-    return group.buckets().stream()
-        .flatMap(bucket -> bucket.actions().stream())
-        .filter(Action.ToGroup.class::isInstance)
-        .map(action -> ((Action.ToGroup) action).group())
-        .collect(Collectors.toSet());
-  }
-
-  /** Deletes a group and the rules that use it. */
-  public void deleteGroup(int number) {
-    groups.remove(number);
-    List<FlowRule> users =
-        flows.values().stream()
-            .filter(rule -> rule.actions().contains(new Action.ToGroup(number)))
-            .toList();
-    users.forEach(rule -> flows.remove(rule.key()));
-    users.forEach(rule -> tellRemoved(rule, FlowRemoved.Reason.GROUP_DELETE));
-  }
-
-  private Optional<SwitchError> change(SwitchMessage.MeterMod mod) {
-    int number = mod.meter().id();
-    switch (mod.command()) {
-      case ADD -> {
-        return meters.putIfAbsent(number, mod.meter()) == null
-            ? Optional.empty()
-            : refused("OFPMMFC_METER_EXISTS");
-      }
-      case MODIFY -> meters.put(number, mod.meter());
-      case DELETE -> meters.remove(number);
-    }
-    return Optional.empty();
+  @Override
+  Optional<SwitchError> change(SwitchMessage.GroupMod mod) {
+    requests.add("group " + mod.command() + " " + mod.group().id());
+    return super.change(mod);
   }
 }

@@ -2,11 +2,15 @@ package io.vantage.testbed.hunt;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Meter;
+import io.vantage.model.PortNumbers;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
@@ -24,7 +28,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Users of the API at every replica. Each increments an entry of its own, and sets rules. */
+/**
+ * Users of the API at every replica. Each increments an entry of its own, and sets rules, groups
+ * and meters.
+ */
 final class ApiClients {
   static final String MAP = "count";
 
@@ -33,6 +40,12 @@ final class ApiClients {
 
   /** Rules that all callers change. */
   private static final int SHARED_RULES = 40;
+
+  /** The first of their numbers stand for a group and a meter on each switch. */
+  private static final int RESOURCES = 8;
+
+  /** The next ones use that group, which may be missing. */
+  private static final int USERS_OF_GROUPS = 4;
 
   /** Makes logs grow, so that they are compacted every few seconds. */
   private static final String FILLER = " " + ".".repeat(1000);
@@ -96,6 +109,8 @@ final class ApiClients {
         api -> {
           if (counts) {
             count(replica, caller);
+          } else if (rule < RESOURCES) {
+            changeResource(replica, rule, add, caller);
           } else {
             change(replica, rule, add);
           }
@@ -190,13 +205,28 @@ final class ApiClients {
     return Long.parseLong(value.substring(0, value.indexOf(' ')));
   }
 
+  private void changeResource(SimulatedReplica replica, int number, boolean add, int variant) {
+    DatapathId device = world.switches.get(number % world.switches.size()).id();
+    String owner = InvariantChecker.APP;
+    List<Action> output = List.of(new Action.Output(1 + variant % 2));
+    List<Group.Bucket> buckets = List.of(new Group.Bucket(0, PortNumbers.ANY, output));
+    Group group = new Group(device, 1, Group.Type.ALL, buckets, owner);
+    Meter meter = new Meter(device, 1, Meter.Unit.KBPS, 1000 + variant, 0, owner);
+    NetworkCommand command =
+        number < RESOURCES / 2
+            ? add ? new NetworkCommand.PutGroup(group) : new NetworkCommand.RemoveGroup(device, 1)
+            : add ? new NetworkCommand.PutMeter(meter) : new NetworkCommand.RemoveMeter(device, 1);
+    var unused = replica.controller().network().submit(command);
+  }
+
   private void change(SimulatedReplica replica, int number, boolean add) {
     DatapathId device = world.switches.get(number % world.switches.size()).id();
     FlowRule rule =
         FlowRule.on(device)
             .priority(1000)
             .match(Field.ETH_DST.is(new MacAddress(number + 1)))
-            .output(1)
+            .actions(
+                number < RESOURCES + USERS_OF_GROUPS ? new Action.ToGroup(1) : new Action.Output(1))
             .owner(InvariantChecker.APP)
             .build();
     NetworkCommand command =

@@ -72,6 +72,18 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     RESTART_SWITCH,
     /** A cable between two switches is unplugged, and plugged in again. */
     PULL_CABLE,
+    /** A switch makes only 50 changes a second. */
+    SLOW_SWITCH,
+    /** A switch answers barriers three seconds late. */
+    LATE_BARRIERS,
+    /** A switch reads nothing for a while, and then all of it. */
+    DEAF_SWITCH,
+    /** A switch throws out the rules, groups and meters that it has just confirmed. */
+    FORGETFUL_SWITCH,
+    /** A cable carries nothing, in one direction or both, although its ports are up. */
+    SILENT_LINK,
+    /** A port, or both ends of a cable, go down and up again and again. */
+    FLAP,
     /** A host moves to another switch. */
     MOVE_HOST,
     /** A switch moves to another partition. */

@@ -5,7 +5,8 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
-import io.vantage.openflow.simulated.PlainSwitch;
+import io.vantage.openflow.simulated.FaultySwitch;
+import io.vantage.openflow.simulated.FaultySwitch.Defect;
 import io.vantage.server.Controller;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Disk;
@@ -59,7 +60,7 @@ final class Faults {
     ReplicaId other = cluster.ids().get(fault.other() % cluster.ids().size());
     PartitionId partition = partition(fault.other());
     int number = fault.one() % world.switches.size();
-    PlainSwitch device = world.switches.get(number);
+    FaultySwitch device = world.switches.get(number);
     Disk disks = simulation.disk();
     switch (fault.kind()) {
       case KILL, LOSE_POWER -> kill(one, fault, fault.kind());
@@ -154,9 +155,19 @@ final class Faults {
       case ADD_PARTITION -> addPartition(one, fault);
       case RESTART_SWITCH -> {
         story.tell(fault.kind(), device.id().toString());
-        device.restart();
+        world.restartSwitch(number);
       }
       case PULL_CABLE -> during(fault, "of " + device.id(), on -> world.cable(number, !on));
+      case SLOW_SWITCH -> during(fault, device, Defect.SLOW);
+      case LATE_BARRIERS -> during(fault, device, Defect.LATE_BARRIERS);
+      case DEAF_SWITCH -> during(fault, device, Defect.DEAF);
+      case FORGETFUL_SWITCH -> during(fault, device, Defect.FORGETFUL);
+      case SILENT_LINK ->
+          during(
+              fault,
+              "from " + device.id(),
+              on -> world.silence(number, fault.other() % 2 == 0, on));
+      case FLAP -> flap(fault, number);
       case MOVE_HOST -> {
         story.tell(fault.kind(), "to switch " + device.id());
         world.hosts.move(fault.other(), fault.one());
@@ -174,6 +185,25 @@ final class Faults {
     story.tell(fault.kind(), what + " for " + fault.millis() + " ms");
     change.accept(true);
     endLater(fault, () -> change.accept(false));
+  }
+
+  private void during(Fault fault, FaultySwitch device, Defect defect) {
+    during(fault, device.id().toString(), on -> device.set(defect, on));
+  }
+
+  private void flap(Fault fault, int number) {
+    Consumer<Boolean> up =
+        fault.other() % 2 == 0
+            ? now -> world.cable(number, now)
+            : now -> world.port(number, fault.other(), now);
+    long period = 20 + fault.other() / 2;
+    long end = Math.min(fault.millis(), Plan.LOAD_MILLIS - fault.atMillis());
+    for (long step = 1; step * period < end; step++) {
+      boolean isUp = step % 2 == 1;
+      after(step * period, () -> up.accept(isUp));
+    }
+    String what = "at " + world.switches.get(number).id() + " every " + period + " ms";
+    during(fault, what, on -> up.accept(!on));
   }
 
   private void endLater(Fault fault, Runnable end) {

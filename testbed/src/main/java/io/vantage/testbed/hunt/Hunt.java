@@ -22,6 +22,9 @@ final class Hunt {
   /** The same after a restart of all replicas, when unwanted rules stay for 20 s. */
   private static final Duration RESTART = Duration.ofSeconds(25);
 
+  /** A port that has flapped must be calm for up to 6 s, and again after a change of master. */
+  private static final Duration DAMPING = Duration.ofSeconds(12);
+
   private static final Duration GLANCE = Duration.ofMillis(200);
   private static final Duration SILENCE = Duration.ofSeconds(4);
 
@@ -164,7 +167,8 @@ final class Hunt {
     faults.endAll();
     world.cluster.ids().forEach(world::launch);
     members.finish();
-    if (isServedWithin(story.has(Fault.Kind.BLACKOUT) ? RESTART : RECOVERY)) {
+    Duration limit = story.has(Fault.Kind.BLACKOUT) ? RESTART : RECOVERY;
+    if (isServedWithin(story.has(Fault.Kind.FLAP) ? limit.plus(DAMPING) : limit)) {
       serve();
     }
     world.cluster.running().stream()

@@ -1,22 +1,32 @@
 package io.vantage.testbed.hunt;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.vantage.cluster.PartitionLog;
-import io.vantage.model.Device;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
-import io.vantage.openflow.simulated.PlainSwitch;
+import io.vantage.openflow.simulated.FaultySwitch;
 import io.vantage.server.rest.Health;
 import io.vantage.southbound.Cookies;
+import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Checks that everything is as it should be while there are no faults. */
 final class ServiceChecks {
@@ -44,10 +54,11 @@ final class ServiceChecks {
     }
     if (gaps.isEmpty()) {
       NetworkView view = world.cluster.running().iterator().next().controller().network().view();
-      world.switches.forEach(device -> gap(device, view).ifPresent(gaps::add));
-      world.links().stream()
-          .filter(link -> !view.topology().links().contains(link))
-          .forEach(link -> gaps.add("unknown: " + link));
+      for (FaultySwitch device : world.switches) {
+        wrongMaster(device, view, world).ifPresent(gaps::add);
+        differences(device, view).forEach(what -> gaps.add("switch " + device.id() + ": " + what));
+      }
+      difference("links", world.links(), view.topology().links()).ifPresent(gaps::add);
       gaps.addAll(world.hosts.misplaced(view));
     }
     world.homeless.forEach(id -> gaps.add(id + " runs without its directory"));
@@ -70,25 +81,71 @@ final class ServiceChecks {
         view.configuration(),
         view.assignments(),
         view.states(InvariantChecker.APP, StateKey.ofMap(ApiClients.MAP)),
-        world.switches.stream().map(device -> view.flows(device.id())).toList());
+        world.switches.stream().map(device -> entries(device.id(), view)).toList());
   }
 
-  private static Optional<String> gap(PlainSwitch device, NetworkView view) {
-    Device known = view.topology().devices().get(device.id());
-    if (known == null || !known.connected()) {
-      return Optional.of("switch " + device.id() + " has no master");
+  private static List<DesiredEntry> entries(DatapathId device, NetworkView view) {
+    return ImmutableList.copyOf(
+        Iterables.concat(view.flows(device), view.groups(device), view.meters(device)));
+  }
+
+  /** The leader of its partition must be the master, and every other replica a slave. */
+  private static Optional<String> wrongMaster(FaultySwitch device, NetworkView view, World world) {
+    Optional<ReplicaId> leader = view.partitionOf(device.id()).flatMap(world.cluster::leader);
+    Map<ReplicaId, Role> roles = new TreeMap<>();
+    for (SimulatedReplica replica : world.cluster.running()) {
+      Optional.ofNullable(device.controlledBy().get(replica.controller().southbound()))
+          .ifPresent(role -> roles.put(replica.id(), role));
     }
-    List<FlowEntry> wanted = view.flows(device.id());
-    Set<FlowRule> rules = new HashSet<>();
-    wanted.forEach(entry -> rules.add(Cookies.replicated(entry.rule()).withoutOwner()));
-    Set<FlowRule> there = Set.copyOf(device.flows().values());
-    boolean confirmed = wanted.stream().allMatch(entry -> entry.state() == FlowState.ADDED);
-    if (confirmed && there.equals(rules)) {
-      return Optional.empty();
+    if (leader.isEmpty() || !roles.equals(Map.of(leader.get(), Role.MASTER))) {
+      return Optional.of(
+          "switch %s obeys %s; its leader is %s".formatted(device.id(), roles, leader));
     }
-    return Optional.of(
-        "switch %s has %d of %d rules, differing in %s"
-            .formatted(
-                device.id(), there.size(), rules.size(), Sets.symmetricDifference(there, rules)));
+    return view.topology().connected().contains(device.id())
+        ? Optional.empty()
+        : Optional.of("switch " + device.id() + " is not shown as connected");
+  }
+
+  private static List<String> differences(FaultySwitch device, NetworkView view) {
+    DatapathId id = device.id();
+    Set<Object> resources = new HashSet<>();
+    view.groups(id).forEach(entry -> resources.add(entry.group()));
+    view.meters(id).forEach(entry -> resources.add(entry.meter()));
+    List<FlowRule> rules = new ArrayList<>();
+    List<DesiredEntry> open = new ArrayList<>(entries(id, view));
+    for (FlowEntry entry : view.flows(id)) {
+      if (!lacksGroup(entry.rule(), view)) {
+        rules.add(Cookies.replicated(entry.rule()).withoutOwner());
+      } else if (entry.state() == FlowState.FAILED) {
+        open.remove(entry);
+      }
+    }
+    open.removeIf(entry -> entry.state() == FlowState.ADDED);
+    return Stream.of(
+            difference("rules", device.flows().values(), rules),
+            difference("groups and meters", device.resources(), resources),
+            difference("ports", device.ports(), view.topology().portsOf(id)),
+            open.stream().findFirst().map(entry -> "not confirmed: " + entry))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static boolean lacksGroup(FlowRule rule, NetworkView view) {
+    return rule.actions().stream()
+        .anyMatch(
+            action ->
+                action instanceof Action.ToGroup to
+                    && view.groups(rule.device()).stream()
+                        .noneMatch(entry -> entry.group().id() == to.group()));
+  }
+
+  private static Optional<String> difference(String what, Collection<?> real, Collection<?> shown) {
+    Set<Object> there = new HashSet<>(real);
+    Set<Object> known = new HashSet<>(shown);
+    return there.equals(known)
+        ? Optional.empty()
+        : Optional.of(
+            "%s only in the network: %s; only in the replicas: %s"
+                .formatted(what, Sets.difference(there, known), Sets.difference(known, there)));
   }
 }

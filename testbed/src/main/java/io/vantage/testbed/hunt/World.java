@@ -5,16 +5,20 @@ import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.simulated.PlainSwitch;
+import io.vantage.openflow.simulated.FaultySwitch;
+import io.vantage.server.Controller;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
+import io.vantage.southbound.SwitchListener;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 /** Replicas at different distances, and a ring of switches with hosts. */
 final class World {
   private static final int SWITCHES = 4;
+  private static final int PORTS = 3;
   private static final int EAST = 1;
   private static final int WEST = 2;
   private static final int CORES = 2;
@@ -40,10 +45,12 @@ final class World {
 
   final Simulation simulation;
   final SimulatedCluster cluster;
-  final List<PlainSwitch> switches = new ArrayList<>();
+  final List<FaultySwitch> switches = new ArrayList<>();
   final Hosts hosts;
   private final InvariantChecker witness;
   private final Story story;
+  private final List<MasterWitness> masters = new ArrayList<>();
+  private final Map<SwitchListener, Controller> controllers = new HashMap<>();
   private boolean noisy;
 
   /** Replicas that run although their directories are gone. */
@@ -69,16 +76,21 @@ final class World {
             directory);
     distances(simulation.random("distances"));
     ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
+    SplittableRandom random = simulation.random("switches");
     for (int number = 1; number <= SWITCHES; number++) {
-      switches.add(new PlainSwitch(time, number, 3));
+      MasterWitness master =
+          new MasterWitness(new DatapathId(number), controllers::get, witness::violation);
+      Duration distance = Duration.ofNanos(500_000L << random.nextInt(7));
+      masters.add(master);
+      switches.add(new FaultySwitch(time, number, PORTS, distance, random, master));
     }
     for (int i = 0; i < SWITCHES; i++) {
       switches.get(i).wire(EAST, next(i), WEST);
     }
-    hosts = new Hosts(switches, simulation.random("sendSpoofedPacket"));
+    hosts = new Hosts(List.copyOf(switches), simulation.random("sendSpoofedPacket"));
   }
 
-  private PlainSwitch next(int number) {
+  private FaultySwitch next(int number) {
     return switches.get((number + 1) % switches.size());
   }
 
@@ -86,6 +98,22 @@ final class World {
   void cable(int number, boolean there) {
     switches.get(number).setPort(EAST, there);
     next(number).setPort(WEST, there);
+  }
+
+  /** Brings any port of a switch up or down; the other end of its cable does not notice. */
+  void port(int number, int port, boolean up) {
+    switches.get(number).setPort(1 + port % PORTS, up);
+  }
+
+  /** Makes the cable from a switch to the next one carry nothing, or ends that. */
+  void silence(int number, boolean bothWays, boolean silent) {
+    next(number).silence(WEST, silent);
+    switches.get(number).silence(EAST, silent && bothWays);
+  }
+
+  void restartSwitch(int number) {
+    masters.get(number).forget();
+    switches.get(number).restart();
   }
 
   /** Returns the links between the switches, in both directions. */
@@ -176,6 +204,7 @@ final class World {
 
   private void begun(SimulatedReplica replica) {
     witness.watch(replica);
+    controllers.put(replica.controller().southbound(), replica.controller());
     switches.forEach(
         device -> device.connect(replica.controller().southbound(), replica.switchLoop()));
   }
@@ -224,6 +253,7 @@ final class World {
     if (replica.controller() != null) {
       Southbound southbound = replica.controller().southbound();
       switches.forEach(device -> device.disconnect(southbound));
+      controllers.remove(southbound);
     }
     if (announced) {
       cluster.running().forEach(other -> other.hearOfEnd(id));

@@ -1,0 +1,261 @@
+package io.vantage.openflow.simulated;
+
+import com.google.common.collect.ImmutableSet;
+import io.vantage.model.Action;
+import io.vantage.model.FlowRule;
+import io.vantage.model.PortNumbers;
+import io.vantage.southbound.SwitchChannel.Role;
+import io.vantage.southbound.SwitchChannel.RoleReply;
+import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchListener;
+import io.vantage.southbound.SwitchListener.FlowRemoved.Reason;
+import io.vantage.southbound.SwitchMessage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A switch with the faults of hardware, which come and go. It keeps the order of each connection,
+ * and serves its connections in any order: what a former master has sent may come last.
+ */
+public class FaultySwitch extends PlainSwitch {
+  private static final Duration PER_CHANGE = Duration.ofMillis(20);
+  private static final Duration BARRIER_DELAY = Duration.ofSeconds(3);
+  private static final Duration RULE_LIFE = Duration.ofMillis(30);
+  private static final Duration ROLE_DEADLINE = Duration.ofSeconds(5);
+
+  /** What can be wrong. */
+  public enum Defect {
+    /** Makes 50 changes a second; all else waits behind them. */
+    SLOW,
+    LATE_BARRIERS,
+    /** Reads nothing, but still sends. */
+    DEAF,
+    /** Drops rules, groups and meters just after confirming them; reports some of the rules. */
+    FORGETFUL
+  }
+
+  /** Watches who controls the switch. */
+  public interface Witness {
+    /** Called on a replica's thread as it requests MASTER; the result is run if that is granted. */
+    Runnable claims(SwitchListener replica);
+
+    /** Called when the switch accepts a change. */
+    void changes(SwitchListener replica, Role role, SwitchMessage change);
+  }
+
+  private record Work(boolean isChange, Runnable task) {}
+
+  private final Duration distance;
+  private final RandomGenerator random;
+  private final Witness witness;
+  private final Set<Defect> defects = EnumSet.noneOf(Defect.class);
+  private final Set<Integer> silent = new HashSet<>();
+
+  /** Connections that have something to read. */
+  private final List<FaultyChannel> readable = new ArrayList<>();
+
+  private boolean busy;
+
+  /**
+   * @param distance one-way delay to every replica
+   */
+  public FaultySwitch(
+      ScheduledExecutorService time,
+      long id,
+      int ports,
+      Duration distance,
+      RandomGenerator random,
+      Witness witness) {
+    super(time, id, ports);
+    this.distance = distance;
+    this.random = random;
+    this.witness = witness;
+  }
+
+  public void set(Defect defect, boolean present) {
+    var unused = present ? defects.add(defect) : defects.remove(defect);
+    time.execute(this::work);
+  }
+
+  /** Makes a port receive nothing although it is up, or ends that. */
+  public void silence(int port, boolean isSilent) {
+    var unused = isSilent ? silent.add(port) : silent.remove(port);
+  }
+
+  /** Returns the connected replicas that are not slaves. */
+  public Map<SwitchListener, Role> controlledBy() {
+    Map<SwitchListener, Role> roles = new LinkedHashMap<>();
+    controllers.listening().forEach(c -> roles.put(c.listener, controllers.roles.get(c)));
+    return roles;
+  }
+
+  /** Returns the groups and meters. */
+  public Set<Object> resources() {
+    return ImmutableSet.builder().addAll(groups.values()).addAll(meters.values()).build();
+  }
+
+  @Override
+  public void connect(SwitchListener listener, ScheduledExecutorService loop) {
+    attach(new FaultyChannel(listener, loop));
+  }
+
+  @Override
+  public void receive(int port, byte[] frame) {
+    Action up = new Action.Output(PortNumbers.CONTROLLER);
+    if (!silent.contains(port) && flows.values().stream().anyMatch(r -> r.actions().contains(up))) {
+      super.receive(port, frame);
+    }
+  }
+
+  @Override
+  Optional<SwitchError> execute(PlainChannel from, SwitchMessage message) {
+    Optional<SwitchError> error = super.execute(from, message);
+    if (error.isEmpty() && isChange(message)) {
+      witness.changes(from.listener, controllers.roles.get(from), message);
+      if (defects.contains(Defect.FORGETFUL)) {
+        after(RULE_LIFE, () -> forget(message));
+      }
+    }
+    return error;
+  }
+
+  private static boolean isChange(SwitchMessage message) {
+    return !(message instanceof SwitchMessage.PacketOut);
+  }
+
+  private void forget(SwitchMessage message) {
+    if (message instanceof SwitchMessage.GroupMod mod) {
+      deleteGroup(mod.group().id());
+    } else if (message instanceof SwitchMessage.MeterMod mod) {
+      meters.remove(mod.meter().id());
+    } else if (message instanceof SwitchMessage.FlowMod mod) {
+      FlowRule gone = flows.remove(mod.rule().key());
+      if (gone != null && random.nextInt(4) > 0) {
+        tellRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT);
+      }
+    }
+  }
+
+  private void work() {
+    while (!busy && !defects.contains(Defect.DEAF) && !readable.isEmpty()) {
+      FaultyChannel channel = readable.get(random.nextInt(readable.size()));
+      Work next = channel.inbox.remove();
+      if (channel.inbox.isEmpty()) {
+        readable.remove(channel);
+      }
+      next.task().run();
+      if (next.isChange() && defects.contains(Defect.SLOW)) {
+        busy = true;
+        after(PER_CHANGE, this::resume);
+      }
+    }
+  }
+
+  private void resume() {
+    busy = false;
+    work();
+  }
+
+  private void after(Duration delay, Runnable task) {
+    time.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private final class FaultyChannel extends PlainChannel {
+    private final Queue<Work> inbox = new ArrayDeque<>();
+    private CompletableFuture<?> lastBarrier = CompletableFuture.completedFuture(null);
+
+    FaultyChannel(SwitchListener listener, ScheduledExecutorService loop) {
+      super(FaultySwitch.this, listener, loop);
+      oneWayNanos = distance.toNanos();
+    }
+
+    @Override
+    void run(Runnable task) {
+      loop.schedule(() -> ifOpen(task), oneWayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void write(boolean isChange, Runnable task) {
+      after(
+          distance,
+          () -> {
+            if (inbox.isEmpty()) {
+              readable.add(this);
+            }
+            inbox.add(new Work(isChange, task));
+            work();
+          });
+    }
+
+    @Override
+    <T> CompletableFuture<T> ask(int changes, Supplier<T> request) {
+      CompletableFuture<T> answer = new CompletableFuture<>();
+      write(false, () -> atSwitch(request, answer));
+      return answer;
+    }
+
+    @Override
+    public boolean send(SwitchMessage message) {
+      write(message, error -> {});
+      return open;
+    }
+
+    private void write(SwitchMessage message, Consumer<SwitchError> refused) {
+      write(
+          isChange(message),
+          () -> ifOpen(() -> FaultySwitch.this.execute(this, message).ifPresent(refused)));
+    }
+
+    @Override
+    public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(
+        List<SwitchMessage> messages) {
+      Map<Integer, SwitchError> errors = new HashMap<>();
+      for (int i = 0; i < messages.size(); i++) {
+        int place = i;
+        write(messages.get(i), error -> errors.put(place, error));
+      }
+      CompletableFuture<Void> due = new CompletableFuture<>();
+      if (defects.contains(Defect.LATE_BARRIERS)) {
+        loop.schedule(() -> due.complete(null), BARRIER_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+      } else {
+        due.complete(null);
+      }
+      lastBarrier = CompletableFuture.allOf(lastBarrier, due, ask(0, () -> errors));
+      return lastBarrier.thenApply(done -> errors);
+    }
+
+    @Override
+    public CompletableFuture<RoleReply> requestRole(Role wanted, long generation) {
+      Runnable granted = wanted == Role.MASTER ? witness.claims(listener) : () -> {};
+      CompletableFuture<RoleReply> answer =
+          ask(
+              0,
+              () -> {
+                RoleReply reply = changeRole(this, new RoleReply(wanted, generation));
+                granted.run();
+                return reply;
+              });
+      loop.schedule(
+          () -> answer.completeExceptionally(new TimeoutException()),
+          ROLE_DEADLINE.toNanos(),
+          TimeUnit.NANOSECONDS);
+      return answer;
+    }
+  }
+}

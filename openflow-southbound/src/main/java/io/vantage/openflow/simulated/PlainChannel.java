@@ -1,0 +1,158 @@
+package io.vantage.openflow.simulated;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PortCounters;
+import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchChannel.RoleReply;
+import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchGoneException;
+import io.vantage.southbound.SwitchListener;
+import io.vantage.southbound.SwitchMessage;
+import io.vantage.southbound.SwitchRefusedException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** A replica's connection to the switch: half a millisecond each way, unless a subclass says so. */
+class PlainChannel implements SwitchChannel {
+  private static final TimeUnit NANOS = TimeUnit.NANOSECONDS;
+
+  final SwitchListener listener;
+  final ScheduledExecutorService loop;
+  boolean open = true;
+  long oneWayNanos = 500_000;
+  private final PlainSwitch device;
+
+  PlainChannel(PlainSwitch device, SwitchListener listener, ScheduledExecutorService loop) {
+    this.device = device;
+    this.listener = listener;
+    this.loop = loop;
+  }
+
+  /** Runs a task on the replica's thread, unless the connection has ended by then. */
+  void run(Runnable task) {
+    loop.execute(() -> ifOpen(task));
+  }
+
+  void ifOpen(Runnable task) {
+    if (open) {
+      task.run();
+    }
+  }
+
+  /**
+   * Runs a request at the switch and returns its answer.
+   *
+   * @param changes number of messages that it contains and that change the switch
+   */
+  <T> CompletableFuture<T> ask(int changes, Supplier<T> request) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    device.time.schedule(
+        () -> device.inTurn(changes, () -> atSwitch(request, answer)), oneWayNanos, NANOS);
+    return answer;
+  }
+
+  <T> void atSwitch(Supplier<T> request, CompletableFuture<T> answer) {
+    if (!open) {
+      answer.completeExceptionally(new SwitchGoneException("cut"));
+      return;
+    }
+    try {
+      T value = request.get();
+      loop.schedule(() -> answer.complete(value), oneWayNanos, NANOS);
+    } catch (SwitchRefusedException e) {
+      loop.schedule(() -> answer.completeExceptionally(e), oneWayNanos, NANOS);
+    }
+  }
+
+  @Override
+  public DatapathId device() {
+    return device.id();
+  }
+
+  @Override
+  public OpenFlowVersion version() {
+    return OpenFlowVersion.OF_1_3;
+  }
+
+  @Override
+  public ScheduledExecutorService eventLoop() {
+    return loop;
+  }
+
+  @Override
+  public boolean isCongested() {
+    return false;
+  }
+
+  @Override
+  public boolean send(SwitchMessage message) {
+    if (open) {
+      device.time.schedule(
+          () -> ifOpen(() -> device.execute(this, message).ifPresent(error -> {})),
+          oneWayNanos,
+          NANOS);
+    }
+    return open;
+  }
+
+  @Override
+  public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages) {
+    return ask(messages.size(), () -> execute(messages));
+  }
+
+  Map<Integer, SwitchError> execute(List<SwitchMessage> messages) {
+    Map<Integer, SwitchError> errors = new HashMap<>();
+    for (int i = 0; i < messages.size(); i++) {
+      int place = i;
+      device.execute(this, messages.get(i)).ifPresent(error -> errors.put(place, error));
+    }
+    return errors;
+  }
+
+  @Override
+  public CompletableFuture<RoleReply> requestRole(Role wanted, long generation) {
+    return ask(0, () -> device.changeRole(this, new RoleReply(wanted, generation)));
+  }
+
+  @Override
+  public CompletableFuture<List<FlowCounters>> flowStatistics() {
+    return ask(0, device::statistics);
+  }
+
+  @Override
+  public CompletableFuture<List<PortCounters>> portStatistics() {
+    return ask(0, List::of);
+  }
+
+  @Override
+  public CompletableFuture<List<Integer>> groupIds() {
+    return ask(0, () -> device.listed(device.groups));
+  }
+
+  @Override
+  public CompletableFuture<List<Integer>> meterIds() {
+    return ask(0, () -> device.listed(device.meters));
+  }
+
+  @Override
+  public CompletableFuture<Duration> echo() {
+    return ask(0, () -> Duration.ofNanos(2 * oneWayNanos));
+  }
+
+  @Override
+  public void close(String reason) {
+    if (open) {
+      open = false;
+      device.controllers.remove(this);
+      loop.execute(() -> listener.disconnected(this, reason));
+    }
+  }
+}
