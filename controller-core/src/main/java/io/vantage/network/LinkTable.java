@@ -31,10 +31,18 @@ final class LinkTable extends ForwardingSortedSet<Link> {
             () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))));
   }
 
+  SortedSet<Link> from(DatapathId device) {
+    return from(device, links);
+  }
+
   List<Link> to(DatapathId device) {
+    return from(device, reversed.get()).stream().map(Link::reversed).toList();
+  }
+
+  private static SortedSet<Link> from(DatapathId device, SortedSet<Link> links) {
     Link first = new Link(new ConnectPoint(device, 0), ConnectPoint.NOWHERE);
     Link beyond = new Link(new ConnectPoint(device, -1), ConnectPoint.NOWHERE);
-    return reversed.get().subSet(first, beyond).stream().map(Link::reversed).toList();
+    return links.subSet(first, beyond);
   }
 
   @Override

@@ -66,6 +66,11 @@ public record Topology(
     return ((HostTable) hosts).at(port);
   }
 
+  /** Returns the links that start at a switch. */
+  public SortedSet<Link> linksFrom(DatapathId device) {
+    return ((LinkTable) links).from(device);
+  }
+
   /** Returns the links that end at a switch. */
   public List<Link> linksTo(DatapathId device) {
     return ((LinkTable) links).to(device);

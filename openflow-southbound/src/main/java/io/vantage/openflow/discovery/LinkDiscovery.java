@@ -1,8 +1,6 @@
 package io.vantage.openflow.discovery;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.ImmutableSetMultimap;
-import com.google.common.collect.SetMultimap;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -53,9 +51,6 @@ public final class LinkDiscovery implements PortKnowledge {
   private final Map<String, ProbeCodec> codecs = new ConcurrentHashMap<>();
   private final AtomicBoolean proposing = new AtomicBoolean();
   private final WarningLimiter warnings = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
-  private volatile LinkIndex index = new LinkIndex(Set.of(), ImmutableSetMultimap.of());
-
-  private record LinkIndex(Set<Link> all, SetMultimap<DatapathId, Link> bySwitch) {}
 
   /**
    * @param random source of the key; must be secure outside of tests
@@ -149,19 +144,6 @@ public final class LinkDiscovery implements PortKnowledge {
               });
     }
     return key.map(known -> codecs.computeIfAbsent(known, ProbeCodec::new));
-  }
-
-  /** Returns the known links that start or end at a switch. */
-  @SuppressWarnings("ReferenceEquality") // the view keeps the set while no link changes
-  Set<Link> linksAt(DatapathId device) {
-    Set<Link> all = network.view().topology().links();
-    LinkIndex known = index;
-    if (known.all() != all) {
-      ImmutableSetMultimap.Builder<DatapathId, Link> ends = ImmutableSetMultimap.builder();
-      all.forEach(link -> ends.put(link.from().device(), link).put(link.to().device(), link));
-      index = known = new LinkIndex(all, ends.build());
-    }
-    return known.bySwitch().get(device);
   }
 
   /**

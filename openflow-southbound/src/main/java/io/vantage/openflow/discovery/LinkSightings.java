@@ -1,5 +1,6 @@
 package io.vantage.openflow.discovery;
 
+import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -147,7 +148,8 @@ final class LinkSightings {
     lldp.remove(port.port());
     direct.remove(port.port());
     indirect.keySet().removeIf(link -> link.to().equals(port));
-    for (Link link : discovery.linksAt(context.device())) {
+    for (Link link :
+        Iterables.concat(topology().linksFrom(port.device()), topology().linksTo(port.device()))) {
       if ((link.to().equals(port) || link.from().equals(port))
           && propose(new NetworkCommand.RemoveLink(link))
           && link.from().equals(port)) {
@@ -168,6 +170,12 @@ final class LinkSightings {
 
   private boolean isSilent(DatapathId other) {
     return topology().devices().containsKey(other) && !served.test(other);
+  }
+
+  /** Returns whether other links end at the same port, as they do at an unmanaged switch. */
+  boolean sharesPort(Link link) {
+    return topology().linksTo(context.device()).stream()
+        .anyMatch(other -> other.to().equals(link.to()) && !other.equals(link));
   }
 
   boolean isKnown(Link link) {

@@ -182,7 +182,7 @@ final class LinkWatch {
     }
 
     private void giveUp() {
-      if (discovery.linksAt(context.device()).contains(link)) {
+      if (context.network().view().topology().links().contains(link)) {
         context.after(backoff.next(), this::look);
       } else {
         watched.remove(link);

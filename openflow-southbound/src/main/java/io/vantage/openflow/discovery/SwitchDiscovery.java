@@ -6,6 +6,7 @@ import io.vantage.model.Link;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.network.Topology;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
@@ -189,9 +190,7 @@ public final class SwitchDiscovery {
     if (up != null && !discovery.isShared(link.to())) { // else its hosts would be cut off
       suspend(up);
     }
-    if (wasHeard
-        && discovery.linksAt(context.device()).stream()
-            .noneMatch(other -> other.to().equals(link.to()) && !other.equals(link))) {
+    if (wasHeard && !sightings.sharesPort(link)) {
       damping.lost(link.to().port());
     }
   }
@@ -211,15 +210,10 @@ public final class SwitchDiscovery {
     Duration period = discovery.heartbeat();
     context.after(period, () -> beat(mastership));
     Set<Integer> linked = new HashSet<>();
-    for (Link link : discovery.linksAt(context.device())) {
-      if (link.from().device().equals(context.device())) {
-        linked.add(link.from().port());
-        beating.put(link.from().port(), HEARTBEATS_WITHOUT_LINK);
-      }
-      if (link.to().device().equals(context.device())) {
-        watch.watch(link);
-      }
-    }
+    Topology topology = context.network().view().topology();
+    topology.linksTo(context.device()).forEach(watch::watch);
+    topology.linksFrom(context.device()).forEach(link -> linked.add(link.from().port()));
+    linked.forEach(port -> beating.put(port, HEARTBEATS_WITHOUT_LINK));
     beating.replaceAll((port, left) -> left - 1);
     beating.values().removeIf(left -> left == 0);
     for (int port : beating.keySet()) {

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
       BenchPacketInCommand.class,
       BenchFailoverCommand.class,
       BenchRestartCommand.class,
+      BenchFlapsCommand.class,
       BenchMembersCommand.class,
       BenchScaleCommand.class,
       BenchTasksCommand.class,

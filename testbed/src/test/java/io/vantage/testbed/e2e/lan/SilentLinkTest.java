@@ -1,0 +1,45 @@
+package io.vantage.testbed.e2e.lan;
+
+import io.vantage.server.local.LocalReplica;
+import io.vantage.testbed.lab.ClusterProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Open vSwitch returns the probes that go through its own table, which the verdict needs. */
+class SilentLinkTest {
+  private static final Duration SOON = Duration.ofSeconds(90);
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"OpenFlow13", "OpenFlow10"})
+  void shouldNoticeALinkThatCarriesNothing(String protocol) throws IOException {
+    try (Laboratory lab = new Laboratory(directory, "ring,3", protocol, "forwarding")) {
+      lab.awaitTopology(SOON);
+      long before = verdicts(lab);
+
+      lab.network().run(Map.of("cmd", "ofctl", "args", List.of("mod-port", "s1", "2", "no-forward")));
+      long begin = System.nanoTime();
+      ClusterProcesses.await("the link to go", SOON, () -> lab.list("links").size() == 5);
+      System.out.printf("%s: gone after %d ms%n", protocol, (System.nanoTime() - begin) / 1_000_000);
+
+      ClusterProcesses.await("the verdict in a log", SOON, () -> verdicts(lab) == before + 1);
+      lab.forgetNetwork(SOON);
+    }
+  }
+
+  private static long verdicts(Laboratory lab) throws IOException {
+    long count = 0;
+    for (LocalReplica replica : lab.cluster().replicas()) {
+      count += Files.readAllLines(replica.logFile()).stream().filter(line -> line.contains("carries nothing")).count();
+    }
+    return count;
+  }
+}
