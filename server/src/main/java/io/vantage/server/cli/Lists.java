@@ -108,7 +108,7 @@ final class Lists {
 
   @Command(
       description =
-          "Lists the active alarms: unreachable replicas and switches, loss of the majority, and"
+          "Lists the active alarms: unreachable replicas and switches, loss of the majority, damped ports, and"
               + " port alarms raised by the statistics app.")
   static void alarms(@Mixin ReadOptions read) {
     read.list(

@@ -40,7 +40,8 @@ record StatisticsResource(ApiContext backend) {
 
   @Route(
       value = "GET alarms",
-      notes = "Port alarms are raised by the statistics app, and exist only while it runs.")
+      notes =
+          "Port alarms other than `damped` are raised by the statistics app, and exist only while it runs.")
   @Description("Lists the active alarms")
   List<AlarmAnswer> listAlarms(Optional<DatapathId> device) {
     List<DatapathId> devices = backend.devices(device);

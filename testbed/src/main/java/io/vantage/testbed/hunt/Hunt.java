@@ -25,6 +25,9 @@ final class Hunt {
   /** A port that has flapped must be calm for up to 6 s, and again after a change of master. */
   private static final Duration DAMPING = Duration.ofSeconds(12);
 
+  /** Futile repairs pause for up to 16 s, and two comparisons follow. */
+  private static final Duration BRAKE = Duration.ofSeconds(26);
+
   private static final Duration GLANCE = Duration.ofMillis(200);
   private static final Duration SILENCE = Duration.ofSeconds(4);
 
@@ -168,7 +171,8 @@ final class Hunt {
     world.cluster.ids().forEach(world::launch);
     members.finish();
     Duration limit = story.has(Fault.Kind.BLACKOUT) ? RESTART : RECOVERY;
-    if (isServedWithin(story.has(Fault.Kind.FLAP) ? limit.plus(DAMPING) : limit)) {
+    limit = story.has(Fault.Kind.FLAP) ? limit.plus(DAMPING) : limit;
+    if (isServedWithin(story.has(Fault.Kind.FORGETFUL_SWITCH) ? limit.plus(BRAKE) : limit)) {
       serve();
     }
     world.cluster.running().stream()

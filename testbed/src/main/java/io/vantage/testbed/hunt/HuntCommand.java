@@ -43,11 +43,11 @@ import picocli.CommandLine.Option;
     name = "hunt",
     description = {
       "Looks for defects of Vantage itself: whole clusters, with apps, SEER and switches,"
-          + " go through crashes, wiped disks, network cuts, frozen processes and leadership"
+          + " go through crashes, wiped disks, network cuts, frozen processes, faulty switches and leadership"
           + " transfers in virtual time, about twenty times faster than in real time.",
-      "The seed determines everything that happens. The checks are: one leader per term; the"
+      "The seed determines everything that happens. The checks are: one leader per term; one master per switch; the"
           + " same updates everywhere; no acknowledged update lost, duplicated or out of order;"
-          + " reads that show what they promise; and full service soon after the last fault."
+          + " reads that show what they promise; and full service, with the desired rules on each switch, soon after the last fault."
     })
 public final class HuntCommand extends LocalCommand {
   private static final String FOUND =

@@ -25,10 +25,12 @@ class SilentLinkTest {
       lab.awaitTopology(SOON);
       long before = verdicts(lab);
 
-      lab.network().run(Map.of("cmd", "ofctl", "args", List.of("mod-port", "s1", "2", "no-forward")));
+      lab.network()
+          .run(Map.of("cmd", "ofctl", "args", List.of("mod-port", "s1", "2", "no-forward")));
       long begin = System.nanoTime();
       ClusterProcesses.await("the link to go", SOON, () -> lab.list("links").size() == 5);
-      System.out.printf("%s: gone after %d ms%n", protocol, (System.nanoTime() - begin) / 1_000_000);
+      System.out.printf(
+          "%s: gone after %d ms%n", protocol, (System.nanoTime() - begin) / 1_000_000);
 
       ClusterProcesses.await("the verdict in a log", SOON, () -> verdicts(lab) == before + 1);
       lab.forgetNetwork(SOON);
@@ -38,7 +40,10 @@ class SilentLinkTest {
   private static long verdicts(Laboratory lab) throws IOException {
     long count = 0;
     for (LocalReplica replica : lab.cluster().replicas()) {
-      count += Files.readAllLines(replica.logFile()).stream().filter(line -> line.contains("carries nothing")).count();
+      count +=
+          Files.readAllLines(replica.logFile()).stream()
+              .filter(line -> line.contains("carries nothing"))
+              .count();
     }
     return count;
   }
