@@ -8,6 +8,9 @@ import io.vantage.cluster.PartitionId;
  * @param collection the app's map or counters to which the entry belongs
  */
 public record StateKey(String app, String collection, String key) implements Comparable<StateKey> {
+  /** Stands in place of an app for what the controller itself owns. */
+  public static final String CORE = "core";
+
   /** The collection that holds the counters of an app. */
   public static final String COUNTERS = "counter";
 

@@ -2,6 +2,7 @@ package io.vantage.openflow.discovery;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
+import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.session.SwitchContext;

@@ -157,6 +157,11 @@ public final class LinkDiscovery implements PortKnowledge {
     return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
   }
 
+  /** Returns false if the network is so large that links are probed only in rounds. */
+  boolean hasHeartbeats() {
+    return heartbeat().compareTo(interval) < 0;
+  }
+
   /** Takes a port out of use; unlike {@link #unsettle}, remembers whether its cable is direct. */
   boolean suspend(ConnectPoint port) {
     boolean wasSettled = settled.remove(port);

@@ -10,6 +10,7 @@ import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +75,9 @@ final class LinkWatch {
   }
 
   void heard(Link link, Probe.Kind kind, long ageMillis) {
-    watch(link);
-    watched.get(link).heard(kind, ageMillis);
+    if (discovery.hasHeartbeats()) {
+      watched.computeIfAbsent(link, Watched::new).heard(kind, ageMillis);
+    }
   }
 
   void forget(Predicate<Link> which) {
@@ -151,8 +153,10 @@ final class LinkWatch {
     }
 
     private void ask(List<CompletableFuture<Void>> asked) {
-      asked.add(CompletableFuture.allOf(requests.send(link.from()), loopback()));
-      if (asked.size() < PROBES) {
+      Collections.addAll(asked, requests.send(link.from()), loopback());
+      if (asked.stream().anyMatch(CompletableFuture::isCompletedExceptionally)) {
+        giveUp();
+      } else if (asked.size() < 2 * PROBES) {
         context.after(SPACING, () -> step(() -> ask(asked)));
       } else {
         then(Async.allOf(asked), this::letCross);

@@ -207,8 +207,11 @@ public final class SwitchDiscovery {
     if (mastership != masterships || !context.isMaster()) {
       return;
     }
-    Duration period = discovery.heartbeat();
-    context.after(period, () -> beat(mastership));
+    context.after(discovery.heartbeat(), () -> beat(mastership));
+    if (!discovery.hasHeartbeats()) {
+      watch.forget(link -> true);
+      return;
+    }
     Set<Integer> linked = new HashSet<>();
     Topology topology = context.network().view().topology();
     topology.linksTo(context.device()).forEach(watch::watch);
@@ -217,7 +220,7 @@ public final class SwitchDiscovery {
     beating.replaceAll((port, left) -> left - 1);
     beating.values().removeIf(left -> left == 0);
     for (int port : beating.keySet()) {
-      if (period.compareTo(discovery.interval) < 0 && !context.channel().isCongested()) {
+      if (!context.channel().isCongested()) {
         probes(port, linked.contains(port) ? List.of(Probe.Kind.LLDP) : ALL_KINDS)
             .forEach(context.channel()::send);
       }

@@ -11,6 +11,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.network.NetworkView;
+import io.vantage.network.StateKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +21,7 @@ import java.util.List;
  * that of segments without a priority tag.
  */
 public final class BaseRules {
-  public static final String OWNER = "core";
+  public static final String OWNER = StateKey.CORE;
   public static final int PROBE_PRIORITY = 40000;
 
   private static final int BDDP = 0x8942;

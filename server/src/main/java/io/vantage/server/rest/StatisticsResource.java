@@ -6,9 +6,9 @@ import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
+import io.vantage.network.DampedPort;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
-import io.vantage.openflow.discovery.DampedPort;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Route;
 import java.time.Instant;
@@ -41,7 +41,8 @@ record StatisticsResource(ApiContext backend) {
   @Route(
       value = "GET alarms",
       notes =
-          "Port alarms other than `damped` are raised by the statistics app, and exist only while it runs.")
+          "Port alarms other than `damped` are raised by the statistics app,"
+              + " and exist only while it runs.")
   @Description("Lists the active alarms")
   List<AlarmAnswer> listAlarms(Optional<DatapathId> device) {
     List<DatapathId> devices = backend.devices(device);

@@ -1,14 +1,9 @@
-package io.vantage.openflow.discovery;
+package io.vantage.network;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkCommand.RemoveState;
-import io.vantage.network.NetworkView;
-import io.vantage.network.StateEntry;
-import io.vantage.network.StateKey;
-import io.vantage.openflow.flow.BaseRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,18 +18,19 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
   private static final String COLLECTION = StateKey.ofMap("damped");
 
   /** The switch may be gone, or have a master of a release that does not remove the entry. */
-  static final long VALID_MILLIS = 60_000;
+  public static final long VALID_MILLIS = 60_000;
 
   /** Returns the ports that are damped now. */
   public static List<DampedPort> all(NetworkView view, long nowMillis) {
     return stored(view).filter(each -> each.isValid(nowMillis)).toList();
   }
 
-  static Stream<DampedPort> stored(NetworkView view) {
-    return view.states(BaseRules.OWNER, COLLECTION).values().stream().map(DampedPort::of);
+  /** Includes entries that are no longer valid. */
+  public static Stream<DampedPort> stored(NetworkView view) {
+    return view.states(StateKey.CORE, COLLECTION).values().stream().map(DampedPort::of);
   }
 
-  static Optional<DampedPort> at(ConnectPoint port, NetworkView view) {
+  public static Optional<DampedPort> at(ConnectPoint port, NetworkView view) {
     return view.state(key(port)).map(DampedPort::of);
   }
 
@@ -48,19 +44,19 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
   }
 
   private static StateKey key(ConnectPoint port) {
-    return new StateKey(BaseRules.OWNER, COLLECTION, port.device() + "/" + port.port());
+    return new StateKey(StateKey.CORE, COLLECTION, port.device() + "/" + port.port());
   }
 
-  boolean isValid(long nowMillis) {
+  public boolean isValid(long nowMillis) {
     return Math.abs(nowMillis - renewedMillis) < VALID_MILLIS;
   }
 
-  NetworkCommand put(NetworkView view) {
+  public NetworkCommand put(NetworkView view) {
     String value = sinceMillis + " " + renewedMillis;
     return new PutState(view.partitionOf(key(port)), key(port), value, PutState.ANY_VERSION);
   }
 
-  NetworkCommand remove(NetworkView view) {
+  public NetworkCommand remove(NetworkView view) {
     return new RemoveState(view.partitionOf(key(port)), key(port), PutState.ANY_VERSION);
   }
 }
