@@ -28,6 +28,11 @@ public interface SwitchChannel {
 
   OpenFlowVersion version();
 
+  /** Returns where the switch connects from, such as {@code 10.0.0.7:41234}, for people. */
+  default String address() {
+    return "an unknown address";
+  }
+
   /** Returns whether the switch is connected to another replica, which relays the messages. */
   default boolean isBorrowed() {
     return false;
@@ -123,6 +128,17 @@ public interface SwitchChannel {
 
   /** Closes the connection; {@code reason} goes to the log and to the listener. */
   void close(String reason);
+
+  /**
+   * Does the same for the listener, but keeps the switch waiting, so that it does not connect again
+   * at once. Call it on the event loop.
+   *
+   * @return completes when the connection has ended
+   */
+  default CompletableFuture<?> refuse(String reason, Duration hold) {
+    close(reason);
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** The controller roles of OpenFlow 1.3, in the order of their numbers. */
   enum Role {

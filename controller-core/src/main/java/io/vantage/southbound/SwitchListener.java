@@ -5,6 +5,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Receives what switches report. Every method is called on the event loop of its switch, {@link
@@ -25,6 +26,14 @@ public interface SwitchListener {
   void flowRemoved(SwitchChannel channel, FlowRemoved removed);
 
   void disconnected(SwitchChannel channel, String reason);
+
+  /**
+   * Called when a second switch with the datapath ID of a connected one is refused; on any thread.
+   *
+   * @param address that of the second one
+   * @param gone completes when its connection has ended
+   */
+  default void twinRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {}
 
   /** An OFPT_FLOW_REMOVED message. */
   record FlowRemoved(FlowKey key, long cookie, Reason reason) {

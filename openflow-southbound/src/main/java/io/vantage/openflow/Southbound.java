@@ -21,16 +21,20 @@ import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.reach.Reach;
 import io.vantage.openflow.reach.SwitchLoans;
 import io.vantage.openflow.reach.SwitchRtt;
+import io.vantage.openflow.reach.Twins;
 import io.vantage.openflow.role.ConnectionKeeper;
 import io.vantage.openflow.role.Mastership;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
@@ -55,6 +59,12 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   final Mastership mastership;
   final SwitchRtt rtt;
   final ProbeRequests probes;
+
+  /** For the rules that were last found on the switches. */
+  final MemoryBudget listings = MemoryBudget.quarterOfHeap();
+
+  /** Knows of switches that share a datapath ID. */
+  public final Twins twins;
 
   private final Cluster cluster;
   private final NetworkView view;
@@ -119,6 +129,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.probes =
         new ProbeRequests(
             cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
+    this.twins =
+        new Twins(cluster, reach, this.timers, clock, this::look, id -> loans.lentAddress(id));
     this.connections =
         new ConnectionKeeper(
             network,
@@ -237,6 +249,18 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   @Override
   public void flowRemoved(SwitchChannel channel, FlowRemoved removed) {
     with(channel, session -> session.reconciler.flowRemoved(removed));
+  }
+
+  @Override
+  public void twinRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {
+    var unused =
+        twins.address(present).thenAccept(own -> twins.raise(present.device(), own, address, gone));
+  }
+
+  private CompletableFuture<Twins.Look> look(DatapathId device) {
+    return session(device)
+        .flatMap(SwitchSession::look)
+        .orElseGet(() -> CompletableFuture.failedFuture(new SwitchGoneException("not its master")));
   }
 
   @Override

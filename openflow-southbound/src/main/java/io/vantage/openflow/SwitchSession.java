@@ -9,14 +9,19 @@ import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.flow.FlowProgrammer;
 import io.vantage.openflow.flow.FlowReconciler;
+import io.vantage.openflow.reach.Traits;
+import io.vantage.openflow.reach.Twins;
 import io.vantage.openflow.role.DeviceReporter;
 import io.vantage.openflow.role.RoleKeeper;
+import io.vantage.openflow.role.TwinCheck;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage.ClearCookies;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +37,7 @@ final class SwitchSession {
   private final List<FlowRule> baseRules;
   private final SwitchContext context;
   private final DeviceReporter reporter;
+  private final TwinCheck twinCheck;
   private final Southbound shared;
 
   SwitchSession(Southbound shared, SwitchChannel channel, Device device, List<Port> ports) {
@@ -42,7 +48,13 @@ final class SwitchSession {
     this.role = new RoleKeeper(context, shared.mastership, this::mastered, this::unmastered);
     this.reporter = new DeviceReporter(context, device, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::challenge);
-    this.reconciler = new FlowReconciler(context, programmer);
+    this.reconciler = new FlowReconciler(context, programmer, shared.listings);
+    this.twinCheck =
+        new TwinCheck(
+            context,
+            shared.mastership,
+            shared.twins,
+            () -> Traits.of(device.description(), reporter.ports()));
     this.discovery =
         new SwitchDiscovery(context, shared.discovery, shared.probes, shared::isServed);
     shared.rtt.watch(context);
@@ -56,6 +68,12 @@ final class SwitchSession {
       }
     }
     role.reconsider();
+    twinCheck.start();
+  }
+
+  /** See {@link TwinCheck#show}; empty unless this replica is the master. Thread-safe. */
+  Optional<CompletableFuture<Twins.Look>> look() {
+    return context.isMaster() ? Optional.of(twinCheck.show(reconciler.found())) : Optional.empty();
   }
 
   /**
@@ -83,10 +101,12 @@ final class SwitchSession {
   /** Must be called when the switch has connected to another replica; thread-safe. */
   void connectedElsewhere() {
     context.run(channel::expectAnswer); // perhaps because it has lost this one
+    context.run(twinCheck::start);
   }
 
   void end() {
     role.end();
+    twinCheck.end();
     context.end();
   }
 

@@ -115,7 +115,11 @@ public final class Node implements AutoCloseable {
 
   private SwitchConnectivity ways(DatapathId device) {
     Reach reach = controller.southbound().reach();
-    return new SwitchConnectivity(reach.live(device), reach.lost(device), reach.lender(device));
+    return new SwitchConnectivity(
+        reach.live(device),
+        reach.lost(device),
+        reach.lender(device),
+        controller.southbound().twins.alarm(device));
   }
 
   /**

@@ -1,7 +1,10 @@
 package io.vantage.openflow.connection;
 
 import io.vantage.model.DatapathId;
+import io.vantage.openflow.reach.Traits;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
@@ -12,12 +15,12 @@ import java.util.concurrent.TimeUnit;
  * <p>If a switch connects again before its old connection has ended (for example, after a restart
  * behind a silent network), the newer connection replaces the older one, and is announced only
  * after the end of the older one. But if the older one still answers, there are two switches with
- * the same datapath ID: the newer one waits for the other to end, and is finally disconnected.
+ * the same datapath ID: the newer one waits for the other to end, and is finally disconnected,
+ * later each time.
  */
 final class ConnectedSwitches {
   private static final long ANSWER_SECONDS = 2;
   private static final long TWIN_CHECK_MILLIS = 100;
-  private static final int TWIN_CHECKS = 100;
 
   private final ConcurrentMap<DatapathId, Connection> byDevice = new ConcurrentHashMap<>();
 
@@ -38,8 +41,17 @@ final class ConnectedSwitches {
       activate.run();
     } else if (next.isBorrowed() && !present.isBorrowed()) {
       next.close("the switch is connected to this replica itself");
-    } else if (present.isBorrowed()) {
-      replace(present, next, activate);
+    } else if (present.isBorrowed() && !present.traits.contradict(next.traits)) {
+      haveOtherRules(present, next)
+          .thenAcceptAsync(
+              other -> {
+                if (other) {
+                  refuse(next, present, activate);
+                } else if (next.channel.isActive()) {
+                  replace(present, next, activate);
+                }
+              },
+              next.eventLoop());
     } else {
       present
           .echo()
@@ -50,14 +62,29 @@ final class ConnectedSwitches {
                   return;
                 }
                 if (silence == null) {
-                  next.complain("{} has the datapath id of another switch: {}", present);
-                  await(next, present, activate, TWIN_CHECKS);
+                  refuse(next, present, activate);
                 } else {
                   replace(present, next, activate);
                 }
               },
               next.eventLoop());
     }
+  }
+
+  /** Returns whether a switch that has been served for a while has rules, and the next has none. */
+  private static CompletableFuture<Boolean> haveOtherRules(Connection present, Connection next) {
+    if (System.nanoTime() - present.openedNanos < TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return present
+        .flowStatistics()
+        .thenCompose(
+            served ->
+                Traits.hasRules(served)
+                    ? next.flowStatistics().thenApply(listed -> !Traits.hasRules(listed))
+                    : CompletableFuture.completedFuture(false))
+        .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(unknown -> false);
   }
 
   private void replace(Connection present, Connection next, Runnable activate) {
@@ -68,8 +95,17 @@ final class ConnectedSwitches {
     present.gone.thenRunAsync(() -> claim(next, activate), next.eventLoop());
   }
 
+  private void refuse(Connection twin, Connection present, Runnable activate) {
+    Duration hold;
+    synchronized (present.twins) {
+      hold = present.twins.next();
+    }
+    twin.server.listener.twinRefused(present, twin.address(), twin.closed());
+    await(twin, present, activate, hold.toMillis() / TWIN_CHECK_MILLIS);
+  }
+
   /** Polls: a callback would keep every connection of the twin in memory while the other lasts. */
-  private void await(Connection twin, Connection present, Runnable activate, int checksLeft) {
+  private void await(Connection twin, Connection present, Runnable activate, long checksLeft) {
     twin.eventLoop()
         .schedule(
             () -> {

@@ -1,6 +1,7 @@
 package io.vantage.openflow.connection;
 
 import com.google.common.collect.ObjectArrays;
+import com.google.common.net.InetAddresses;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,11 +24,16 @@ import io.vantage.openflow.protocol.InexpressibleException;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.reach.Traits;
+import io.vantage.openflow.reach.Twins;
+import io.vantage.openflow.session.Backoff;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +61,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   final Channel channel;
   final OutboundQueue queue;
   final Transactions transactions;
+  final long openedNanos = System.nanoTime();
   private final Liveness liveness;
   private final CompletableFuture<String> endReason = new CompletableFuture<>();
 
@@ -66,14 +74,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   /** The switch that this connection turned out to belong to. */
   private Optional<DatapathId> device = Optional.empty();
 
+  /** As of the handshake. */
+  volatile Traits traits = Traits.of(SwitchDescription.UNKNOWN, List.of());
+
+  /** Paces other switches that come with the same datapath ID. Synchronize on it. */
+  final Backoff twins = Twins.backoff();
+
   private boolean announced;
 
   Connection(OpenFlowServer server, Channel channel) {
     this.server = server;
     this.channel = channel;
-    this.queue = new OutboundQueue(channel, server.settings.queueBytes());
-    this.transactions = new Transactions(channel, queue, server.settings.deadlines().request());
+    this.queue = new OutboundQueue(channel, server.settings.queueBytes(), share("does not read"));
+    this.transactions =
+        new Transactions(channel, queue, server.settings.deadlines().request(), server.memory);
     this.liveness = new Liveness(this, server.settings.deadlines());
+  }
+
+  /** Returns a share of the memory whose loss ends the connection. */
+  MemoryBudget.Share share(String fault) {
+    return server.memory.share(() -> reject(fault + ", and memory is short"));
   }
 
   void negotiated(OpenFlowVersion spoken) {
@@ -81,7 +101,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     channel.pipeline().get(FrameDecoder.class).expect(spoken);
   }
 
-  void ownedBy(DatapathId owner) {
+  void ownedBy(DatapathId owner, Traits shown) {
+    traits = shown;
     device = Optional.of(owner);
   }
 
@@ -125,6 +146,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     if (endReason.complete(reason)) {
       channel.close();
     }
+  }
+
+  @Override
+  public CompletableFuture<?> refuse(String reason, Duration hold) {
+    if (channel.isActive() && channel.pipeline().context(this) != null) {
+      channel.pipeline().replace(this, "refused", new Refused());
+      ended(reason);
+      channel.config().setAutoRead(true);
+      channel.eventLoop().schedule(() -> channel.close(), hold.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return closed();
+  }
+
+  CompletableFuture<?> closed() {
+    CompletableFuture<?> closed = new CompletableFuture<>();
+    channel.closeFuture().addListener(done -> closed.complete(null));
+    return closed;
   }
 
   /** Ends this connection because another replica now has the channel. */
@@ -252,6 +290,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public DatapathId device() {
     return device.orElseThrow();
+  }
+
+  @Override
+  public String address() {
+    return address(channel);
+  }
+
+  static String address(Channel channel) {
+    return channel.remoteAddress() instanceof InetSocketAddress peer
+        ? InetAddresses.toUriString(peer.getAddress()) + ":" + peer.getPort()
+        : String.valueOf(channel.remoteAddress());
   }
 
   @Override

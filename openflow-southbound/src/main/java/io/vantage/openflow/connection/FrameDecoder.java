@@ -50,7 +50,9 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   private boolean isAcceptable(int found, int type) {
     boolean known = found >= 1 && found <= NEWEST_VERSION;
-    return known && (version == 0 || type == MessageType.ERROR);
+    return version == 0
+        ? known || (found > 0 && type == MessageType.HELLO)
+        : known && type == MessageType.ERROR;
   }
 
   private void breakOff(ByteBuf in, String reason) {

@@ -14,6 +14,8 @@ import io.vantage.openflow.protocol.Hello;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.reach.Traits;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
 import java.util.ArrayDeque;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -41,13 +44,23 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Only then does the {@link Connection} get other messages than echo requests and answers.
  * Packet-ins that arrive earlier wait, and so do port changes, which are newer than the switch's
- * port list. A peer that does not get this far by the deadline is disconnected.
+ * port list. A peer that has not told its datapath ID by the deadline is disconnected; the
+ * description and the ports are optional.
  */
 final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int MOST_EARLY = 1024;
   private static final int MOST_EARLY_BYTES = 256 * 1024;
 
+  /** Memory for a port. */
+  private static final int PORT_BYTES = 256;
+
+  /** The list of ports may take this many times the deadline; the description, a part of it. */
+  private static final double FOR_PORTS = 4;
+
+  private static final double FOR_DESCRIPTION = 0.4;
+
   private final Connection connection;
+  private final MemoryBudget.Share share;
   private final Map<Integer, Port> ports = new LinkedHashMap<>();
 
   /** The newest change of each port. */
@@ -56,7 +69,6 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private final Queue<ByteBuf> early = new ArrayDeque<>();
   private int earlyBytes;
   private Optional<OpenFlowVersion> version;
-  private boolean complete;
   private Optional<DatapathId> device = Optional.empty();
 
   /**
@@ -65,6 +77,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   Handshake(Connection connection, Optional<OpenFlowVersion> spoken) {
     this.connection = connection;
     this.version = spoken;
+    this.share = connection.share("has not completed its handshake");
   }
 
   @Override
@@ -86,7 +99,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void checkDeadline(long deadlineMillis) {
-    if (!complete && connection.channel.isActive()) {
+    if (device.isEmpty() && connection.channel.isActive()) {
       connection.reject("did not complete the handshake within " + deadlineMillis + " ms");
     }
   }
@@ -109,9 +122,12 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (version.isEmpty()) {
       negotiate(frame, type);
     } else if (type == MessageType.PORT_STATUS) {
-      if (device.isPresent() && news.size() < SwitchChannel.MOST_PORTS) {
+      if (device.isPresent()) {
         Setup.PortStatus status = Setup.portStatus(frame, device.get());
-        news.put(status.port().number(), status);
+        int number = status.port().number();
+        if (news.size() < SwitchChannel.MOST_PORTS || news.containsKey(number)) {
+          news.put(number, status);
+        }
       }
     } else if (type == MessageType.PACKET_IN
         && early.size() < MOST_EARLY
@@ -119,12 +135,21 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       early.add(frame.copy()); // the frame keeps all that was read with it in memory
       earlyBytes += frame.readableBytes();
     }
+    account();
+  }
+
+  private void account() {
+    share.set(earlyBytes + (long) PORT_BYTES * (ports.size() + news.size()));
   }
 
   private void negotiate(ByteBuf frame, int type) {
     if (type == MessageType.ERROR) {
       String error = Errors.read(frame, OpenFlowVersion.OF_1_3).text();
-      connection.reject("refused the handshake: " + error);
+      if (error.startsWith("OFPET_HELLO_FAILED")) {
+        connection.reject("refused the handshake: " + error);
+      } else {
+        connection.complain("{} sent an error before its hello: {}", error);
+      }
     } else if (type == MessageType.HELLO) {
       version = Hello.negotiate(frame);
       version.ifPresentOrElse(this::negotiated, () -> refuse(frame));
@@ -163,9 +188,10 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     }
     connection.transactions.send(
         (xid, out) -> Setup.writeSetConfig(connection.version(), xid, out));
-    CompletableFuture<List<SwitchDescription>> descriptions = ask(MultipartType.DESCRIPTION);
+    CompletableFuture<List<SwitchDescription>> descriptions =
+        ask(MultipartType.DESCRIPTION, FOR_DESCRIPTION);
     return descriptions
-        .thenCompose(known -> ask(MultipartType.PORTS))
+        .thenCompose(known -> ask(MultipartType.PORTS, FOR_PORTS))
         .thenAccept(
             found -> {
               features.ports().forEach(this::keep); // in OpenFlow 1.0
@@ -175,19 +201,33 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
             });
   }
 
-  /** Returns nothing if the switch refuses or sends an unreadable reply. */
-  private <T> CompletableFuture<List<T>> ask(MultipartType<T> type) {
-    return connection
-        .statistics(type, device.orElseThrow())
-        .exceptionally(
-            failure -> {
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause instanceof SwitchGoneException || cause instanceof TimeoutException) {
-                throw new CompletionException(cause);
-              }
-              return List.of();
-            });
+  /**
+   * Returns nothing if the switch refuses, sends an unreadable reply, or takes too long.
+   *
+   * @param patience in deadlines of the handshake
+   */
+  private <T> CompletableFuture<List<T>> ask(MultipartType<T> type, double patience) {
+    CompletableFuture<List<T>> reply = connection.statistics(type, device.orElseThrow());
+    long millis = (long) (patience * connection.server.settings.deadlines().handshake().toMillis());
+    Future<?> timer =
+        connection
+            .eventLoop()
+            .schedule(
+                () -> reply.completeExceptionally(new TimeoutException()),
+                millis,
+                TimeUnit.MILLISECONDS);
+    return reply.handle(
+        (items, failure) -> {
+          timer.cancel(false);
+          if (failure instanceof SwitchGoneException) {
+            throw new CompletionException(failure);
+          } else if (failure != null) {
+            connection.complain(
+                "{} gave no reply of type {}: {}", type.number(), failure.toString());
+            return List.of();
+          }
+          return items;
+        });
   }
 
   private void apply(Setup.PortStatus status) {
@@ -207,8 +247,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void complete(Setup.Features features, SwitchDescription description) {
-    complete = true;
-    connection.ownedBy(features.device());
+    account();
+    connection.ownedBy(features.device(), Traits.of(description, ports.values()));
     connection.server.switches.claim(connection, () -> activate(features.tables(), description));
   }
 
@@ -223,6 +263,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
+    share.set(0);
     if (!context.channel().isActive()) {
       early.forEach(ByteBuf::release);
       early.clear();

@@ -99,6 +99,11 @@ public final class Loans implements SwitchLoans {
     return over;
   }
 
+  @Override
+  public Optional<String> lentAddress(DatapathId device) {
+    return Optional.ofNullable(lent.get(device)).map(loan -> Connection.address(loan.channel));
+  }
+
   private static OpenFlowVersion version(byte[] answer) {
     return Arrays.stream(OpenFlowVersion.values())
         .filter(version -> answer.length == 1 && version.wire() == answer[0])

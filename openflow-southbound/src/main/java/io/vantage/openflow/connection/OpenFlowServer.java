@@ -15,6 +15,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;
@@ -42,12 +43,21 @@ public final class OpenFlowServer implements AutoCloseable {
   final OpenFlowSettings settings;
   final SwitchListener listener;
   final ConnectedSwitches switches = new ConnectedSwitches();
+
+  /** For unfinished replies and handshakes, and for outbound queues. */
+  final MemoryBudget memory;
+
   final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
   private final EventLoopGroup acceptor = eventLoops("openflow-accept", 1);
   private final EventLoopGroup workers;
   private final AtomicInteger openConnections = new AtomicInteger();
 
   public OpenFlowServer(OpenFlowSettings settings, SwitchListener listener) {
+    this(settings, listener, MemoryBudget.quarterOfHeap());
+  }
+
+  OpenFlowServer(OpenFlowSettings settings, SwitchListener listener, MemoryBudget memory) {
+    this.memory = memory;
     this.settings = settings;
     this.listener = listener;
     this.workers = eventLoops("openflow", settings.threads());

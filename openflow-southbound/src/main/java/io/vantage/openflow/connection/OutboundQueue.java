@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
+import io.vantage.openflow.session.MemoryBudget;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +22,11 @@ final class OutboundQueue implements Runnable {
   /** The cost of a waiting buffer besides its bytes. */
   private static final int OVERHEAD_BYTES = 64;
 
+  /** Memory is accounted for in such steps, so that short queues take no lock. */
+  private static final int STEP_BYTES = 32 * 1024;
+
   private final Channel channel;
+  private final MemoryBudget.Share share;
   private final EventLoop loop;
   private final int capacityBytes;
   private final Queue<ByteBuf> queue;
@@ -32,7 +37,8 @@ final class OutboundQueue implements Runnable {
   /** Confined to the event loop. */
   private long drainedBytes;
 
-  OutboundQueue(Channel channel, int capacityBytes) {
+  OutboundQueue(Channel channel, int capacityBytes, MemoryBudget.Share share) {
+    this.share = share;
     this.channel = channel;
     this.loop = channel.eventLoop();
     this.capacityBytes = capacityBytes;
@@ -86,10 +92,15 @@ final class OutboundQueue implements Runnable {
 
   private void enqueue(ByteBuf message) {
     queue.add(message);
+    account();
     if (waitingBytes.get() > capacityBytes / 4) {
       channel.config().setAutoRead(false);
     }
     schedule();
+  }
+
+  private void account() {
+    share.set(waitingBytes.get() / STEP_BYTES * STEP_BYTES);
   }
 
   private void schedule() {
@@ -118,6 +129,7 @@ final class OutboundQueue implements Runnable {
     }
     drainedBytes += written;
     long waiting = waitingBytes.addAndGet(-written);
+    account();
     if (waiting < capacityBytes / 8 && !channel.config().isAutoRead()) {
       channel.config().setAutoRead(true);
     }
@@ -152,5 +164,6 @@ final class OutboundQueue implements Runnable {
       waitingBytes.addAndGet(-message.readableBytes() - OVERHEAD_BYTES);
       message.release();
     }
+    account();
   }
 }

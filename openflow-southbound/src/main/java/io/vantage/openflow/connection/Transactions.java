@@ -11,6 +11,7 @@ import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
@@ -56,6 +57,9 @@ final class Transactions {
 
   /** All parts of a reply together may take this many times as long as one. */
   private static final int MOST_EXTENSIONS = 10;
+
+  /** What has been read takes up to this many times as much memory as its bytes. */
+  private static final int INFLATION = 4;
 
   /** Appends a message with the given transaction ID. */
   @FunctionalInterface
@@ -121,6 +125,7 @@ final class Transactions {
   private final Channel channel;
   private final OutboundQueue queue;
   private final Duration deadline;
+  private final MemoryBudget memory;
 
   /**
    * IDs are unsigned and ascending. They start at a time-based value: if another replica served the
@@ -137,7 +142,8 @@ final class Transactions {
   private volatile boolean ignoresBarriers;
   private volatile Optional<String> closed = Optional.empty();
 
-  Transactions(Channel channel, OutboundQueue queue, Duration deadline) {
+  Transactions(Channel channel, OutboundQueue queue, Duration deadline, MemoryBudget memory) {
+    this.memory = memory;
     this.channel = channel;
     this.queue = queue;
     this.deadline = deadline;
@@ -165,6 +171,7 @@ final class Transactions {
 
   <T> CompletableFuture<T> request(int replyType, Writer writer, Function<ByteBuf, T> reader) {
     return request(
+        nextXid.getAndIncrement(),
         new Pending<T>(replyType) {
           @Override
           boolean accept(ByteBuf frame) {
@@ -177,31 +184,53 @@ final class Transactions {
 
   <T> CompletableFuture<List<T>> multipart(
       OpenFlowVersion version, MultipartType<T> type, DatapathId device) {
-    return request(
-        new Pending<List<T>>(MessageType.MULTIPART_REPLY) {
-          private final List<T> items = new ArrayList<>();
-          private int bytes;
-
-          @Override
-          boolean accept(ByteBuf frame) {
-            bytes += frame.readableBytes();
-            checkState(
-                bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
-            items.addAll(type.read(frame, device));
-            checkState(
-                items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
-            if (MultipartType.hasMore(frame)) {
-              return false;
-            }
-            future.complete(List.copyOf(items));
-            return true;
-          }
-        },
-        (xid, out) -> type.writeRequest(version, xid, out));
+    Parts<T> parts = new Parts<>(nextXid.getAndIncrement(), type, device);
+    return request(parts.xid, parts, (xid, out) -> type.writeRequest(version, xid, out));
   }
 
-  private <T> CompletableFuture<T> request(Pending<T> request, Writer writer) {
-    int xid = nextXid.getAndIncrement();
+  /** A multipart reply, as far as it has arrived. */
+  private final class Parts<T> extends Pending<List<T>> {
+    private final int xid;
+    private final MultipartType<T> type;
+    private final DatapathId device;
+    private final MemoryBudget.Share share = memory.share(this::giveUp);
+    private final List<T> items = new ArrayList<>();
+    private int bytes;
+
+    Parts(int xid, MultipartType<T> type, DatapathId device) {
+      super(MessageType.MULTIPART_REPLY);
+      this.xid = xid;
+      this.type = type;
+      this.device = device;
+      var unused =
+          future.whenComplete(
+              (all, error) -> {
+                remove(xid); // the caller may have given up
+                share.set(0);
+              });
+    }
+
+    private void giveUp() {
+      Exception cause = new OverloadedException("the reply is the largest, and memory is short");
+      channel.eventLoop().execute(() -> fail(xid, cause));
+    }
+
+    @Override
+    boolean accept(ByteBuf frame) {
+      bytes += frame.readableBytes();
+      checkState(bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
+      items.addAll(type.read(frame, device));
+      checkState(items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
+      if (MultipartType.hasMore(frame)) {
+        share.set((long) INFLATION * bytes);
+        return false;
+      }
+      future.complete(List.copyOf(items));
+      return true;
+    }
+  }
+
+  private <T> CompletableFuture<T> request(int xid, Pending<T> request, Writer writer) {
     try {
       submit(xid, request, encode(xid, writer));
     } catch (RuntimeException e) {

@@ -11,6 +11,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.network.NetworkView;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -64,6 +65,7 @@ public final class FlowReconciler {
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
   private final Brake brake;
+  private final MemoryBudget.Share foundMemory;
 
   /** The rules last found on the switch while this replica is its master. */
   private volatile Optional<List<FlowCounters>> found = Optional.empty();
@@ -83,7 +85,8 @@ public final class FlowReconciler {
 
   private long intervals;
 
-  public FlowReconciler(SwitchContext context, FlowProgrammer programmer) {
+  public FlowReconciler(SwitchContext context, FlowProgrammer programmer, MemoryBudget memory) {
+    this.foundMemory = memory.share(() -> found = Optional.empty());
     this.context = context;
     this.device = context.device();
     this.view = context.network().view();
@@ -157,6 +160,12 @@ public final class FlowReconciler {
     epoch++;
     programmer.stop();
     found = Optional.empty();
+    foundMemory.set(0);
+  }
+
+  /** Returns about how much memory a listed rule takes. */
+  private static long bytes(FlowCounters listed) {
+    return 200 + 50L * (listed.rule().match().fields().size() + listed.rule().actions().size());
   }
 
   /** Returns the rules last found on the switch, if this replica is its master; thread-safe. */
@@ -279,6 +288,7 @@ public final class FlowReconciler {
    */
   private void compareRules(List<FlowCounters> shown, long since) {
     found = Optional.of(shown);
+    foundMemory.set(shown.stream().mapToLong(FlowReconciler::bytes).sum());
     Map<FlowKey, FlowRule> onSwitch = new HashMap<>(shown.size() * 4 / 3 + 1);
     boolean blank = true;
     for (FlowCounters flow : shown) {

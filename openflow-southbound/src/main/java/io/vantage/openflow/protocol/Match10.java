@@ -35,7 +35,8 @@ final class Match10 {
       boolean address = place.bytes() == Integer.BYTES;
       if (place.bytes() == 0
           || !(field.isExact() || address)
-          || isOfIpv6(field.field(), match.fields())) {
+          || isOfIpv6(field.field(), match.fields())
+          || isOfNoTag(field.field(), match.fields())) {
         throw new UnsupportedOperationException("OpenFlow 1.0 cannot match " + field);
       }
       out.writerIndex(start + place.offset());
@@ -49,6 +50,11 @@ final class Match10 {
   /** Returns the bits of a wildcard, unshifted. */
   private static int wildcard(Place10 place) {
     return place.bytes() == Integer.BYTES ? 63 : 1;
+  }
+
+  /** Switches ignore the priority of untagged packets; Open vSwitch reports it as 0. */
+  private static boolean isOfNoTag(Field field, List<MatchField> fields) {
+    return field == Field.VLAN_PCP && fields.contains(MatchField.UNTAGGED);
   }
 
   /** Of IPv6, OpenFlow 1.0 can match only the Ethernet type. */
@@ -110,9 +116,7 @@ final class Match10 {
         continue;
       }
       MatchField read = readValue(field, ignored, all.readerIndex(place.offset()));
-      // Open vSwitch reports untagged packets with priority 0, although they have none.
-      boolean untagged = field == Field.VLAN_PCP && fields.contains(MatchField.UNTAGGED);
-      if (read.lacking(fields).isEmpty() && !untagged) {
+      if (read.lacking(fields).isEmpty() && !isOfNoTag(field, fields)) {
         fields.add(read);
       }
     }

@@ -2,6 +2,7 @@ package io.vantage.openflow.reach;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,4 +23,9 @@ public interface SwitchLoans {
    * @return completes when the loan is over; fails if there is no such connection
    */
   CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender);
+
+  /** Returns the address of the switch whose connection to this replica is lent, if one is. */
+  default Optional<String> lentAddress(DatapathId device) {
+    return Optional.empty();
+  }
 }

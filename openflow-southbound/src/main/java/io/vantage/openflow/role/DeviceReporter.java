@@ -44,6 +44,7 @@ public final class DeviceReporter {
 
   private boolean whole;
   private boolean busy;
+  private boolean due;
 
   public DeviceReporter(
       SwitchContext context, Device device, List<Port> ports, List<FlowRule> baseRules) {
@@ -64,14 +65,28 @@ public final class DeviceReporter {
     if (ports.size() >= SwitchChannel.MOST_PORTS && !ports.containsKey(port.number())) {
       return false;
     }
-    ports.put(port.number(), port);
-    check();
+    if (!port.equals(ports.put(port.number(), port))) {
+      checkSoon();
+    }
     return true;
   }
 
   public void portRemoved(int number) {
-    ports.remove(number);
-    check();
+    if (ports.remove(number) != null) {
+      checkSoon();
+    }
+  }
+
+  /** One check serves all that was read together: it looks at every port. */
+  private void checkSoon() {
+    if (!due) {
+      due = true;
+      context.run(
+          () -> {
+            due = false;
+            check();
+          });
+    }
   }
 
   /** Returns the ports as the switch last reported them. */

@@ -52,6 +52,7 @@ class HandshakeTest extends ServerTest {
     "1, 00000000, 1",
     "4, '', 4",
     "6, '', 4",
+    "7, '', 4",
     "6, 0001000800000002, 1",
     "6, 0001000800000052, 4",
     "5, 0007000400000000 00010008 00000010, 4"
@@ -133,6 +134,35 @@ class HandshakeTest extends ServerTest {
       stuck.send(4, 0, 1, "");
       assertThat(silent.isClosedByServer()).isTrue();
       assertThat(stuck.isClosedByServer()).isTrue();
+    }
+  }
+
+  @Test
+  void shouldDoWithoutADescriptionThatNeverComes() throws Exception {
+    restart(handshakeWithin(Duration.ofSeconds(2)));
+    try (RawSwitch peer = new RawSwitch(address())) {
+      peer.send(4, 1, 0, "0001 0006");
+      peer.send(4, 0, 1, "");
+      peer.send(4, 6, peer.read(5).xid(), RawSwitch.featuresBody(1));
+      peer.read(18);
+      peer.send(4, 19, peer.read(18).xid(), "000d 0000 00000000" + RawSwitch.port13(1, "p", 0, 0));
+
+      assertThat((List<?>) listener.next().detail()).hasSize(1);
+    }
+  }
+
+  @Test
+  void shouldLetARefusedSwitchWaitWithoutStandingInTheWayOfAnother() throws Exception {
+    try (RawSwitch refused = new RawSwitch(address()).handshake13(1)) {
+      SwitchChannel channel = listener.connected();
+      channel.eventLoop().execute(() -> channel.refuse("a twin", Duration.ofMinutes(1)));
+      assertThat(listener.next().detail()).isEqualTo("a twin");
+
+      try (RawSwitch other = new RawSwitch(address()).handshake13(1)) {
+        assertThat(listener.connected().address()).endsWith(":" + other.socket.getLocalPort());
+        refused.send(4, 2, 7, "");
+        assertThat(refused.read(3).xid()).isEqualTo(7);
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
+import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
@@ -233,6 +234,29 @@ class RequestTest extends ServerTest {
       CompletableFuture<Duration> echo = channel.echo();
       peer.send(4, 3, peer.read(2).xid(), "");
       get(echo);
+    }
+  }
+
+  @Test
+  void shouldGiveUpTheLargestReplyWhenAllTogetherTakeTooMuchMemory() throws Exception {
+    memory = new MemoryBudget(1 << 20);
+    restart(settings());
+    String part = "0004 0001 00000000" + "00".repeat(112 * 500);
+    try (RawSwitch greedy = new RawSwitch(address()).handshake13(1)) {
+      var large = listener.connected().portStatistics();
+      int xid = greedy.read(18).xid();
+      for (int i = 0; i < 4; i++) {
+        greedy.send(4, 19, xid, part);
+      }
+      try (RawSwitch modest = new RawSwitch(address()).handshake13(2)) {
+        var small = listener.connected().portStatistics();
+        xid = modest.read(18).xid();
+        modest.send(4, 19, xid, part);
+
+        assertThatThrownBy(() -> get(large)).hasMessageContaining("memory is short");
+        modest.send(4, 19, xid, "0004 0000 00000000");
+        get(small);
+      }
     }
   }
 

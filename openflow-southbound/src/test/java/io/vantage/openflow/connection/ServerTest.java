@@ -6,6 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ResourceLeakDetector;
 import io.vantage.openflow.connection.OpenFlowSettings.Deadlines;
+import io.vantage.openflow.session.MemoryBudget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -20,6 +21,7 @@ abstract class ServerTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   final RecordingListener listener = newListener();
+  MemoryBudget memory = MemoryBudget.quarterOfHeap();
   private OpenFlowServer server;
   private InetSocketAddress address;
   LogCapture log;
@@ -73,7 +75,7 @@ abstract class ServerTest {
   }
 
   private void start(OpenFlowSettings settings) throws Exception {
-    server = new OpenFlowServer(settings, listener);
+    server = new OpenFlowServer(settings, listener, memory);
     address = server.start();
   }
 

@@ -30,12 +30,22 @@ public final class SimulatedChannel extends PlainChannel {
   private Duration statisticsDelay = Duration.ZERO;
   private Duration distance = Duration.ZERO;
   private CompletableFuture<Void> barriersHeard = CompletableFuture.completedFuture(null);
+  private String address = "";
   private boolean borrowed;
   private Runnable whenClosed = () -> {};
 
   SimulatedChannel(SimulatedSwitch device, SwitchListener listener, ScheduledExecutorService loop) {
     super(device, listener, loop);
     this.device = device;
+  }
+
+  public void comeFrom(String where) {
+    address = where;
+  }
+
+  @Override
+  public String address() {
+    return address;
   }
 
   public Role role() {

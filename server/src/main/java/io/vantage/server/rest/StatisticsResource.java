@@ -24,6 +24,7 @@ record StatisticsResource(ApiContext backend) {
     FLAPS,
     DAMPED,
     UNREACHABLE,
+    DUPLICATE_ID,
     NO_MAJORITY,
     STATE_DIFFERS,
     UPDATE_SKIPPED
@@ -62,6 +63,11 @@ record StatisticsResource(ApiContext backend) {
     for (DatapathId each : devices) {
       unreachable(each)
           .ifPresent(why -> alarms.add(alarm(Optional.of(each), Trouble.UNREACHABLE, why)));
+      backend
+          .ways()
+          .apply(each)
+          .twin()
+          .ifPresent(why -> alarms.add(alarm(Optional.of(each), Trouble.DUPLICATE_ID, why)));
     }
     DampedPort.all(backend.view(), System.currentTimeMillis()).stream()
         .filter(damped -> devices.contains(damped.port().device()))

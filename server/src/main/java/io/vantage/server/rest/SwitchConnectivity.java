@@ -10,9 +10,13 @@ import java.util.Optional;
  * @param connected replicas that the switch is connected to
  * @param lost dead replicas that the switch was connected to when they last reported
  * @param lender the replica whose connection the master uses, if it has none of its own
+ * @param twin the alarm, if another switch has the same datapath ID
  */
 public record SwitchConnectivity(
-    List<ReplicaId> connected, List<ReplicaId> lost, Optional<ReplicaId> lender) {
+    List<ReplicaId> connected,
+    List<ReplicaId> lost,
+    Optional<ReplicaId> lender,
+    Optional<String> twin) {
   /** Returns whether all replicas that the switch was connected to are dead. */
   public boolean isLost() {
     return connected.isEmpty() && !lost.isEmpty();

@@ -142,7 +142,8 @@ class EventsClusterTest {
             device -> CompletableFuture.completedFuture(List.of()),
             new SwitchRequests(
                 cluster.messaging(), device -> Optional.empty(), device -> Optional.empty()),
-            device -> new SwitchConnectivity(List.of(), List.of(), Optional.empty()),
+            device ->
+                new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty()),
             drained -> false,
             seer,
             apps(cluster, network),

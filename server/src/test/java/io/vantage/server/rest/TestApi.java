@@ -121,7 +121,7 @@ public final class TestApi implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final AtomicInteger questions = new AtomicInteger();
   private volatile SwitchConnectivity ways =
-      new SwitchConnectivity(List.of(), List.of(), Optional.empty());
+      new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());
 
   /** What is on the switches, if anything. */
   final Map<DatapathId, List<FlowCounters>> onSwitches = new ConcurrentHashMap<>();
@@ -417,7 +417,8 @@ public final class TestApi implements AutoCloseable {
         new SwitchConnectivity(
             connected.stream().map(ReplicaId::new).toList(),
             lost.stream().map(ReplicaId::new).toList(),
-            lender.map(ReplicaId::new));
+            lender.map(ReplicaId::new),
+            Optional.empty());
   }
 
   public void health(String... reasons) {

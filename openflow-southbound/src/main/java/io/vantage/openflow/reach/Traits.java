@@ -1,0 +1,43 @@
+package io.vantage.openflow.reach;
+
+import io.vantage.model.FlowCounters;
+import io.vantage.model.MacAddress;
+import io.vantage.model.Port;
+import io.vantage.model.SwitchDescription;
+import io.vantage.southbound.Cookies;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What tells switches with the same datapath ID apart.
+ *
+ * @param model manufacturer, hardware and serial number; blank if unknown
+ * @param addresses those of the first ports
+ */
+public record Traits(String model, List<MacAddress> addresses, int ports) {
+  private static final int MOST_ADDRESSES = 16;
+
+  public static Traits of(SwitchDescription said, Collection<Port> ports) {
+    return new Traits(
+        String.join(" ", said.manufacturer(), said.hardware(), said.serialNumber()),
+        ports.stream()
+            .sorted(Comparator.comparingInt(Port::number))
+            .limit(MOST_ADDRESSES)
+            .map(Port::mac)
+            .toList(),
+        ports.size());
+  }
+
+  /** Returns whether a switch lists any replicated rule. */
+  public static boolean hasRules(List<FlowCounters> listed) {
+    return listed.stream().anyMatch(each -> Cookies.isReplicated(each.rule().cookie()));
+  }
+
+  /** Returns whether these cannot be of one switch, even if ports have come and gone. */
+  public boolean contradict(Traits other) {
+    return (!model.isBlank() && !other.model.isBlank() && !model.equals(other.model))
+        || (ports > 0 && other.ports > 0 && Collections.disjoint(addresses, other.addresses));
+  }
+}

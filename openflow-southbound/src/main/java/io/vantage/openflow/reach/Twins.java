@@ -1,0 +1,200 @@
+package io.vantage.openflow.reach;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.model.DatapathId;
+import io.vantage.openflow.session.Backoff;
+import io.vantage.openflow.session.SwitchLoop;
+import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.WarningLimiter;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the replicas tell each other about two switches with one datapath ID: how the switch looks
+ * that one of them serves, and the alarm. Nothing is committed; an alarm is repeated while the
+ * second switch stays, and else expires. Thread-safe; never blocks.
+ */
+public final class Twins {
+  private static final Logger LOG = LoggerFactory.getLogger(Twins.class);
+  private static final String LOOK = "twin-look";
+  private static final String ADDRESS = "twin-address";
+  private static final String ALARM = "twin-alarm";
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+  private static final Duration REPEAT = Duration.ofSeconds(3);
+
+  /** By then, a switch that was turned away has connected again and was recognised. */
+  private static final Duration LINGER = Duration.ofSeconds(15);
+
+  /**
+   * A switch as one connection shows it.
+   *
+   * @param hasRules whether it lists replicated rules; empty if that is unknown
+   */
+  public record Look(String address, Traits traits, Optional<Boolean> hasRules) {}
+
+  private record About(DatapathId device, String text) {}
+
+  /** Not loaded at the start. */
+  private static final class Messages {
+    static final RecordCodec CODEC = RecordCodec.forMessages(Look.class, About.class);
+  }
+
+  private static final class Alarm {
+    final Backoff backoff = backoff();
+    volatile String text = "";
+    volatile long untilMillis;
+
+    /** Connections that this replica keeps waiting. */
+    final AtomicInteger held = new AtomicInteger();
+  }
+
+  private final Cluster cluster;
+  private final Reach reach;
+  private final Clock clock;
+  private final Function<DatapathId, Optional<String>> lent;
+  private final Map<DatapathId, Alarm> alarms = new ConcurrentHashMap<>();
+  private final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
+
+  /**
+   * Starts to answer others immediately.
+   *
+   * @param served returns the look of a switch; fails unless this replica is its master
+   * @param lent see {@link SwitchLoans#lentAddress}
+   */
+  public Twins(
+      Cluster cluster,
+      Reach reach,
+      SwitchLoop timers,
+      Clock clock,
+      Function<DatapathId, CompletableFuture<Look>> served,
+      Function<DatapathId, Optional<String>> lent) {
+    this.cluster = cluster;
+    this.reach = reach;
+    this.clock = clock;
+    this.lent = lent;
+    handle(LOOK, about -> served.apply(about.device()));
+    handle(
+        ADDRESS,
+        about -> completedFuture(new About(about.device(), lent.apply(about.device()).orElse(""))));
+    handle(
+        ALARM,
+        about -> {
+          note(about);
+          return completedFuture(about);
+        });
+    timers.every(REPEAT, this::repeat);
+  }
+
+  /** Returns how long a second switch is kept waiting, time after time. */
+  public static Backoff backoff() {
+    return new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(1));
+  }
+
+  private void handle(String subject, Function<About, CompletableFuture<?>> handler) {
+    cluster
+        .messaging()
+        .handle(
+            subject,
+            (from, message) ->
+                handler
+                    .apply(Messages.CODEC.decode(message, About.class))
+                    .thenApply(Messages.CODEC::encode));
+  }
+
+  private <T> CompletableFuture<T> ask(ReplicaId to, String subject, About about, Class<T> type) {
+    return cluster
+        .messaging()
+        .request(to, subject, Messages.CODEC.encode(about), DEADLINE)
+        .thenApply(answer -> Messages.CODEC.decode(answer, type));
+  }
+
+  /** Asks the master of a switch how it looks. */
+  public CompletableFuture<Look> lookAt(DatapathId device, ReplicaId master) {
+    return ask(master, LOOK, new About(device, ""), Look.class);
+  }
+
+  /** Returns the address of the switch whose connection to this replica is lent, if one is. */
+  public Optional<String> lentAddress(DatapathId device) {
+    return lent.apply(device);
+  }
+
+  /** Returns the address of a switch, which for a borrowed connection only the lender knows. */
+  public CompletableFuture<String> address(SwitchChannel channel) {
+    Optional<ReplicaId> lender = reach.lender(channel.device());
+    return !channel.isBorrowed() || lender.isEmpty()
+        ? completedFuture(channel.address())
+        : ask(lender.get(), ADDRESS, new About(channel.device(), ""), About.class)
+            .handle(
+                (it, error) -> it == null || it.text().isEmpty() ? channel.address() : it.text());
+  }
+
+  /** Returns how long to keep the next second switch waiting. */
+  public Duration nextHold(DatapathId device) {
+    Backoff backoff = renewed(device).backoff;
+    synchronized (backoff) {
+      return backoff.next();
+    }
+  }
+
+  /** Raises the alarm at all replicas, until a while after the second switch is gone. */
+  public void raise(DatapathId device, String served, String other, CompletableFuture<?> gone) {
+    String text =
+        "two switches have this datapath ID: the one at %s is controlled, the one at %s is not"
+            .formatted(served, other);
+    warnings.warn("Switch {}: {}", device, text);
+    Alarm alarm = note(new About(device, text));
+    if (alarm.held.getAndIncrement() == 0) {
+      spread(device, alarm);
+    }
+    var unused = gone.whenComplete((done, error) -> alarm.held.decrementAndGet());
+  }
+
+  private Alarm note(About about) {
+    Alarm alarm = renewed(about.device());
+    alarm.text = about.text();
+    return alarm;
+  }
+
+  private Alarm renewed(DatapathId device) {
+    return alarms.compute(
+        device,
+        (id, known) -> {
+          Alarm alarm = known == null ? new Alarm() : known;
+          alarm.untilMillis = clock.millis() + LINGER.toMillis();
+          return alarm;
+        });
+  }
+
+  private void repeat() {
+    alarms.forEach(
+        (device, alarm) -> {
+          if (alarm.held.get() > 0) {
+            spread(device, renewed(device));
+          }
+        });
+    alarms.values().removeIf(alarm -> alarm.untilMillis < clock.millis());
+  }
+
+  private void spread(DatapathId device, Alarm alarm) {
+    for (ReplicaId id : cluster.others()) {
+      var unused = ask(id, ALARM, new About(device, alarm.text), About.class);
+    }
+  }
+
+  /** Returns the alarm about a switch, with both addresses, if there is one. */
+  public Optional<String> alarm(DatapathId device) {
+    return Optional.ofNullable(alarms.get(device)).map(it -> it.text).filter(it -> !it.isEmpty());
+  }
+}

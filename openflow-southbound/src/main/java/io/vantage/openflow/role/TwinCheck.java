@@ -1,0 +1,161 @@
+package io.vantage.openflow.role;
+
+import io.vantage.cluster.Leadership;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.openflow.reach.Traits;
+import io.vantage.openflow.reach.Twins;
+import io.vantage.openflow.reach.Twins.Look;
+import io.vantage.openflow.session.SwitchContext;
+import io.vantage.southbound.SwitchChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Finds out whether a connection that is not the master's is of the switch that the master serves,
+ * or of another with its datapath ID. A difference counts once it is found twice in a row. A switch
+ * that differs only in having none of the rules gets the alarm, but is not refused: simulators may
+ * keep a table per connection. Confined to the switch's event loop.
+ */
+public final class TwinCheck {
+  /** A lent connection that is dead ends within two of these once its switch is back. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /** While nothing speaks for or against; the master lists the rules every five seconds. */
+  private static final int MOST_LOOKS = 8;
+
+  /** More rules are not read for this. */
+  private static final int MOST_RULES = 1000;
+
+  private enum Verdict {
+    SAME,
+    UNKNOWN,
+    SUSPECT,
+    OTHER
+  }
+
+  private final SwitchContext context;
+  private final SwitchChannel channel;
+  private final Mastership mastership;
+  private final Twins twins;
+  private final Supplier<Traits> traits;
+  private int looksLeft;
+  private boolean hasRules;
+  private Optional<String> suspected = Optional.empty();
+
+  /** Ends the alarm about a switch that is not refused. */
+  private CompletableFuture<?> cleared = new CompletableFuture<>();
+
+  private boolean alarmed;
+
+  public TwinCheck(
+      SwitchContext context, Mastership mastership, Twins twins, Supplier<Traits> traits) {
+    this.context = context;
+    this.channel = context.channel();
+    this.mastership = mastership;
+    this.twins = twins;
+    this.traits = traits;
+  }
+
+  /** Must be called when the switch has connected, here or to another replica. */
+  public void start() {
+    if (looksLeft == 0 && !channel.isBorrowed()) {
+      context.after(PAUSE, this::look);
+    }
+    looksLeft = MOST_LOOKS;
+  }
+
+  /** Must be called when the connection ends. */
+  public void end() {
+    cleared.complete(null);
+  }
+
+  /**
+   * Returns the look of the switch for other replicas, once it has shown that it is alive.
+   *
+   * @param listed the rules that were last found on it
+   */
+  public CompletableFuture<Look> show(Optional<List<FlowCounters>> listed) {
+    Optional<Boolean> rules = listed.map(Traits::hasRules);
+    return channel
+        .echo()
+        .thenCompose(alive -> twins.address(channel))
+        .thenApplyAsync(address -> new Look(address, traits.get(), rules), channel.eventLoop());
+  }
+
+  private void look() {
+    Optional<String> lent = twins.lentAddress(channel.device());
+    Optional<ReplicaId> leader =
+        mastership.leadership(channel.device()).flatMap(Leadership::leader);
+    if (lent.isPresent()) {
+      conclude(Verdict.OTHER, lent.get());
+    } else if (context.isMaster()) {
+      conclude(Verdict.SAME, "");
+    } else if (leader.isEmpty() || leader.get().equals(mastership.cluster().local())) {
+      conclude(Verdict.UNKNOWN, "");
+    } else {
+      context.whenDone(
+          twins.lookAt(channel.device(), leader.get()),
+          this::compare,
+          error -> conclude(Verdict.UNKNOWN, ""));
+    }
+  }
+
+  private void compare(Look served) {
+    if (traits.get().contradict(served.traits())) {
+      conclude(Verdict.OTHER, served.address());
+    } else if (hasRules || mastership.view().flows(channel.device()).size() > MOST_RULES) {
+      conclude(Verdict.SAME, "");
+    } else if (!served.hasRules().orElse(false)) {
+      conclude(Verdict.UNKNOWN, "");
+    } else {
+      context.whenDone(
+          channel.flowStatistics(),
+          listed -> {
+            hasRules = Traits.hasRules(listed);
+            conclude(hasRules ? Verdict.SAME : withoutRules(served), served.address());
+          },
+          error -> conclude(Verdict.UNKNOWN, ""));
+    }
+  }
+
+  private Verdict withoutRules(Look served) {
+    boolean alike =
+        traits.get().equals(served.traits())
+            && host(served.address()).equals(host(channel.address()));
+    return alike ? Verdict.SUSPECT : Verdict.OTHER;
+  }
+
+  private static String host(String address) {
+    return address.replaceFirst(":\\d+$", "");
+  }
+
+  private void conclude(Verdict verdict, String served) {
+    boolean differs = verdict == Verdict.SUSPECT || verdict == Verdict.OTHER;
+    boolean twice = differs && suspected.equals(Optional.of(served));
+    suspected = differs ? Optional.of(served) : Optional.empty();
+    DatapathId device = channel.device();
+    if (twice && verdict == Verdict.OTHER) {
+      String address = channel.address();
+      Duration hold = twins.nextHold(device);
+      twins.raise(
+          device, served, address, channel.refuse("another switch has its datapath id", hold));
+      return;
+    }
+    if (twice && !alarmed) {
+      twins.raise(device, served, channel.address(), cleared);
+    } else if (!twice && alarmed) {
+      end();
+      cleared = new CompletableFuture<>();
+    }
+    alarmed = twice;
+    looksLeft = differs ? MOST_LOOKS : verdict == Verdict.SAME ? 0 : looksLeft - 1;
+    if (looksLeft > 0) {
+      context.after(alarmed ? PAUSE.multipliedBy(5) : PAUSE, this::look);
+    }
+  }
+}

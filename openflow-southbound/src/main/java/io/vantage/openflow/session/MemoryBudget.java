@@ -1,0 +1,71 @@
+package io.vantage.openflow.session;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Bounds the memory that all switches together can make a replica hold. When it is used up, whoever
+ * holds most loses it, so that a greedy switch cannot crowd out the others. Thread-safe.
+ */
+public final class MemoryBudget {
+  private final long limitBytes;
+  private final Set<Share> holders = new LinkedHashSet<>();
+  private long usedBytes;
+
+  public MemoryBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  public static MemoryBudget quarterOfHeap() {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory() / 4);
+  }
+
+  /**
+   * Returns an empty share.
+   *
+   * @param evicted called on any thread when the share was emptied; must free the memory soon
+   */
+  public Share share(Runnable evicted) {
+    return new Share(evicted);
+  }
+
+  private synchronized List<Share> resize(Share share, long bytes) {
+    usedBytes += bytes - share.bytes;
+    share.bytes = bytes;
+    if (bytes == 0) {
+      holders.remove(share);
+    } else {
+      holders.add(share);
+    }
+    List<Share> losers = new ArrayList<>();
+    while (usedBytes > limitBytes) {
+      Share largest = Collections.max(holders, Comparator.comparingLong(each -> each.bytes));
+      holders.remove(largest);
+      usedBytes -= largest.bytes;
+      largest.bytes = 0;
+      losers.add(largest);
+    }
+    return losers;
+  }
+
+  /** What one reply, queue or list holds. */
+  public final class Share {
+    private final Runnable evicted;
+    private volatile long bytes;
+
+    private Share(Runnable evicted) {
+      this.evicted = evicted;
+    }
+
+    /** Records its size, which must be 0 in the end; takes no lock if that is unchanged. */
+    public void set(long now) {
+      if (now != bytes) {
+        resize(this, now).forEach(loser -> loser.evicted.run());
+      }
+    }
+  }
+}
