@@ -50,11 +50,17 @@ def api(path: str, method: str = "GET", body: Any = None, replica: int = 0) -> A
     data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
     url = f"http://{REPLICAS[replica]}:8181/api/v1/{path}"
     request = urllib.request.Request(url, data, {"Content-Type": "application/json"}, method=method)
-    try:
-        with _DIRECTLY.open(request, timeout=DEADLINE_SECONDS + 5) as answer:
-            return json.load(answer)
-    except urllib.error.HTTPError as error:
-        raise CommandError(f"{method} {url}: {error.read().decode()}") from None
+    deadline = time.monotonic() + DEADLINE_SECONDS
+    while True:
+        try:
+            with _DIRECTLY.open(request, timeout=DEADLINE_SECONDS + 5) as answer:
+                return json.load(answer)
+        except urllib.error.HTTPError as error:
+            problem = f"{method} {url}: {error.read().decode()}"
+            if error.code not in (503, 504) or time.monotonic() > deadline:
+                raise CommandError(problem) from None
+            print(f"trying again: {problem}", file=sys.stderr)
+            time.sleep(1)
 
 
 def until(what: str, condition: Callable[[], Any], seconds: float = DEADLINE_SECONDS, pause: float = 0.1) -> float:
@@ -84,8 +90,9 @@ def lab(name: str, apps: str) -> Iterator[tuple[Emulation, float]]:
 
     def discovery() -> float:
         first = until("a switch", lambda: api("devices?limit=1")["total"], 2 * DEADLINE_SECONDS)
-        known = (lambda: all(api("links?limit=1", replica=r)["total"] == links for r in range(len(REPLICAS))))
-        return until(f"{links} links", known) - first
+        for replica in range(len(REPLICAS)):
+            until(f"{links} links", lambda r=replica: api("links?limit=1", replica=r)["total"] == links, 120, 0.2)
+        return time.monotonic() - first
 
     with tempfile.TemporaryDirectory(prefix="vantage-bench-") as directory, contextlib.ExitStack() as stack:
         output(LAUNCHER, "cluster", "start", "--replicas", 3, "--apps", apps, "--dir", directory, "--for", os.getpid())
@@ -195,7 +202,7 @@ def network(options: argparse.Namespace) -> Results:
         with contextlib.closing(EchoEngine({host.name: host.pid for host in hosts})) as engine:
             began = time.monotonic()
             done = sweep(engine, pairs, 10, 1, 4, began + DEADLINE_SECONDS)
-        yield {"pings": len(pairs), "seconds": round(time.monotonic() - began, 1), "missing": len(pairs) - done.received}
+        yield {"pings": 100, "seconds": round(time.monotonic() - began, 1), "missing": 100 - done.received}
         for replica in range(len(REPLICAS)):
             pid = api("cluster", replica=replica)["process"]
             resident = re.findall(r"VmRSS:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]

@@ -23,12 +23,13 @@ import java.util.stream.Collectors;
 final class PortLists {
   private final DatapathId device;
   private final Edges edges;
+
+  /** Null until the first use: when many switches connect, the paths change with each. */
   private volatile Ports newest;
 
   PortLists(DatapathId device, Edges edges) {
     this.device = device;
     this.edges = edges;
-    this.newest = new Ports();
   }
 
   /** Returns outputs that flood without a loop, except to the ingress port. */
@@ -70,7 +71,9 @@ final class PortLists {
   private Ports current() {
     Ports known = newest;
     // A topology is one instance until it changes.
-    if (known.version != edges.discovery().version() || known.topology != edges.topology().get()) {
+    if (known == null
+        || known.version != edges.discovery().version()
+        || known.topology != edges.topology().get()) {
       known = new Ports();
       newest = known;
     }

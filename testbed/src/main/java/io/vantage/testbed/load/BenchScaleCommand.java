@@ -2,16 +2,11 @@ package io.vantage.testbed.load;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Ascii;
-import com.google.common.collect.Maps;
-import com.google.common.util.concurrent.RateLimiter;
-import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.common.collect.Lists;
 import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.local.LocalClusterPlan;
-import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -22,8 +17,6 @@ import io.vantage.testbed.topology.TopologySpec.HostNode;
 import io.vantage.testbed.topology.TopologySpec.SwitchLink;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -49,13 +41,14 @@ import picocli.CommandLine.Option;
     description = {
       "Shows how large a network three replicas can control.",
       "Connects a tree of emulated switches, adds hosts, then rules, rests, pings, and restarts a"
-          + " replica. Reports each stage when it has reached its goal or its deadline."
+          + " replica. Reports each stage when it has reached its goal or the deadline."
     })
 final class BenchScaleCommand extends LocalCommand {
   private static final int REPLICAS = 3;
   private static final int FAN_OUT = 16;
   private static final int HOST_PORT = FAN_OUT + 2;
-  private static final int HOSTS_PER_SECOND = 4_000;
+  private static final int HOSTS_AT_ONCE = 2_000;
+  private static final Duration HOST_PATIENCE = Duration.ofSeconds(3);
   private static final int RULES_PER_REQUEST = 200;
   private static final int CLIENTS = 6;
   private static final int PINGS = 100;
@@ -63,11 +56,7 @@ final class BenchScaleCommand extends LocalCommand {
   private static final Duration REST = Duration.ofSeconds(15);
 
   private static final String CONNECTED = "vantage_switches_connected";
-
-  private static final String TEXT =
-      "{stage}: {reached %.0f} of {goal %.0f} after {seconds %.1f} s{holds?: (NOT REACHED)};"
-          + " {elections} elections; CPU: replicas {replicaCpuSeconds %.0f} s, switches"
-          + " {switchCpuSeconds %.0f} s[; {note}]";
+  private static final String ADDED = "vantage_flows{state=\"ADDED\"}";
 
   @Option(names = "--switches", paramLabel = "N", description = "Switches (default: 5000).")
   private int switches = 5_000;
@@ -91,8 +80,8 @@ final class BenchScaleCommand extends LocalCommand {
   @Option(
       names = "--deadline",
       paramLabel = "S",
-      description = "Seconds for a stage; twice as many for the rules (default: 60).")
-  private int deadline = 60;
+      description = "Seconds for all stages together (default: 300).")
+  private int deadline = 300;
 
   @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the replicas.")
   private Map<String, String> settings = new HashMap<>();
@@ -100,64 +89,39 @@ final class BenchScaleCommand extends LocalCommand {
   @Option(names = "--json", description = "Prints a line of JSON for each stage.")
   private boolean json;
 
-  private ClusterProcesses cluster;
+  private Stages stages;
   private EmulatedNetwork network;
 
-  /** The terms of the partitions, as high as any replica has shown them. */
-  private final Map<String, Double> terms = new HashMap<>();
-
-  /** Why a request of this stage has failed last. */
-  private volatile String note = "";
-
-  private boolean holds = true;
+  /** The rules that the replicas have added by themselves. */
+  private long baseRules;
 
   @Override
-  public Integer call() throws Exception {
+  public Integer call() throws IOException, InterruptedException {
     TopologySpec tree = checked(this::tree);
     settings.putIfAbsent("openflow.max-connections", Integer.toString(2 * switches));
     LocalClusterPlan plan =
         new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), false, settings);
     try (Scratch scratch = Scratch.onDisk("vantage-scale");
-        ClusterProcesses started =
+        ClusterProcesses cluster =
             new ClusterProcesses(scratch.path(), plan, List.of("-Xmx" + heap + "m"))) {
-      cluster = started;
-      least("vantage_ready");
-      stage("switches", switches, deadline, end -> connect(tree, end));
+      stages =
+          new Stages(
+              cluster,
+              Duration.ofSeconds(deadline),
+              (text, result) -> out().println(json ? result : JsonText.fill(text, result)));
+      stages.run("switches", switches, () -> connect(tree));
       try (EmulatedNetwork connected = network) {
-        run(connected.hosts());
+        stages.run(
+            "links", switches - 1, () -> stages.await("vantage_links", 2L * (switches - 1)) / 2);
+        stages.run("hosts", hosts, () -> announce(connected.hosts()));
+        stages.run("rules", rules, this::addRules);
+        stages.run("rest", switches, this::rest);
+        stages.run("pings", PINGS, () -> ping(connected.hosts()));
+        stages.run("restart", rules, this::restart);
+        stages.reportMemory();
       }
     }
-    return holds ? ExitCode.OK : ExitCode.FAILED;
-  }
-
-  /** Ends with the first stage that fails, since the next ones build on it. */
-  private void run(List<EmulatedHost> all) throws Exception {
-    String added = "vantage_flows{state=\"ADDED\"}";
-    stage(
-        "links",
-        switches - 1,
-        deadline,
-        end -> await("vantage_links", 2L * (switches - 1), end) / 2);
-    stage("hosts", hosts, deadline, end -> announce(all, end));
-    long base = holds ? everyRule() : 0;
-    stage(
-        "rules",
-        rules,
-        2 * deadline,
-        end -> addRules(end) ? await(added, base + rules, end) - base : least(added) - base);
-    stage("rest", switches, deadline, end -> rest());
-    stage("pings", PINGS, deadline, end -> ping(all));
-    stage("restart", rules, deadline, end -> restart(added, base + rules, end) - base);
-    for (LocalReplica replica : cluster.replicas()) {
-      ObjectNode memory = memory(replica);
-      out()
-          .println(
-              json
-                  ? memory
-                  : JsonText.fill(
-                      "{replica}: {running?runs:has ended}[, with {liveBytes /1e6 %.0f} MB of live heap]",
-                      memory));
-    }
+    return stages.allHold() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   /** Returns a tree in which the hosts of a switch share one port. */
@@ -166,6 +130,7 @@ final class BenchScaleCommand extends LocalCommand {
     checkArgument(
         hosts >= 2 && hosts < 1 << 23, "--hosts must be from 2 to 8388607, not %s", hosts);
     checkArgument(atOnce >= 1, "--at-once must be positive, not %s", atOnce);
+    checkArgument(deadline >= 1, "--deadline must be positive, not %s", deadline);
     checkArgument(rules >= 0, "--rules must not be negative, got %s", rules);
     return new TopologySpec(
         "scale",
@@ -186,117 +151,41 @@ final class BenchScaleCommand extends LocalCommand {
         List.of());
   }
 
-  private interface Stage {
-    /** Returns how much it has reached by {@code endNanos}, or earlier. */
-    long run(long endNanos) throws Exception;
-  }
-
-  private void stage(String name, long goal, int seconds, Stage stage) throws Exception {
-    if (!holds) {
-      return;
-    }
-    note = "";
-    double termsBefore = termSum();
-    Map<ProcessHandle, Double> before = Maps.toMap(processes(), BenchScaleCommand::cpuSeconds);
-    double own = cpuSeconds(ProcessHandle.current());
-    long begin = System.nanoTime();
-    long reached = Math.min(goal, stage.run(begin + TimeUnit.SECONDS.toNanos(seconds)));
-    holds = reached == goal;
-    ObjectNode result = JsonText.object().put("stage", name).put("holds", holds);
-    result.put("reached", Math.max(0, reached)).put("goal", goal);
-    result.put("seconds", (System.nanoTime() - begin) / 1e9);
-    result.put("elections", Math.round(termSum() - termsBefore));
-    result.put(
-        "replicaCpuSeconds",
-        processes().stream().mapToDouble(p -> cpuSeconds(p) - before.getOrDefault(p, 0.0)).sum());
-    result.put("switchCpuSeconds", cpuSeconds(ProcessHandle.current()) - own).put("note", note);
-    out().println(json ? result : JsonText.fill(TEXT, result));
-  }
-
-  private double termSum() {
-    return terms.values().stream().mapToDouble(term -> term).sum();
-  }
-
-  private List<ProcessHandle> processes() {
-    return cluster.replicas().stream().flatMap(replica -> replica.process().stream()).toList();
-  }
-
-  private static double cpuSeconds(ProcessHandle process) {
-    return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
-  }
-
-  /** Returns the lowest value of a metric among the replicas that answer; 0 if none does. */
-  private long least(String metric) {
-    return values(metric).stream().min(Long::compare).orElse(0L);
-  }
-
-  private List<Long> values(String metric) {
-    List<Long> values = new ArrayList<>();
-    for (int replica = 0; replica < REPLICAS; replica++) {
-      try {
-        Map<String, Double> metrics = cluster.rest().metrics(replica);
-        Maps.filterKeys(metrics, name -> name.startsWith("vantage_term{"))
-            .forEach((name, term) -> terms.merge(name, term, Math::max));
-        values.add(metrics.get(metric).longValue());
-      } catch (IOException e) {
-        note = "r" + (replica + 1) + " did not answer: " + e;
-        values.add(0L);
-      }
-    }
-    return values;
-  }
-
-  /** Waits until a metric has reached a goal at all replicas; returns its lowest value. */
-  private long await(String metric, long goal, long endNanos) {
-    long now = least(metric);
-    while (now < goal && System.nanoTime() - endNanos < 0) {
-      // Metrics count all rules, which must not become the load.
-      Uninterruptibles.sleepUninterruptibly(
-          Duration.ofMillis(metric.contains("flows") ? 2000 : 300));
-      now = least(metric);
-    }
-    return now;
-  }
-
-  private long connect(TopologySpec tree, long endNanos) {
+  private long connect(TopologySpec tree) {
     network =
         new EmulatedNetwork(
             tree,
             node -> {
               long before = node.datapathId() - 1;
-              if (before % atOnce == 0 && System.nanoTime() - endNanos < 0) {
-                await(CONNECTED, before - atOnce / 2, endNanos);
+              if (before % atOnce == 0 && stages.nanosLeft() > 0) {
+                stages.await(CONNECTED, before - atOnce / 2);
               }
-              return System.nanoTime() - endNanos < 0 ? cluster.controllers() : List.of();
+              return stages.nanosLeft() > 0 ? stages.cluster.controllers() : List.of();
             });
-    return await(CONNECTED, switches, endNanos);
+    return stages.await(CONNECTED, switches);
   }
 
-  /** Has every host announce itself, and again while some are unknown. */
-  private long announce(List<EmulatedHost> all, long endNanos) throws InterruptedException {
-    RateLimiter pace = RateLimiter.create(HOSTS_PER_SECOND);
+  /** Has the hosts announce themselves in groups, and again while some are unknown. */
+  private long announce(List<EmulatedHost> all) {
     long known = 0;
-    while (known < hosts && System.nanoTime() - endNanos < 0) {
-      for (int i = 0; i < hosts && System.nanoTime() - endNanos < 0; i++) {
-        pace.acquire();
-        all.get(i).announce();
+    while (known < hosts && stages.nanosLeft() > 0) {
+      long sent = 0;
+      for (List<EmulatedHost> group : Lists.partition(all, HOSTS_AT_ONCE)) {
+        if (known < hosts && stages.nanosLeft() > 0) {
+          group.forEach(EmulatedHost::announce);
+          sent += group.size();
+          // One group may stay on its way; those that were lost are not waited for again.
+          long goal = sent == hosts ? hosts : Math.min(sent - group.size(), known + group.size());
+          known = stages.await("vantage_hosts", goal, HOST_PATIENCE);
+        }
       }
-      known = await("vantage_hosts", hosts, System.nanoTime() + TimeUnit.SECONDS.toNanos(2));
     }
     return known;
   }
 
-  /** Returns the number of rules that the replicas have added by themselves. */
-  private long everyRule() throws IOException {
-    return Maps.filterKeys(cluster.rest().metrics(0), name -> name.startsWith("vantage_flows{"))
-        .values()
-        .stream()
-        .mapToLong(Double::longValue)
-        .sum();
-  }
-
-  /** Returns whether all rules were committed in time. Clients wait for their confirmation. */
-  private boolean addRules(long endNanos) throws InterruptedException {
+  /** Each client waits until a switch has confirmed its rules, and goes on to another. */
+  private long addRules() throws InterruptedException {
+    baseRules = stages.least(ADDED);
     int each = Math.max(1, Math.min(RULES_PER_REQUEST, rules / switches));
     AtomicInteger next = new AtomicInteger();
     Callable<Void> client =
@@ -315,22 +204,21 @@ final class BenchScaleCommand extends LocalCommand {
         };
     ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
     try {
-      long left = endNanos - System.nanoTime();
-      return clients
-          .invokeAll(Collections.nCopies(CLIENTS, client), left, TimeUnit.NANOSECONDS)
-          .stream()
-          .noneMatch(Future::isCancelled);
+      var unused =
+          clients.invokeAll(
+              Collections.nCopies(CLIENTS, client), stages.nanosLeft(), TimeUnit.NANOSECONDS);
     } finally {
       clients.shutdownNow();
     }
+    return stages.await(ADDED, baseRules + rules) - baseRules;
   }
 
   private boolean post(int replica, String path, List<?> body) {
     try {
-      return cluster.rest().post(replica, path, body) != null;
+      return stages.cluster.rest().post(replica, path, body) != null;
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted()) {
-        note = "a request failed: " + Ascii.truncate(e.toString(), 250, "...");
+        stages.note("a request failed: " + e);
       }
       return false;
     }
@@ -339,7 +227,7 @@ final class BenchScaleCommand extends LocalCommand {
   /** Shows what it costs to keep the network; returns the switches that are still connected. */
   private long rest() throws InterruptedException {
     TimeUnit.SECONDS.sleep(REST.toSeconds());
-    return least(CONNECTED);
+    return stages.least(CONNECTED);
   }
 
   private static long ping(List<EmulatedHost> all) throws InterruptedException {
@@ -354,36 +242,16 @@ final class BenchScaleCommand extends LocalCommand {
     return pings.stream().filter(CompletableFuture::join).count();
   }
 
-  private long restart(String metric, long goal, long endNanos) throws InterruptedException {
-    cluster.kill(0);
+  /** Kills a replica; returns the rules that all show once it is back, with all switches. */
+  private long restart() {
+    stages.cluster.kill(0);
     try {
-      cluster.restart(0);
+      stages.cluster.restart(0);
     } catch (IllegalStateException e) {
-      note = e.getMessage();
+      stages.note(e.getMessage());
       return 0;
     }
-    return await(metric, goal, endNanos);
-  }
-
-  /** Comes last, because the collection that it takes stops the replica for seconds. */
-  private ObjectNode memory(LocalReplica replica) throws IOException {
-    ObjectNode memory = JsonText.object().put("replica", replica.id());
-    Optional<ProcessHandle> process = replica.process();
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    if (process.isPresent() && Files.isExecutable(jcmd)) {
-      Process asked =
-          new ProcessBuilder(jcmd.toString(), process.get().pid() + "", "GC.class_histogram")
-              .start();
-      asked
-          .onExit()
-          .orTimeout(deadline, TimeUnit.SECONDS)
-          .exceptionally(late -> asked.destroyForcibly());
-      asked
-          .inputReader()
-          .lines()
-          .filter(line -> line.startsWith("Total"))
-          .forEach(line -> memory.put("liveBytes", Long.valueOf(line.replaceFirst(".* ", ""))));
-    }
-    return memory.put("running", process.isPresent());
+    boolean connected = stages.await(CONNECTED, switches) == switches;
+    return connected ? stages.await(ADDED, baseRules + rules) - baseRules : 0;
   }
 }
