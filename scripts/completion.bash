@@ -243,6 +243,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench packet-in" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench failover" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench restart" ];    then _picocli_vantage_bench; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench flaps" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench members" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench scale" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench tasks" ];    then _picocli_vantage_bench; return $?; fi
@@ -346,31 +347,33 @@ function _complete_vantage() {
   local cmds86=(bench packet-in)
   local cmds87=(bench failover)
   local cmds88=(bench restart)
-  local cmds89=(bench members)
-  local cmds90=(bench scale)
-  local cmds91=(bench tasks)
-  local cmds92=(bench placement)
-  local cmds93=(bench relay)
-  local cmds94=(experiment run)
-  local cmds95=(wan run)
-  local cmds96=(wan bandwidth)
-  local cmds97=(wan cut)
-  local cmds98=(wan delay)
-  local cmds99=(wan heal)
-  local cmds100=(wan status)
+  local cmds89=(bench flaps)
+  local cmds90=(bench members)
+  local cmds91=(bench scale)
+  local cmds92=(bench tasks)
+  local cmds93=(bench placement)
+  local cmds94=(bench relay)
+  local cmds95=(experiment run)
+  local cmds96=(wan run)
+  local cmds97=(wan bandwidth)
+  local cmds98=(wan cut)
+  local cmds99=(wan delay)
+  local cmds100=(wan heal)
+  local cmds101=(wan status)
 
-  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_scale; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_bench_scale; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_flaps; return $?; fi
   if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_restart; return $?; fi
   if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_failover; return $?; fi
   if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
@@ -1511,7 +1514,7 @@ function _picocli_vantage_bench() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="packet-in failover restart members scale tasks placement relay"
+  local commands="packet-in failover restart flaps members scale tasks placement relay"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -3225,6 +3228,33 @@ function _picocli_vantage_bench_restart() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `flaps` subcommand.
+function _picocli_vantage_bench_flaps() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'--seconds'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--seconds')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `members` subcommand.
 function _picocli_vantage_bench_members() {
   # Get completion data
@@ -3251,12 +3281,15 @@ function _picocli_vantage_bench_scale() {
 
   local commands=""
   local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--switches' '--hosts' '--rules' '--heap' '--deadline' '--set'"
+  local arg_opts="'--switches' '--at-once' '--hosts' '--rules' '--heap' '--deadline' '--set'"
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
     '--switches')
+      return
+      ;;
+    '--at-once')
       return
       ;;
     '--hosts')
