@@ -132,12 +132,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.twins =
         new Twins(cluster, reach, this.timers, clock, this::look, id -> loans.lentAddress(id));
     this.connections =
-        new ConnectionKeeper(
-            network,
-            mastership,
-            this::channel,
-            (device, lender) -> loans.borrow(device, lender),
-            this.timers);
+        new ConnectionKeeper(network, mastership, this::channel, () -> loans, this.timers);
     this.subscription = view.subscribe(this::onEvent);
     cluster.onLeadership(now -> leadershipChanged(now.partition()));
     this.timers.every(ConnectionKeeper.INTERVAL, connections::sweep);

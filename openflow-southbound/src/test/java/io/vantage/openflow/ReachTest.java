@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.fake.Scenario;
+import io.vantage.openflow.reach.SwitchLoans;
 import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +56,31 @@ class ReachTest {
     assertThat(scenario.replica(1).reach().lender(device.id())).contains(new ReplicaId("r2"));
     assertThat(scenario.masters(device)).containsExactly(3);
     assertThat(scenario.view(1).topology().devices().get(device.id()).connected()).isTrue();
+  }
+
+  @Test
+  void shouldNotBeBorrowedForAWhileIfItMayBeInItsHandshakeWithTheLeader() {
+    List<DatapathId> asked = new ArrayList<>();
+    scenario
+        .replica(1)
+        .setLoans(
+            new SwitchLoans() {
+              @Override
+              public boolean hasHandshakes() {
+                return true;
+              }
+
+              @Override
+              public CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender) {
+                asked.add(device);
+                return new CompletableFuture<>();
+              }
+            });
+
+    switchThatKnows(2, OpenFlowVersion.OF_1_3);
+
+    assertThat(scenario.until(() -> !asked.isEmpty()))
+        .isBetween(Duration.ofSeconds(4), Duration.ofSeconds(6));
   }
 
   @Test

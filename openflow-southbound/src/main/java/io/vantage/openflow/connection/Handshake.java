@@ -60,6 +60,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private static final double FOR_DESCRIPTION = 0.4;
 
   private final Connection connection;
+  private final boolean isNew;
   private final MemoryBudget.Share share;
   private final Map<Integer, Port> ports = new LinkedHashMap<>();
 
@@ -77,6 +78,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   Handshake(Connection connection, Optional<OpenFlowVersion> spoken) {
     this.connection = connection;
     this.version = spoken;
+    this.isNew = spoken.isEmpty();
     this.share = connection.share("has not completed its handshake");
   }
 
@@ -92,6 +94,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
+    connection.server.handshakes.addAndGet(isNew ? 1 : 0);
     long deadlineMillis = connection.server.settings.deadlines().handshake().toMillis();
     context
         .executor()
@@ -263,6 +266,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
+    connection.server.handshakes.addAndGet(isNew ? -1 : 0);
     share.set(0);
     if (!context.channel().isActive()) {
       early.forEach(ByteBuf::release);

@@ -70,6 +70,11 @@ public final class Loans implements SwitchLoans {
   }
 
   @Override
+  public boolean hasHandshakes() {
+    return server.handshakes.get() > 0;
+  }
+
+  @Override
   public CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender) {
     if (lender.equals(local)) {
       Optional.ofNullable(lent.get(device)).ifPresent(LentHandler::endSoon);

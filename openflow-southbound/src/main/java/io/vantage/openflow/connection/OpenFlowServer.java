@@ -42,6 +42,10 @@ public final class OpenFlowServer implements AutoCloseable {
 
   final OpenFlowSettings settings;
   final SwitchListener listener;
+
+  /** Those of new connections that are under way. */
+  final AtomicInteger handshakes = new AtomicInteger();
+
   final ConnectedSwitches switches = new ConnectedSwitches();
 
   /** For unfinished replies and handshakes, and for outbound queues. */

@@ -24,6 +24,11 @@ public interface SwitchLoans {
    */
   CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender);
 
+  /** Returns whether switches are in their handshake with this replica. */
+  default boolean hasHandshakes() {
+    return false;
+  }
+
   /** Returns the address of the switch whose connection to this replica is lent, if one is. */
   default Optional<String> lentAddress(DatapathId device) {
     return Optional.empty();

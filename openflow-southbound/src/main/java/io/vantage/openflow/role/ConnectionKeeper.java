@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class ConnectionKeeper {
   // In sweeps.
   private static final int AFTER_LOSS = 2;
   private static final int AFTER_ELECTION = 6;
+  private static final int FOR_HANDSHAKE = 10;
 
   /** By then, the next leader has requested the connection if it needs it. */
   private static final int BEFORE_RETURN = 4;
@@ -63,7 +65,7 @@ public final class ConnectionKeeper {
   private final Mastership mastership;
   private final Reach reach;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
-  private final SwitchLoans loans;
+  private final Supplier<SwitchLoans> loans;
   private final SwitchLoop timers;
   private final Map<DatapathId, Watch> watches = new HashMap<>();
 
@@ -73,6 +75,9 @@ public final class ConnectionKeeper {
 
     /** Sweeps until the switch is reported as disconnected, or its connection given back. */
     int patience;
+
+    /** Sweeps in which another replica has had the switch and this one has not. */
+    int missing;
 
     Attempts attempts = new Attempts();
 
@@ -101,7 +106,7 @@ public final class ConnectionKeeper {
       Network network,
       Mastership mastership,
       Function<DatapathId, Optional<SwitchChannel>> channels,
-      SwitchLoans loans,
+      Supplier<SwitchLoans> loans,
       SwitchLoop timers) {
     this.network = network;
     this.mastership = mastership;
@@ -141,6 +146,7 @@ public final class ConnectionKeeper {
       return;
     }
     considerMove(id, watch, borrowed.flatMap(any -> mastership.near(id)));
+    watch.missing = channel.isPresent() || reach.live(id).isEmpty() ? 0 : watch.missing + 1;
     if (channel.isPresent()) {
       watch.patience = AFTER_LOSS;
       if (++watch.attempts.calm == CALM) {
@@ -170,12 +176,19 @@ public final class ConnectionKeeper {
       watch.attempts = new Attempts();
       return false;
     }
+    if (watch.missing < FOR_HANDSHAKE
+        && loans.get().hasHandshakes()
+        && !network.view().topology().connected().contains(id)) {
+      return true; // it is probably connecting here too; a loan would double the work of a busy
+      // replica
+    }
     Attempts attempts = watch.attempts;
     if (!attempts.waiting) {
       attempts.calm = 0;
       attempts.waiting = true;
       Duration pause = attempts.backoff.next();
       loans
+          .get()
           .borrow(id, lender.get())
           .whenComplete(
               (over, error) -> {
