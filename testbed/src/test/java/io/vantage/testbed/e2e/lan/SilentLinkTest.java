@@ -40,10 +40,10 @@ class SilentLinkTest {
   private static long verdicts(Laboratory lab) throws IOException {
     long count = 0;
     for (LocalReplica replica : lab.cluster().replicas()) {
+      // Which of them has the log depends on the logging configuration on the class path.
+      Path log = Files.exists(replica.logFile()) ? replica.logFile() : replica.outputFile();
       count +=
-          Files.readAllLines(replica.logFile()).stream()
-              .filter(line -> line.contains("carries nothing"))
-              .count();
+          Files.readAllLines(log).stream().filter(line -> line.contains("carries nothing")).count();
     }
     return count;
   }
