@@ -196,7 +196,7 @@ final class Faults {
         fault.other() % 2 == 0
             ? now -> world.cable(number, now)
             : now -> world.port(number, fault.other(), now);
-    long period = 20 + fault.other() / 2;
+    long period = 20L + fault.other() / 2;
     long end = Math.min(fault.millis(), Plan.LOAD_MILLIS - fault.atMillis());
     for (long step = 1; step * period < end; step++) {
       boolean isUp = step % 2 == 1;
