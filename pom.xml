@@ -423,6 +423,8 @@
             <parameters>true</parameters>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
+              <!-- Linking each concatenation at run time slows down every start. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
             <!-- Lists built-in apps and strategies in META-INF/services. -->
             <annotationProcessorPaths>

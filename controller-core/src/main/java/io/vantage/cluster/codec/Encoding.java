@@ -162,7 +162,9 @@ record Encoding(Writer writer, Reader reader) {
         },
         (in, depth) -> {
           Object[] contents = new Object[encodings.length];
-          Arrays.setAll(contents, i -> encodings[i].read(in, depth));
+          for (int i = 0; i < contents.length; i++) {
+            contents[i] = encodings[i].reader.read(in, depth);
+          }
           return call(constructor, contents);
         });
   }
@@ -239,7 +241,9 @@ record Encoding(Writer writer, Reader reader) {
         },
         (in, depth) -> {
           Object[] values = new Object[readLength(in)];
-          Arrays.setAll(values, i -> element.read(in, depth));
+          for (int i = 0; i < values.length; i++) {
+            values[i] = element.reader.read(in, depth);
+          }
           return isSet ? Set.of(values) : List.of(values); // a set fails on duplicates
         });
   }

@@ -1,5 +1,8 @@
 package io.vantage.testbed.load;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.model.MacAddress;
 import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.LocalCommand;
@@ -29,6 +32,12 @@ final class BenchRestartCommand extends LocalCommand {
   private static final long FIRST_ADDRESS = 0x020d_0000_0000L;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  /**
+   * The time before each kill. Replicas that are still busy with the previous one would slow down
+   * the new process, whose heartbeats and probes cost CPU time all the while.
+   */
+  private static final Duration SETTLING = Duration.ofSeconds(10);
+
   @Option(
       names = "--rules",
       paramLabel = "N",
@@ -51,8 +60,7 @@ final class BenchRestartCommand extends LocalCommand {
   public Integer call() throws IOException {
     checked(
         () -> {
-          com.google.common.base.Preconditions.checkArgument(
-              batch > 0, "--batch must be positive, not %s", batch);
+          checkArgument(batch > 0, "--batch must be positive, not %s", batch);
           return batch;
         });
     LocalClusterPlan plan = new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), "text");
@@ -104,6 +112,7 @@ final class BenchRestartCommand extends LocalCommand {
 
   /** Returns the seconds of CPU time of the new process, the start of its JVM included. */
   private double restart(ClusterProcesses cluster, int replica, String what) {
+    Uninterruptibles.sleepUninterruptibly(SETTLING);
     cluster.kill(replica);
     long begin = System.nanoTime();
     cluster.restart(replica);
