@@ -1,9 +1,9 @@
 package io.vantage.cluster.raft;
 
-import com.google.common.base.Throwables;
 import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.Collections;
@@ -74,7 +74,7 @@ final class Levels {
         .thenAccept(answer -> levels.put(other, new Level(answer[0])))
         .exceptionally(
             error -> {
-              if (Throwables.getRootCause(error).toString().contains("no handler for " + SUBJECT)) {
+              if (ReplicaMessaging.isOfOlderRelease(error)) {
                 levels.put(other, Level.V0);
               }
               return null;

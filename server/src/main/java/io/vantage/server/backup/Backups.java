@@ -104,7 +104,8 @@ public record Backups(
    */
   DesiredState read(boolean stale) {
     if (stale && !cluster.isUpToDate()) {
-      throw Problem.unavailable("this replica has not caught up since its start, or has a fault");
+      throw Problem.unavailable(
+          "this replica has not caught up since its start, or has a fault, so its copy may be incomplete; GET /health says why, and another replica may be ready");
     }
     for (int attempt = 0; attempt < (stale ? 1 : ATTEMPTS); attempt++) {
       Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(attempt));

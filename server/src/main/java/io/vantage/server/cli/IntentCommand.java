@@ -189,6 +189,9 @@ final class IntentCommand {
       } else {
         if (from.isEmpty() || to.isEmpty()) {
           throw api.wrong("specify --hosts, or both --from and --to");
+        } else if (vlan.isPresent()) {
+          throw api.wrong(
+              "--vlan: needs --hosts; between ports, use --match vlan_vid=" + vlan.get());
         }
         boolean pair = from.size() == 1 && to.size() == 1;
         node.put("type", pair ? "point-to-point" : "multi-point");

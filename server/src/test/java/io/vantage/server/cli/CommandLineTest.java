@@ -666,6 +666,7 @@ class CommandLineTest {
         "flow add 1 --actions drop --wait ADDED --timeout 1 | 5 | not confirmed by switch"
             + " 0000000000000001 within 1000 ms",
         "intent add web | 2 | specify --hosts, or both --from and --to",
+        "intent add web --from 1/1 --to 1/2 --vlan 7 | 2 | use --match vlan_vid=7",
         "intent add web --hosts 1:2 | 2 | --hosts: needs two hosts",
         "intent add web --hosts 0:0:0:0:0:1,0:0:0:0:0:1 | 2 | --hosts: must differ from the first",
         "intent add web --hosts x1,x2 | 2 | vantage intent add: --hosts: must be the MAC or IP"

@@ -2,7 +2,6 @@ package io.vantage.cluster.raft.engine;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.base.Throwables;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
@@ -164,7 +163,9 @@ public final class Voters {
             (answer, error) -> {
               if (error != null) {
                 String trouble =
-                    isOfOlderRelease(error) ? " runs an older release" : " does not answer";
+                    ReplicaMessaging.isOfOlderRelease(error)
+                        ? " runs an older release"
+                        : " does not answer";
                 throw new IllegalStateException(other + trouble, error);
               }
               checkState(heard(other, answer), "%s has the data of another cluster", other);
@@ -178,16 +179,12 @@ public final class Voters {
     return greet(other)
         .exceptionallyCompose(
             error -> {
-              if (!isOfOlderRelease(error) || peers.system().hasChanged()) {
+              if (!ReplicaMessaging.isOfOlderRelease(error) || peers.system().hasChanged()) {
                 return CompletableFuture.failedFuture(error);
               }
               met.put(other, false);
               return CompletableFuture.completedFuture(null);
             });
-  }
-
-  private static boolean isOfOlderRelease(Throwable error) {
-    return Throwables.getRootCause(error).toString().contains("no handler for " + SUBJECT);
   }
 
   private byte[] greeting() {
