@@ -235,6 +235,15 @@ public sealed interface NetworkCommand {
 
   record RemovePort(DatapathId device, int number) implements ForDevice {}
 
+  /** Changes many ports of a switch in one step, which costs about as much as changing one. */
+  record UpdatePorts(DatapathId device, List<Port> changed, List<Integer> removed)
+      implements ForDevice {
+    @Override
+    public Level since() {
+      return Level.V1;
+    }
+  }
+
   /**
    * Adds a link to the partition of the switch where it starts. If it is the first link at its
    * port, the hosts there are removed: they had been seen through the link.

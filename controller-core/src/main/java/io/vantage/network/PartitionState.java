@@ -92,6 +92,7 @@ final class PartitionState {
     on(21, NetworkCommand.DisconnectDevice.class, c -> topology.disconnect(c.device()));
     on(22, NetworkCommand.RemoveDevice.class, c -> remove(c.device()));
     on(23, NetworkCommand.UpdatePort.class, c -> topology.updatePort(c.port()));
+    on(150, NetworkCommand.UpdatePorts.class, topology::updatePorts);
     on(24, NetworkCommand.RemovePort.class, c -> topology.removePort(c.device(), c.number()));
     on(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
     on(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));

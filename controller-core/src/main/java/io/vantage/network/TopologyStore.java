@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -129,6 +130,22 @@ final class TopologyStore {
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
     ports.put(place, port);
     replace(old, old.device(), ports, old.links(), Set.of(place));
+  }
+
+  void updatePorts(NetworkCommand.UpdatePorts update) {
+    DatapathId id = update.device();
+    DeviceState old = known(id, "ports of unknown switch %s", id);
+    TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
+    Set<ConnectPoint> places = new TreeSet<>();
+    update.removed().forEach(number -> places.add(new ConnectPoint(id, number)));
+    places.forEach(ports::remove);
+    for (Port port : update.changed()) {
+      ConnectPoint place = port.connectPoint();
+      rejectUnless(port.device().equals(id), "port %s is not of switch %s", place, id);
+      ports.put(place, port);
+      places.add(place);
+    }
+    replace(old, old.device(), ports, old.links(), places);
   }
 
   void removePort(DatapathId device, int number) {

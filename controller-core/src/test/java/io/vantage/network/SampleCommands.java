@@ -67,7 +67,9 @@ final class SampleCommands {
 
   private static List<NetworkCommand> declared() {
     Device device = new Device(SWITCH, OpenFlowVersion.OF_1_0, SwitchDescription.UNKNOWN, 1, false);
-    return List.of(new NetworkCommand.DeclareDevice(device));
+    return List.of(
+        new NetworkCommand.DeclareDevice(device),
+        new NetworkCommand.UpdatePorts(SWITCH, List.of(), List.of(PortNumbers.LOCAL)));
   }
 
   private static List<NetworkCommand> conditional() {

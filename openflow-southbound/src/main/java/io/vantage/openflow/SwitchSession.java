@@ -46,7 +46,8 @@ final class SwitchSession {
     this.shared = shared;
     this.context = new SwitchContext(channel, shared.network, shared.clock);
     this.role = new RoleKeeper(context, shared.mastership, this::mastered, this::unmastered);
-    this.reporter = new DeviceReporter(context, device, ports, baseRules);
+    this.reporter =
+        new DeviceReporter(context, device, ports, baseRules, shared.mastership.cluster()::level);
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer, shared.listings);
     this.twinCheck =

@@ -44,6 +44,15 @@ class RoleTest {
     assertThat(topology.portsOf(device.id())).hasSize(3);
   }
 
+  @Test
+  void shouldReportTenThousandPortsInAFewCommands() {
+    SimulatedSwitch device = scenario.settledSwitch(7, 10_000);
+    scenario.until(() -> scenario.view(3).topology().portsOf(device.id()).size() == 10_000);
+
+    assertThat(scenario.cluster().member(3).partition(scenario.partitionOf(device)).appliedIndex())
+        .isLessThan(40);
+  }
+
   /** Apps would take the paths through them down. */
   @Test
   void shouldKeepAllPortsOfALargeSwitchThatReturns() {

@@ -1,11 +1,14 @@
 package io.vantage.openflow.role;
 
+import com.google.common.collect.Lists;
+import io.vantage.cluster.Level;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Port;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.UpdatePorts;
 import io.vantage.network.Topology;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.session.Backoff;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +40,11 @@ public final class DeviceReporter {
   /** Maximum number of proposals in flight. */
   private static final int AT_ONCE = 100;
 
+  private static final int LARGE_AT_ONCE = 4;
+
   private final SwitchContext context;
   private final Device device;
+  private final Supplier<Level> level;
   private final List<FlowRule> baseRules;
   private final Map<Integer, Port> ports = new TreeMap<>(Integer::compareUnsigned);
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
@@ -47,7 +54,12 @@ public final class DeviceReporter {
   private boolean due;
 
   public DeviceReporter(
-      SwitchContext context, Device device, List<Port> ports, List<FlowRule> baseRules) {
+      SwitchContext context,
+      Device device,
+      List<Port> ports,
+      List<FlowRule> baseRules,
+      Supplier<Level> level) {
+    this.level = level;
     this.context = context;
     this.device = device.withConnected(true);
     this.baseRules = baseRules;
@@ -106,7 +118,11 @@ public final class DeviceReporter {
     busy = true;
     whole = false;
     context.whenDone(
-        Async.allOf(changes.stream().limit(AT_ONCE).map(context::commit).toList()),
+        Async.allOf(
+            changes.stream()
+                .limit(changes.get(0) instanceof UpdatePorts ? LARGE_AT_ONCE : AT_ONCE)
+                .map(context::commit)
+                .toList()),
         applied -> {
           backoff.reset();
           proceed();
@@ -141,12 +157,19 @@ public final class DeviceReporter {
     }
     Map<Integer, Port> surplus = new TreeMap<>();
     topology.portsOf(id).forEach(port -> surplus.put(port.number(), port));
-    for (Port port : ports.values()) {
-      if (!port.equals(surplus.remove(port.number()))) {
-        changes.add(new NetworkCommand.UpdatePort(port));
-      }
+    List<Port> changed = new ArrayList<>(ports.values());
+    changed.removeIf(port -> port.equals(surplus.get(port.number())));
+    surplus.keySet().removeAll(ports.keySet());
+    List<Integer> removed = List.copyOf(surplus.keySet());
+    if (changed.size() + removed.size() > 1 && !level.get().isBelow(Level.V1)) {
+      Lists.partition(changed, PORTS_PER_COMMAND)
+          .forEach(part -> changes.add(new UpdatePorts(id, part, List.of())));
+      Lists.partition(removed, PORTS_PER_COMMAND)
+          .forEach(part -> changes.add(new UpdatePorts(id, List.of(), part)));
+    } else {
+      changed.forEach(port -> changes.add(new NetworkCommand.UpdatePort(port)));
+      removed.forEach(number -> changes.add(new NetworkCommand.RemovePort(id, number)));
     }
-    surplus.keySet().forEach(number -> changes.add(new NetworkCommand.RemovePort(id, number)));
     return changes;
   }
 }

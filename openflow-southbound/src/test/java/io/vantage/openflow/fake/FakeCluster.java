@@ -182,6 +182,7 @@ public final class FakeCluster {
       this.id = id;
       this.member = member;
       this.machine = machine;
+      machine.enter(level());
       this.known = leaders.get(id);
     }
 
