@@ -6,9 +6,11 @@ import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortCounters;
 import io.vantage.southbound.SwitchMessage.FlowMod;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -31,6 +33,11 @@ public interface SwitchChannel {
   /** Returns where the switch connects from, such as {@code 10.0.0.7:41234}, for people. */
   default String address() {
     return "an unknown address";
+  }
+
+  /** Returns where the connection comes from, unless it is borrowed or simulated. */
+  default Optional<InetAddress> origin() {
+    return Optional.empty();
   }
 
   /** Returns whether the switch is connected to another replica, which relays the messages. */

@@ -22,7 +22,9 @@ import io.vantage.server.rest.ApiContext;
 import io.vantage.server.rest.Health;
 import io.vantage.server.rest.RestServer;
 import io.vantage.server.rest.SwitchConnectivity;
+import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
+import io.vantage.southbound.SwitchChannel;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -80,6 +82,11 @@ public final class Node implements AutoCloseable {
             counters::rules,
             counters::ports,
             new SwitchRequests(cluster.messaging(), southbound::leaderOf, southbound::channel),
+            new Queues(
+                cluster.messaging(),
+                southbound.reach()::live,
+                device -> southbound.channel(device).flatMap(SwitchChannel::origin),
+                Queues.usualSocket()),
             this::ways,
             southbound.reach()::isSilent,
             controller.seer(),

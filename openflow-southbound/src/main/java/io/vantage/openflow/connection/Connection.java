@@ -33,6 +33,7 @@ import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
@@ -301,6 +302,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     return channel.remoteAddress() instanceof InetSocketAddress peer
         ? InetAddresses.toUriString(peer.getAddress()) + ":" + peer.getPort()
         : String.valueOf(channel.remoteAddress());
+  }
+
+  @Override
+  public Optional<InetAddress> origin() {
+    return channel.remoteAddress() instanceof InetSocketAddress from
+        ? Optional.of(from.getAddress())
+        : Optional.empty();
   }
 
   @Override

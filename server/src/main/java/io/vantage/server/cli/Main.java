@@ -63,6 +63,7 @@ public final class Main implements Runnable {
           .put("seer", SeerCommand.class)
           .put("device", DeviceCommand.class)
           .put("port", PortCommand.class)
+          .put("queue", QueueCommand.class)
           .put("flow", FlowCommand.class)
           .put("intent", IntentCommand.class)
           .put("app", AppCommand.class)

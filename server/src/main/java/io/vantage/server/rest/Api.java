@@ -182,7 +182,9 @@ public final class Api {
   private void admit(Operation operation, Object resource, Context context) throws Exception {
     boolean patient = context.queryParam("minIndex") != null || context.queryParam("wait") != null;
     boolean instant =
-        operation.method.equals("GET") && !operation.path.contains(CountersResource.PATH);
+        operation.method.equals("GET")
+            && !operation.path.contains(CountersResource.PATH)
+            && !operation.path.endsWith(PortsResource.QUEUES);
     List<Semaphore> needed = instant ? List.of() : List.of(places);
     List<Semaphore> taken = new ArrayList<>();
     try {

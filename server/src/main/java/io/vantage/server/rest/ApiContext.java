@@ -25,6 +25,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.TooFewReplicasException;
 import io.vantage.server.config.NodeSettings;
+import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.RefusedException;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchGoneException;
@@ -63,6 +64,7 @@ public record ApiContext(
     Function<DatapathId, CompletableFuture<List<FlowCounters>>> switchRules,
     Function<DatapathId, CompletableFuture<List<PortCounters>>> portCounters,
     SwitchRequests switches,
+    Queues queues,
     Function<DatapathId, SwitchConnectivity> ways,
     Predicate<ReplicaId> isSilent,
     Seer seer,
@@ -76,7 +78,7 @@ public record ApiContext(
   private static final Duration CATCHING_UP = Duration.ofSeconds(1);
 
   private static final String UNCONFIRMED =
-      "the switch has not confirmed; the change may still happen";
+      "the switch has not answered; a change may still happen";
   private static final String UNCOMMITTED =
       "not committed by the deadline; the change may still happen";
 
@@ -201,7 +203,7 @@ public record ApiContext(
     return pending.stream().map(ApiContext::committed).toList();
   }
 
-  /** Waits until a switch has confirmed a change that does not pass the log. */
+  /** Waits until a switch has answered a request that does not pass the log. */
   static <T> T confirmed(CompletableFuture<T> pending) {
     try {
       return await(pending, WRITE_DEADLINE, UNCONFIRMED);

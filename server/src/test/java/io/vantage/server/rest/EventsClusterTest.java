@@ -34,6 +34,7 @@ import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.rest.EventTap.Told;
+import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -142,6 +143,8 @@ class EventsClusterTest {
             device -> CompletableFuture.completedFuture(List.of()),
             new SwitchRequests(
                 cluster.messaging(), device -> Optional.empty(), device -> Optional.empty()),
+            new Queues(
+                cluster.messaging(), device -> List.of(), device -> Optional.empty(), Path.of("")),
             device ->
                 new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty()),
             drained -> false,

@@ -41,9 +41,10 @@ class OpenApiTest {
   private static final SchemaRegistry REGISTRY =
       SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
-  /** Operations that a single replica refuses. */
+  /** Operations that a single replica without Open vSwitch refuses. */
   private static final Set<String> REFUSED_ALONE =
-      Set.of("drainReplica", "changeMembers", "addPartition");
+      Set.of(
+          "drainReplica", "changeMembers", "addPartition", "listQueues", "putQueue", "removeQueue");
 
   /** Requests in order; later ones depend on the effects of earlier ones. */
   private static final List<Example> EXAMPLES =
@@ -79,6 +80,10 @@ class OpenApiTest {
       listPorts            | 404 | GET    /api/v1/ports?device=77
       listPortsOfDevice    | 200 | GET    /api/v1/devices/1/ports
       setStateOfPort       | 200 | PUT    /api/v1/devices/1/ports/1/state | {"enabled":true}
+      listQueues           | 409 | GET    /api/v1/devices/1/queues
+      putQueue             | 409 | PUT    /api/v1/devices/1/ports/1/queues/1 | {"maxKbps":1000}
+      putQueue             | 400 | PUT    /api/v1/devices/1/ports/1/queues/1 | {"minKbps":2000,"maxKbps":1000}
+      removeQueue          | 409 | DELETE /api/v1/devices/1/ports/1/queues/1
       setStateOfPort       | 404 | PUT    /api/v1/devices/1/ports/9/state | {"enabled":true}
       setStateOfPort       | 409 | PUT    /api/v1/devices/1/ports/2/state | {"enabled":true}
       setStateOfPort       | 503 | PUT    /api/v1/devices/2/ports/1/state | {"enabled":true}

@@ -61,6 +61,7 @@ import io.vantage.server.rest.WideArea.WideAreaEndSent;
 import io.vantage.server.rest.WideArea.WideAreaPathSent;
 import io.vantage.server.rest.WideArea.WideAreaReplicaAnswer;
 import io.vantage.server.rest.WideArea.WideAreaSwitchAnswer;
+import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
@@ -222,6 +223,11 @@ public final class TestApi implements AutoCloseable {
             this::portCounters,
             new SwitchRequests(
                 cluster.messaging(), device -> Optional.of(cluster.local()), this::channel),
+            new Queues(
+                cluster.messaging(),
+                device -> List.of(cluster.local()),
+                device -> Optional.empty(),
+                jars.resolve("db.sock")),
             device -> ways,
             deadReplicas::contains,
             seer,

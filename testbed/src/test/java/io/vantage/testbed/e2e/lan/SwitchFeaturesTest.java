@@ -1,13 +1,17 @@
 package io.vantage.testbed.e2e.lan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.cli.Main;
 import io.vantage.testbed.lab.RestClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +95,75 @@ class SwitchFeaturesTest {
           assertThat(vantage(4, "groups %d")).containsPattern("ADDED +30 +1290 +30, 30 ");
           assertThat(vantage(4, "meters %d")).containsPattern("ADDED +30 +1290 +[12]\\d ");
         });
+  }
+
+  /** Only the kernel datapath lets rules choose a queue; the other one always takes queue 0. */
+  @Test
+  void shouldLimitTheRateOfAQueue() throws IOException {
+    boolean inKernel = !root("ovs-vsctl get bridge s3 datapath_type").contains("netdev");
+    awaitPings("h4", "h3");
+    vantage(3, "queue set %d 1 0 --max-kbps 1000 --port-kbps 50000");
+    String said = vantage(3, "queue set %d 1 7 --min-kbps 100 --max-kbps 3000");
+    vantage(3, "flow add %d --match udp,udp_dst=5007 --actions set_queue:7,output:1 --wait ADDED");
+
+    assertThat(said.contains("userspace datapath")).isNotEqualTo(inKernel);
+    assertThat(vantage(3, "queue list %d"))
+        .containsPattern("1 +0 +- +1000 +50000\n1 +7 +100 +3000 +50000");
+    assertThat(root("ovs-appctl qos/show s3-eth1"))
+        .containsPattern("(?s)Queue 7:.*max-rate: 3000000");
+    lab.network()
+        .run(Map.of("cmd", "spawn", "host", "h3", "args", "iperf -s -u -p 5007".split(" ")));
+    JsonNode sender =
+        lab.network()
+            .run(
+                Map.of(
+                    "cmd",
+                    "spawn",
+                    "host",
+                    "h4",
+                    "args",
+                    "iperf -c 10.0.0.3 -u -p 5007 -b 8M -t 600".split(" ")));
+    eventually(
+        () -> assertThat(sentKbps()).isCloseTo(inKernel ? 3000 : 1000, withinPercentage(20)));
+
+    vantage(3, "queue remove %d 1 7");
+    vantage(3, "queue remove %d 1 0");
+    eventually(() -> assertThat(sentKbps()).isGreaterThan(5000));
+    assertThat(root("ovs-vsctl list qos -- list queue")).isEmpty();
+    root("kill " + sender.path("pid").asLong());
+  }
+
+  private static double sentKbps() throws IOException {
+    return lab.get("devices/3/ports/counters?seconds=1")
+            .at("/counters/0/sentBitsPerSecond")
+            .asDouble()
+        / 1000;
+  }
+
+  @Test
+  void shouldLeaveQueuesOfOthersAlone() {
+    root("ovs-vsctl set port s1-eth1 qos=@q -- --id=@q create qos type=linux-htb");
+
+    assertThatThrownBy(
+            () -> lab.cluster().rest().put(0, "/api/v1/devices/1/ports/1/queues/1", Map.of()))
+        .hasMessageContainingAll("409", "sudo ovs-vsctl clear port s1-eth1 qos");
+    root("ovs-vsctl destroy qos s1-eth1 -- clear port s1-eth1 qos");
+  }
+
+  @Test
+  void shouldSayWhatToTypeIfTheDatabaseIsOutOfReach() throws IOException {
+    String socket = "/var/run/openvswitch/db.sock";
+    String control = "ovs-appctl -t ovsdb-server ovsdb-server/%s-remote ptcp:6640:127.0.0.1";
+    Files.move(Path.of(socket), Path.of(socket + ".away"));
+    try {
+      assertThatThrownBy(() -> lab.get("devices/1/queues"))
+          .hasMessageContaining(control.formatted("add"));
+      root(control.formatted("add"));
+      eventually(() -> assertThat(vantage(1, "queue list %d")).contains("QUEUE"));
+    } finally {
+      Files.move(Path.of(socket + ".away"), Path.of(socket));
+      root(control.formatted("remove"));
+    }
   }
 
   private static void speak(String protocols, String version) {

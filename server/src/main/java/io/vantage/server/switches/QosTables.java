@@ -1,0 +1,215 @@
+package io.vantage.server.switches;
+
+import static io.vantage.server.switches.Ovsdb.elements;
+import static io.vantage.server.switches.Ovsdb.get;
+import static io.vantage.server.switches.Ovsdb.only;
+import static io.vantage.server.switches.Ovsdb.select;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import com.google.common.primitives.Longs;
+import io.vantage.model.Port;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The queues of one bridge, as read from its database at one moment (see ovs-vswitchd.conf.db(5)).
+ * A change replaces all rows of the port's queues in one transaction, unless somebody else has
+ * changed them since. For one thread, and one change.
+ */
+final class QosTables {
+  private static final List<String> TABLES = List.of("Bridge", "Port", "Interface", "QoS", "Queue");
+  private static final List<?> MARK = List.of("map", List.of(List.of("owner", "vantage")));
+
+  private final Ovsdb database;
+
+  /** By table and UUID. */
+  private final Table<String, JsonNode, JsonNode> rows = HashBasedTable.create();
+
+  /** The rows of the bridge's ports, by OpenFlow number. */
+  private final Map<Integer, JsonNode> ports = new TreeMap<>();
+
+  private final boolean inUserspace;
+
+  /**
+   * @param witness a port of the switch, whose MAC address tells it from others with its ID
+   * @throws IOException also if this database does not have the switch
+   */
+  QosTables(Ovsdb database, Port witness) throws IOException {
+    this.database = database;
+    JsonNode read =
+        database.transact(
+            List.of(
+                select("Bridge", "_uuid", "datapath_id", "datapath_type", "ports"),
+                select("Port", "_uuid", "name", "interfaces", "qos"),
+                select("Interface", "_uuid", "ofport", "mac_in_use"),
+                select("QoS", "_uuid", "queues", "other_config", "external_ids"),
+                select("Queue", "_uuid", "other_config", "external_ids")));
+    for (int i = 0; i < TABLES.size(); i++) {
+      for (JsonNode row : read.path(i).path("rows")) {
+        rows.put(TABLES.get(i), row.path("_uuid"), row);
+      }
+    }
+    JsonNode bridge =
+        rows.row("Bridge").values().stream()
+            .filter(row -> row.path("datapath_id").asText().equals(witness.device().toString()))
+            .filter(row -> follow(row, "ports", "Port").anyMatch(port -> is(port, witness)))
+            .findFirst()
+            .orElseThrow(() -> new IOException("a database of other switches"));
+    inUserspace = bridge.path("datapath_type").asText().equals("netdev");
+    for (JsonNode port : follow(bridge, "ports", "Port").toList()) {
+      follow(port, "interfaces", "Interface")
+          .forEach(each -> ports.put(each.path("ofport").asInt(), port));
+    }
+  }
+
+  private boolean is(JsonNode port, Port wanted) {
+    return follow(port, "interfaces", "Interface")
+        .anyMatch(
+            each ->
+                each.path("ofport").asInt() == wanted.number()
+                    && each.path("mac_in_use").asText().equals(wanted.mac().toString()));
+  }
+
+  /** Returns the rows of a table to which a column refers. */
+  private Stream<JsonNode> follow(JsonNode row, String column, String table) {
+    return elements(row.path(column)).map(rows.row(table)::get).filter(Objects::nonNull);
+  }
+
+  /** Returns whether the bridge has the userspace datapath. */
+  boolean isInUserspace() {
+    return inUserspace;
+  }
+
+  /** Returns the queues of all ports, also those that others have created. */
+  List<PortQueue> all() {
+    return ports.keySet().stream().flatMap(port -> of(port).stream()).toList();
+  }
+
+  List<PortQueue> of(int port) {
+    List<PortQueue> queues = new ArrayList<>();
+    for (JsonNode qos : follow(ports.get(port), "qos", "QoS").toList()) {
+      for (JsonNode pair : elements(qos.path("queues")).toList()) {
+        JsonNode queue = rows.row("Queue").getOrDefault(pair.path(1), MissingNode.getInstance());
+        queues.add(
+            new PortQueue(
+                port,
+                pair.path(0).asInt(),
+                kbps(queue, "min-rate"),
+                kbps(queue, "max-rate"),
+                kbps(qos, "max-rate")));
+      }
+    }
+    return queues;
+  }
+
+  private static long kbps(JsonNode row, String key) {
+    return Optional.ofNullable(Longs.tryParse(get(row.path("other_config"), key))).orElse(0L)
+        / 1000;
+  }
+
+  /**
+   * Gives a port these queues, and waits until the switch has them.
+   *
+   * @param portKbps replaces that of the queues
+   */
+  void replace(int number, List<PortQueue> queues, long portKbps) throws IOException {
+    JsonNode port = ports.get(number);
+    if (!follow(port, "qos", "QoS").allMatch(QosTables::isOurs)) {
+      throw new RefusedException(
+          "others have set up the queues of this port; to give those up, type on its machine: sudo"
+              + " ovs-vsctl clear port "
+              + port.path("name").asText()
+              + " qos");
+    }
+    List<Map<String, ?>> steps = new ArrayList<>();
+    steps.add(await("Port", only(port), List.of(Map.of("qos", port.path("qos"))), "qos", 0));
+    List<Object> numbered = new ArrayList<>();
+    for (PortQueue queue : queues) {
+      String name = "queue" + queue.id();
+      steps.add(insert("Queue", name, rates(queue.minKbps(), queue.maxKbps())));
+      numbered.add(List.of(queue.id(), List.of("named-uuid", name)));
+    }
+    Object qos = List.of("set", List.of());
+    if (!queues.isEmpty()) {
+      Map<String, Object> row = rates(0, portKbps);
+      row.putAll(Map.of("type", "linux-htb", "queues", List.of("map", numbered)));
+      steps.add(insert("QoS", "qos", row));
+      qos = List.of("named-uuid", "qos");
+    }
+    steps.add(
+        Map.of("op", "update", "table", "Port", "where", only(port), "row", Map.of("qos", qos)));
+    steps.addAll(deletions(port));
+    commit(steps);
+  }
+
+  /** Deletes our rows that no other port uses: they outlive their bridges, as those of Mininet. */
+  private List<Map<String, ?>> deletions(JsonNode port) {
+    Set<JsonNode> used = new HashSet<>();
+    rows.row("Port").values().stream()
+        .filter(other -> !other.equals(port))
+        .forEach(other -> used.add(other.path("qos")));
+    List<Map<String, ?>> deletions = new ArrayList<>();
+    for (String table : List.of("QoS", "Queue")) {
+      for (JsonNode row : rows.row(table).values()) {
+        if (isOurs(row) && !used.contains(row.path("_uuid"))) {
+          deletions.add(Map.of("op", "delete", "table", table, "where", only(row)));
+        } else {
+          elements(row.path("queues")).forEach(pair -> used.add(pair.path(1)));
+        }
+      }
+    }
+    return deletions;
+  }
+
+  /** As ovs-vsctl does: the switch copies next_cfg to cur_cfg when it has applied a change. */
+  private void commit(List<Map<String, ?>> steps) throws IOException {
+    List<?> increment = List.of(List.of("next_cfg", "+=", 1));
+    steps.add(
+        Map.of(
+            "op", "mutate", "table", "Open_vSwitch", "where", List.of(), "mutations", increment));
+    steps.add(select("Open_vSwitch", "next_cfg"));
+    long next = database.transact(steps).path(steps.size() - 1).at("/rows/0/next_cfg").asLong();
+    List<?> behind = List.of(List.of("cur_cfg", "<", next));
+    long longerThanTheSession = 2 * Ovsdb.LIFE.toMillis();
+    database.transact(
+        List.of(await("Open_vSwitch", behind, List.of(), "cur_cfg", longerThanTheSession)));
+  }
+
+  private static boolean isOurs(JsonNode row) {
+    return get(row.path("external_ids"), "owner").equals("vantage");
+  }
+
+  private static Map<String, Object> rates(long minKbps, long maxKbps) {
+    List<?> rates =
+        Map.of("min-rate", minKbps, "max-rate", maxKbps).entrySet().stream()
+            .filter(rate -> rate.getValue() > 0)
+            .map(rate -> List.of(rate.getKey(), Long.toString(1000 * rate.getValue())))
+            .toList();
+    return new HashMap<>(Map.of("other_config", List.of("map", rates), "external_ids", MARK));
+  }
+
+  private static Map<String, ?> insert(String table, String name, Map<String, ?> row) {
+    return Map.of("op", "insert", "table", table, "uuid-name", name, "row", row);
+  }
+
+  /** Returns the operation that fails unless a query has this result in time (section 5.2.6). */
+  private static Map<String, ?> await(
+      String table, List<?> where, List<?> result, String column, long millis) {
+    Map<String, Object> wait = new HashMap<>(select(table, column));
+    wait.putAll(
+        Map.of("op", "wait", "where", where, "until", "==", "rows", result, "timeout", millis));
+    return wait;
+  }
+}
