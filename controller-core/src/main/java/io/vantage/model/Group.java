@@ -17,13 +17,20 @@ public record Group(DatapathId device, int id, Type type, List<Bucket> buckets, 
   public List<Bucket> bucketsFor(int connection, IntPredicate isLive) {
     return switch (type) {
       case ALL, INDIRECT -> buckets;
-      case SELECT -> byWeight(connection);
+      case SELECT -> byWeight(selectable(isLive), connection);
       case FAST_FAILOVER ->
           buckets.stream().filter(each -> isLive.test(each.watchPort)).limit(1).toList();
     };
   }
 
-  private List<Bucket> byWeight(int hash) {
+  /** Returns the buckets of a {@code SELECT} group without those that watch a dead port. */
+  public List<Bucket> selectable(IntPredicate isLive) {
+    return buckets.stream()
+        .filter(each -> each.watchPort == PortNumbers.ANY || isLive.test(each.watchPort))
+        .toList();
+  }
+
+  private static List<Bucket> byWeight(List<Bucket> buckets, int hash) {
     int point = Math.floorMod(hash, Math.max(1, buckets.stream().mapToInt(Bucket::weight).sum()));
     for (Bucket bucket : buckets) {
       point -= bucket.weight;
@@ -46,8 +53,7 @@ public record Group(DatapathId device, int id, Type type, List<Bucket> buckets, 
    * A set of actions.
    *
    * @param weight share of packets in a {@code SELECT} group, else 0
-   * @param watchPort port whose liveness decides in a {@code FAST_FAILOVER} group, else {@link
-   *     PortNumbers#ANY}
+   * @param watchPort port without which the bucket is not taken, or {@link PortNumbers#ANY}
    */
   public record Bucket(int weight, int watchPort, List<Action> actions) {
     public Bucket {

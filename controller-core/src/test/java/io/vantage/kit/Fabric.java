@@ -358,6 +358,11 @@ public final class Fabric implements AutoCloseable {
     switches.get(new DatapathId(device)).count(counters);
   }
 
+  /** What the ports of a switch have counted. */
+  public Collection<PortCounters> counters(long device) {
+    return switches.get(new DatapathId(device)).counters.values();
+  }
+
   public TestNetwork network() {
     return network;
   }

@@ -54,7 +54,7 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   private final Fabric fabric;
   private final FlowTable table;
   private final Map<Integer, Group> groups = new TreeMap<>();
-  private final Map<Integer, PortCounters> counters = new TreeMap<>();
+  final Map<Integer, PortCounters> counters = new TreeMap<>();
 
   /** One with ports 1 to {@code ports}. */
   FakeSwitch(DatapathId id, OpenFlowVersion version, int ports, Fabric fabric) {

@@ -2,11 +2,13 @@ package io.vantage.apps.forwarding;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.apps.policy.DesiredRules;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.PacketIn;
@@ -19,6 +21,7 @@ import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +46,17 @@ public final class Forwarding implements App {
   private static final Duration LAST_PAUSE = Duration.ofMillis(1600);
   private static final int MAX_WAITING = 512;
 
+  private static final Duration SWEEP = Duration.ofSeconds(10);
+
+  /**
+   * The settings of the app.
+   *
+   * @param multipath whether the connections of a pair are spread over all its shortest paths
+   */
+  public record Settings(boolean multipath) {
+    static final Settings DEFAULT = new Settings(false);
+  }
+
   private final Semaphore waiting = new Semaphore(MAX_WAITING);
   private volatile AppContext context;
   private volatile ExpiringSet<Pair> installing;
@@ -61,12 +75,19 @@ public final class Forwarding implements App {
   }
 
   @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(Settings.DEFAULT);
+  }
+
+  @Override
   public void start(AppContext given) {
     context = given;
     neighbours = new Neighbours(given);
     strays = new Strays(given);
     installing = new ExpiringSet<>(MAX_INSTALLING, INSTALLING, given::nanoTime);
     rerouting = new Rerouting(given, name(), PRIORITY);
+    given.configure(Settings.DEFAULT, now -> rerouting.multipath.on = now.multipath());
+    given.every(SWEEP, rerouting.multipath::sweep);
     given.onPacketIn(this::handle);
   }
 
@@ -169,13 +190,14 @@ public final class Forwarding implements App {
     Set<ConnectPoint> behind = context.paths().medium(packet.receivedAt());
     boolean turnsBack = onwards.links().stream().map(Link::from).anyMatch(behind::contains);
     if (!turnsBack && installing.add(pair)) {
-      add(rules(pair, onwards, packet), pair, onwards);
+      List<FlowRule> rules = pair.rules(onwards, context.network().topology(), name(), PRIORITY);
+      add(DesiredRules.of(withTag(rules, packet)), pair, onwards);
     }
   }
 
   /** Returns the rules for a packet and those that follow it, with the same tag. */
-  private List<FlowRule> rules(Pair pair, Path path, PacketIn packet) {
-    List<FlowRule> rules = pair.rules(path, context.network().topology(), name(), PRIORITY);
+  private static List<FlowRule> withTag(List<FlowRule> plain, PacketIn packet) {
+    List<FlowRule> rules = new ArrayList<>(plain);
     if (EthernetHeader.hasPriorityTag(packet.data())) {
       rules.replaceAll(rule -> isMissed(rule, packet) ? Pair.untagging(rule) : rule);
     }
@@ -187,7 +209,10 @@ public final class Forwarding implements App {
       return;
     }
     strays.announce(pair, path);
-    List<FlowRule> rules = rules(pair, path, packet);
+    Topology topology = context.network().topology();
+    DesiredRules there = rerouting.multipath.rules(pair, path, topology);
+    List<FlowRule> rules = withTag(there.rules(), packet);
+    List<Group> groups = new ArrayList<>(there.groups());
     if (installing.add(pair.reversed())) {
       context
           .paths()
@@ -195,20 +220,21 @@ public final class Forwarding implements App {
           .ifPresent(
               back -> {
                 strays.announce(pair.reversed(), back);
-                Topology topology = context.network().topology();
-                rules.addAll(pair.reversed().rules(back, topology, name(), PRIORITY));
+                DesiredRules answers = rerouting.multipath.rules(pair.reversed(), back, topology);
+                rules.addAll(answers.rules());
+                groups.addAll(answers.groups());
               });
     }
     rules.removeIf(rule -> !isMissed(rule, packet) && isPresent(rule));
-    add(rules, pair, path);
+    add(new DesiredRules(rules, List.of(), groups), pair, path);
   }
 
   /** Adds the rules of a path; if that fails, the next packet of the pair tries again. */
-  private void add(List<FlowRule> rules, Pair pair, Path path) {
-    context
-        .addFlows(rules)
+  private void add(DesiredRules rules, Pair pair, Path path) {
+    rules
+        .put(context)
         .whenComplete(
-            (receipts, error) -> {
+            (done, error) -> {
               if (error != null) {
                 installing.remove(pair);
                 installing.remove(pair.reversed());

@@ -22,8 +22,10 @@ import io.vantage.path.Path;
 import io.vantage.path.Paths;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -50,6 +52,8 @@ public final class Rerouting {
   /** A check visits every switch: in a large network, it waits so that it serves more changes. */
   private static final Duration DELAY_PER_100_SWITCHES = Duration.ofMillis(5);
 
+  final Multipath multipath;
+
   private final AppContext context;
   private final String owner;
   private final int priority;
@@ -59,12 +63,13 @@ public final class Rerouting {
   /**
    * Begins at once.
    *
-   * @param owner app whose rules are all made by {@link Pair#rules} with this priority
+   * @param owner app whose rules are all made by {@link Pair} with this priority
    */
   public Rerouting(AppContext context, String owner, int priority) {
     this.context = context;
     this.owner = owner;
     this.priority = priority;
+    this.multipath = new Multipath(context, owner, priority);
     this.wakeup = new Wakeup(context, () -> delay, this::repair);
     wakeup.follow(Rerouting::mayBreakRules);
     context.every(LOOK, this::repair);
@@ -90,19 +95,19 @@ public final class Rerouting {
   private void repair() {
     Topology topology = context.network().topology();
     delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.devices().size() / 100);
-    List<FlowRule> rules = new ArrayList<>();
+    List<DesiredRules> rules = new ArrayList<>();
     Set<Pair> changed = new HashSet<>();
     for (Pair pair : broken(topology)) {
       Optional<Host> destination =
           Neighbours.reachable(pair.dst(), pair.vlan(), topology, context.paths());
       Optional<Path> path = destination.flatMap(to -> path(pair, to, topology));
-      path.ifPresent(found -> rules.addAll(pair.rules(found, topology, owner, priority)));
+      path.ifPresent(found -> rules.add(multipath.rules(pair, found, topology)));
       if (path.isPresent() || destination.isEmpty()) {
         changed.add(pair);
       }
     }
     if (!changed.isEmpty()) {
-      DesiredRules wanted = DesiredRules.of(rules);
+      DesiredRules wanted = DesiredRules.union(rules);
       replace(changed, wanted, topology);
       context.schedule(SETTLED, () -> tidy(changed, wanted));
     }
@@ -184,7 +189,7 @@ public final class Rerouting {
 
   /** Returns whether this app has made a rule; others may have been added in its name. */
   private boolean isOurs(FlowRule rule) {
-    return rule.owner().equals(owner) && Pair.output(rule).isPresent();
+    return rule.owner().equals(owner) && (Pair.output(rule).isPresent() || Multipath.splits(rule));
   }
 
   private Optional<Path> path(Pair pair, Host to, Topology topology) {
@@ -199,14 +204,17 @@ public final class Rerouting {
    * output port is up, is not the ingress port (a switch sends nothing back there), and leads to
    * the destination or to a connected switch that can forward the packet.
    *
-   * <p>A link alone does not show that: an external switch, which Vantage does not control, may
-   * join several of ours, and still join some of them when the way to another is gone or the
-   * destination has left.
+   * <p>A rule that {@linkplain Multipath splits}, or should, is sound if the pair would get it now.
+   *
+   * <p>A link alone does not show that the packet gets on: an external switch, which Vantage does
+   * not control, may join several of ours, and still join some of them when the way to another is
+   * gone or the destination has left.
    */
   private final class RuleCheck {
     private final Topology topology;
     private final Paths paths = context.paths();
     private final Set<ConnectPoint> starts = new HashSet<>();
+    private final Map<Pair, DesiredRules> plans = new HashMap<>();
 
     RuleCheck(Topology topology) {
       this.topology = topology;
@@ -218,12 +226,34 @@ public final class Rerouting {
     }
 
     boolean isSound(FlowRule rule, Pair pair) {
+      if (Multipath.splits(rule)) {
+        DesiredRules plan = plan(pair);
+        return plan.rules().contains(rule)
+            && plan.groups().stream().noneMatch(missing -> missing.device().equals(rule.device()));
+      }
       ConnectPoint out = Pair.output(rule).orElseThrow();
       return rule.table() == topology.table(rule.device(), Stage.FORWARDING)
           && topology.isUp(out)
           && !rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(out.port())))
           && leadsOn(pair, out)
-          && !isLeftBehind(rule, pair);
+          && !isLeftBehind(rule, pair)
+          && !(multipath.on && shouldSplit(rule, pair));
+    }
+
+    private boolean shouldSplit(FlowRule rule, Pair pair) {
+      return plan(pair).rules().stream()
+          .anyMatch(other -> Multipath.splits(other) && other.key().equals(rule.key()));
+    }
+
+    /** Returns the rules that a pair would get now. */
+    private DesiredRules plan(Pair pair) {
+      return plans.computeIfAbsent(
+          pair,
+          any ->
+              Neighbours.reachable(pair.dst(), pair.vlan(), topology, paths)
+                  .flatMap(to -> path(pair, to, topology))
+                  .map(path -> multipath.rules(pair, path, topology))
+                  .orElse(DesiredRules.NOTHING));
     }
 
     /** If the sender came back, the rule would hide that from the controller. */

@@ -34,6 +34,14 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     return new DesiredRules(rules, List.of(), List.of());
   }
 
+  /** Returns all that is in some parts, which may share meters and groups. */
+  public static DesiredRules union(List<DesiredRules> parts) {
+    return new DesiredRules(
+        parts.stream().flatMap(part -> part.rules.stream()).toList(),
+        parts.stream().flatMap(part -> part.meters.stream()).distinct().toList(),
+        parts.stream().flatMap(part -> part.groups.stream()).distinct().toList());
+  }
+
   /** Begins a rule in the table that a switch has for a stage. */
   public static FlowRule.Builder rule(
       Device device, Stage stage, int priority, Match match, String owner) {

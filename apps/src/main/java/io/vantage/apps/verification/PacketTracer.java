@@ -46,6 +46,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,8 @@ import java.util.stream.Stream;
 public final class PacketTracer {
   /** Ends a loop that changes the frame each time. */
   private static final int MAX_CROSSINGS = 1000;
+
+  private static final int MAX_WAYS = 512;
 
   final Topology topology;
   private final NetworkView view;
@@ -108,7 +111,7 @@ public final class PacketTracer {
   }
 
   /**
-   * Follows an untagged frame from a host, once for each choice that select groups have.
+   * Follows an untagged frame from a host, once for each combination of choices in select groups.
    *
    * @param sender the entries of the host, of which some may be out of date
    */
@@ -120,10 +123,11 @@ public final class PacketTracer {
     byte[] frame =
         sender.stream().anyMatch(host -> host.vlan() == 0) ? untagged : asSent(latest, untagged);
     List<Trace> traces = new ArrayList<>();
-    for (int choices = 1; traces.size() < choices; ) {
-      Journey journey = new Journey(frame, traces.size());
+    Deque<List<Integer>> untried = new ArrayDeque<>(List.of(List.of()));
+    while (!untried.isEmpty() && traces.size() < MAX_WAYS) {
+      Journey journey = new Journey(frame, untried.remove());
       traces.add(journey.from(latest.location()));
-      choices = Math.max(choices, journey.choices);
+      untried.addAll(journey.alternatives);
     }
     return traces;
   }
@@ -165,14 +169,26 @@ public final class PacketTracer {
     private final Set<ConnectPoint> hops = new LinkedHashSet<>();
     private final List<Step> steps = new ArrayList<>();
     private final byte[] sent;
-    private final int choice;
-    private int choices;
+    private final List<Integer> choices;
+    private final List<List<Integer>> alternatives = new ArrayList<>();
+    private int made;
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
 
-    Journey(byte[] sent, int choice) {
+    /** Makes these choices in the first select groups, and takes the first bucket in later ones. */
+    Journey(byte[] sent, List<Integer> choices) {
       this.sent = sent;
-      this.choice = choice;
+      this.choices = new ArrayList<>(choices);
+    }
+
+    int choose(int buckets) {
+      if (made == choices.size()) {
+        for (int other = 1; other < buckets; other++) {
+          alternatives.add(Stream.concat(choices.stream(), Stream.of(other)).toList());
+        }
+        choices.add(0);
+      }
+      return choices.get(made++);
     }
 
     Trace from(ConnectPoint place) {
@@ -280,12 +296,12 @@ public final class PacketTracer {
     }
 
     private Stream<Group.Bucket> chosen(Group group) {
+      IntPredicate isLive = port -> topology.isUp(new ConnectPoint(id, port));
       if (group.type() != Group.Type.SELECT) {
-        return group.bucketsFor(0, port -> topology.isUp(new ConnectPoint(id, port))).stream();
+        return group.bucketsFor(0, isLive).stream();
       }
-      List<Group.Bucket> distinct = group.buckets().stream().distinct().toList();
-      journey.choices = Math.max(journey.choices, distinct.size());
-      return distinct.stream().skip(journey.choice % Math.max(1, distinct.size())).limit(1);
+      List<Group.Bucket> distinct = group.selectable(isLive).stream().distinct().toList();
+      return distinct.stream().skip(journey.choose(distinct.size())).limit(1);
     }
 
     @Override

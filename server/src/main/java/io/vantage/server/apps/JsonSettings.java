@@ -63,6 +63,9 @@ public final class JsonSettings implements AppSettingsReader {
 
   @Override
   public <C extends Record> C read(String text, C defaults) {
+    if (text.equals("{}")) {
+      return defaults; // a replica starts sooner without a mapper
+    }
     JsonMapper json = mapper();
     ObjectNode whole = json.valueToTree(defaults);
     try {

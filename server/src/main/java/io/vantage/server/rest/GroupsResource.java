@@ -91,7 +91,7 @@ public record GroupsResource(ApiContext backend) {
           Optional<Integer> weight,
       @Description(
               "Port whose state determines whether the bucket is live in a group of type"
-                  + " fast-failover.")
+                  + " fast-failover or select.")
           Optional<Json.PortNumber> watchPort,
       @Description("Actions in order; none drops the packet.") List<Action> actions) {
     static BucketSent of(Group.Bucket bucket) {

@@ -93,7 +93,7 @@ record PortsResource(ApiContext backend) {
     return new PortStateAnswer(device, port, body.enabled);
   }
 
-  @Route(value = "GET devices/{device}" + QUEUES, notes = OVSDB)
+  @Route(value = "GET devices/{device}" + QUEUES, notes = OVSDB, refusals = 409)
   @Description("Lists the queues of a switch")
   List<QueueAnswer> listQueues(DatapathId device) {
     return backend.view().topology().portsOf(device).stream()

@@ -381,7 +381,7 @@ class AppApiTest {
     assertThat(answer.body().path("errors").path(0).path("field").asText()).isEqualTo("state");
     assertThat(api.send("PUT", "/api/v1/apps/none/state", "{\"state\":\"running\"}").status())
         .isEqualTo(404);
-    assertThat(api.send("PUT", "/api/v1/apps/forwarding/settings", "{}").status())
+    assertThat(api.send("PUT", "/api/v1/apps/proxy-arp/settings", "{}").status())
         .as("settings of an app that has none")
         .isEqualTo(404);
     assertThat(api.send("POST", "/api/v1/apps", "{}").status()).isEqualTo(415);

@@ -173,7 +173,7 @@ class OpenApiTest {
       setStateOfApp        | 200 | PUT    /api/v1/apps/mine/state | {"state":"running"}
       setStateOfApp        | 404 | PUT    /api/v1/apps/none/state | {"state":"running"}
       getSettingsOfApp     | 200 | GET    /api/v1/apps/mine/settings
-      getSettingsOfApp     | 404 | GET    /api/v1/apps/forwarding/settings
+      getSettingsOfApp     | 404 | GET    /api/v1/apps/proxy-arp/settings
       putSettingsOfApp     | 200 | PUT    /api/v1/apps/mine/settings | {"priority":20}
       putSettingsOfApp     | 400 | PUT    /api/v1/apps/mine/settings | {"priority":0}
       changeSettingsOfApp  | 200 | POST   /api/v1/apps/mine/settings | {"priority":21}

@@ -150,6 +150,9 @@ final class PolicyWorld {
                       station,
                       Frames.announcement(station.mac(), station.address(v4), station.tag())));
     }
+    if (!learns && simulation.random("multipath").nextBoolean()) {
+      configure("forwarding", Map.of("multipath", true));
+    }
     settle();
     sending = true;
     time.scheduleAtFixedRate(this::send, 0, SPACING_MILLIS, MILLISECONDS);

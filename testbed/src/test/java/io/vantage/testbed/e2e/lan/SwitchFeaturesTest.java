@@ -129,7 +129,7 @@ class SwitchFeaturesTest {
     vantage(3, "queue remove %d 1 7");
     vantage(3, "queue remove %d 1 0");
     eventually(() -> assertThat(sentKbps()).isGreaterThan(5000));
-    assertThat(root("ovs-vsctl list qos -- list queue")).isEmpty();
+    assertThat(root("ovs-vsctl list qos -- list queue")).isBlank();
     root("kill " + sender.path("pid").asLong());
   }
 
@@ -164,6 +164,28 @@ class SwitchFeaturesTest {
       Files.move(Path.of(socket + ".away"), Path.of(socket));
       root(control.formatted("remove"));
     }
+  }
+
+  @Test
+  void shouldSpreadConnectionsOverBothWaysAndSurviveTheLossOfOne() throws IOException {
+    lab.cluster().rest().put(0, "/api/v1/apps/forwarding/settings", Map.of("multipath", true));
+    String connections = "bash -c 'for p in {6000..6063}; do echo >/dev/tcp/10.0.0.3/$p; done; :'";
+    awaitPings("h1", "h3");
+    eventually(
+        () -> {
+          lab.shell("h1", connections);
+          assertThat(vantage(1, "groups %d")).containsPattern(" [1-9]\\d+, [1-9]\\d+ +forwarding");
+        });
+    assertThat(lab.get("trace?from=h1&to=h3").path("desired").toString())
+        .contains("\"works\":true", "group:");
+
+    for (String neighbour : List.of("s2", "s4")) {
+      lab.network().setLink(neighbour, "s3", false);
+      awaitPings("h1", "h3");
+      lab.network().setLink(neighbour, "s3", true);
+      lab.awaitTopology(SOON);
+    }
+    lab.cluster().rest().put(0, "/api/v1/apps/forwarding/settings", Map.of());
   }
 
   private static void speak(String protocols, String version) {
