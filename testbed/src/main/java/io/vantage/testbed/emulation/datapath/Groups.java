@@ -2,9 +2,12 @@ package io.vantage.testbed.emulation.datapath;
 
 import io.vantage.model.Group;
 import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.Fragment;
+import io.vantage.model.packet.Payload;
 import io.vantage.southbound.SwitchMessage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
@@ -32,9 +35,15 @@ final class Groups {
    * fast-failover group, or all.
    */
   List<Group.Bucket> choose(int number, byte[] frame, IntPredicate isLive) {
-    int connection =
-        EthernetFrame.parse(frame).map(header -> header.payload().hashCode()).orElse(0);
+    int connection = EthernetFrame.parse(frame).map(header -> hash(header, frame)).orElse(0);
     return has(number) ? groups.get(number).bucketsFor(connection, isLive) : List.of();
+  }
+
+  /** Like a real switch, keeps the fragments of a packet together: only the first has ports. */
+  private static int hash(EthernetFrame header, byte[] frame) {
+    return header.payload() instanceof Payload.Ip ip && Fragment.of(header, frame).isPresent()
+        ? Objects.hash(ip.src(), ip.dst())
+        : header.payload().hashCode();
   }
 
   List<Integer> ids() {
