@@ -179,6 +179,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} queue" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app" ];    then _picocli_vantage; return $?; fi
@@ -226,6 +227,9 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device move" ];    then _picocli_vantage_device; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port disable" ];    then _picocli_vantage_port; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port enable" ];    then _picocli_vantage_port; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} queue list" ];    then _picocli_vantage_queue; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} queue remove" ];    then _picocli_vantage_queue; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} queue set" ];    then _picocli_vantage_queue; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow add" ];    then _picocli_vantage_flow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow remove" ];    then _picocli_vantage_flow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} intent add" ];    then _picocli_vantage_intent; return $?; fi
@@ -283,161 +287,169 @@ function _complete_vantage() {
   local cmds22=(seer)
   local cmds23=(device)
   local cmds24=(port)
-  local cmds25=(flow)
-  local cmds26=(intent)
-  local cmds27=(app)
-  local cmds28=(policy)
-  local cmds29=(counters)
-  local cmds30=(trace)
-  local cmds31=(events)
-  local cmds32=(doctor)
-  local cmds33=(support)
-  local cmds34=(completion)
-  local cmds35=(demo)
-  local cmds36=(docs)
-  local cmds37=(bench)
-  local cmds38=(evaluate)
-  local cmds39=(experiment)
-  local cmds40=(hunt)
-  local cmds41=(places)
-  local cmds42=(wan)
-  local cmds43=(backup)
-  local cmds44=(restore)
-  local cmds45=(export)
-  local cmds46=(import)
-  local cmds47=(help)
-  local cmds48=(cluster start)
-  local cmds49=(cluster stop)
-  local cmds50=(cluster status)
-  local cmds51=(cluster kill)
-  local cmds52=(cluster restart)
-  local cmds53=(cluster verify)
-  local cmds54=(member add)
-  local cmds55=(member cancel)
-  local cmds56=(member remove)
-  local cmds57=(member replace)
-  local cmds58=(replica drain)
-  local cmds59=(replica undrain)
-  local cmds60=(upgrade finish)
-  local cmds61=(upgrade hold)
-  local cmds62=(upgrade status)
-  local cmds63=(partition add)
-  local cmds64=(leader transfer)
-  local cmds65=(seer explain)
-  local cmds66=(seer status)
-  local cmds67=(seer strategy)
-  local cmds68=(device forget)
-  local cmds69=(device move)
-  local cmds70=(port disable)
-  local cmds71=(port enable)
-  local cmds72=(flow add)
-  local cmds73=(flow remove)
-  local cmds74=(intent add)
-  local cmds75=(intent remove)
-  local cmds76=(intent show)
-  local cmds77=(app new)
-  local cmds78=(app dev)
-  local cmds79=(app install)
-  local cmds80=(app log)
-  local cmds81=(app remove)
-  local cmds82=(app settings)
-  local cmds83=(app start)
-  local cmds84=(app stop)
-  local cmds85=(policy test)
-  local cmds86=(bench packet-in)
-  local cmds87=(bench failover)
-  local cmds88=(bench restart)
-  local cmds89=(bench flaps)
-  local cmds90=(bench members)
-  local cmds91=(bench scale)
-  local cmds92=(bench tasks)
-  local cmds93=(bench placement)
-  local cmds94=(bench relay)
-  local cmds95=(experiment run)
-  local cmds96=(wan run)
-  local cmds97=(wan bandwidth)
-  local cmds98=(wan cut)
-  local cmds99=(wan delay)
-  local cmds100=(wan heal)
-  local cmds101=(wan status)
+  local cmds25=(queue)
+  local cmds26=(flow)
+  local cmds27=(intent)
+  local cmds28=(app)
+  local cmds29=(policy)
+  local cmds30=(counters)
+  local cmds31=(trace)
+  local cmds32=(events)
+  local cmds33=(doctor)
+  local cmds34=(support)
+  local cmds35=(completion)
+  local cmds36=(demo)
+  local cmds37=(docs)
+  local cmds38=(bench)
+  local cmds39=(evaluate)
+  local cmds40=(experiment)
+  local cmds41=(hunt)
+  local cmds42=(places)
+  local cmds43=(wan)
+  local cmds44=(backup)
+  local cmds45=(restore)
+  local cmds46=(export)
+  local cmds47=(import)
+  local cmds48=(help)
+  local cmds49=(cluster start)
+  local cmds50=(cluster stop)
+  local cmds51=(cluster status)
+  local cmds52=(cluster kill)
+  local cmds53=(cluster restart)
+  local cmds54=(cluster verify)
+  local cmds55=(member add)
+  local cmds56=(member cancel)
+  local cmds57=(member remove)
+  local cmds58=(member replace)
+  local cmds59=(replica drain)
+  local cmds60=(replica undrain)
+  local cmds61=(upgrade finish)
+  local cmds62=(upgrade hold)
+  local cmds63=(upgrade status)
+  local cmds64=(partition add)
+  local cmds65=(leader transfer)
+  local cmds66=(seer explain)
+  local cmds67=(seer status)
+  local cmds68=(seer strategy)
+  local cmds69=(device forget)
+  local cmds70=(device move)
+  local cmds71=(port disable)
+  local cmds72=(port enable)
+  local cmds73=(queue list)
+  local cmds74=(queue remove)
+  local cmds75=(queue set)
+  local cmds76=(flow add)
+  local cmds77=(flow remove)
+  local cmds78=(intent add)
+  local cmds79=(intent remove)
+  local cmds80=(intent show)
+  local cmds81=(app new)
+  local cmds82=(app dev)
+  local cmds83=(app install)
+  local cmds84=(app log)
+  local cmds85=(app remove)
+  local cmds86=(app settings)
+  local cmds87=(app start)
+  local cmds88=(app stop)
+  local cmds89=(policy test)
+  local cmds90=(bench packet-in)
+  local cmds91=(bench failover)
+  local cmds92=(bench restart)
+  local cmds93=(bench flaps)
+  local cmds94=(bench members)
+  local cmds95=(bench scale)
+  local cmds96=(bench tasks)
+  local cmds97=(bench placement)
+  local cmds98=(bench relay)
+  local cmds99=(experiment run)
+  local cmds100=(wan run)
+  local cmds101=(wan bandwidth)
+  local cmds102=(wan cut)
+  local cmds103=(wan delay)
+  local cmds104=(wan heal)
+  local cmds105=(wan status)
 
-  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_bench_scale; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_members; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_bench_flaps; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_bench_restart; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_port_enable; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_port_disable; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_partition_add; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_member_replace; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_member_remove; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_cancel; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_member_add; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_import; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_export; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_restore; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_backup; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_completion; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_support; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_doctor; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_events; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_trace; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_counters; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_policy; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_bench_scale; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_bench_flaps; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_bench_restart; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_queue_set; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_queue_remove; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_queue_list; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_port_enable; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_port_disable; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_partition_add; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_member_replace; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_member_remove; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_member_cancel; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_add; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_import; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_export; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_restore; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_backup; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_support; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_doctor; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_events; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_trace; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_counters; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_policy; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_app; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_queue; return $?; fi
   if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_port; return $?; fi
   if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_device; return $?; fi
   if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_seer; return $?; fi
@@ -473,7 +485,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1200,6 +1212,24 @@ function _picocli_vantage_port() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `queue` subcommand.
+function _picocli_vantage_queue() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="list remove set"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `flow` subcommand.
 function _picocli_vantage_flow() {
   # Get completion data
@@ -1865,7 +1895,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
+  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 
@@ -2588,6 +2618,102 @@ function _picocli_vantage_port_enable() {
 
   case ${prev_word} in
     '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `list` subcommand.
+function _picocli_vantage_queue_list() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `remove` subcommand.
+function _picocli_vantage_queue_remove() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `set` subcommand.
+function _picocli_vantage_queue_set() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--min-kbps' '--max-kbps' '--port-kbps'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--min-kbps')
+      return
+      ;;
+    '--max-kbps')
+      return
+      ;;
+    '--port-kbps')
       return
       ;;
   esac
