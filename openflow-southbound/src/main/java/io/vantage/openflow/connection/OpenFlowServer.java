@@ -3,6 +3,8 @@ package io.vantage.openflow.connection;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -88,6 +90,7 @@ public final class OpenFlowServer implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+            .handler(new Arrivals())
             .childHandler(initializer(this::accept))
             .bind(settings.address())
             .awaitUninterruptibly();
@@ -101,6 +104,15 @@ public final class OpenFlowServer implements AutoCloseable {
     return address;
   }
 
+  /** Counts a connection from the moment it is accepted: a busy event loop begins much later. */
+  private final class Arrivals extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      handshakes.incrementAndGet();
+      context.fireChannelRead(accepted);
+    }
+  }
+
   private static ChannelInitializer<Channel> initializer(Consumer<Channel> task) {
     return new ChannelInitializer<>() {
       @Override
@@ -111,6 +123,7 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   private void accept(Channel channel) {
+    handshakes.decrementAndGet(); // from here on, the Handshake counts itself
     channel.closeFuture().addListener(closed -> openConnections.decrementAndGet());
     if (openConnections.incrementAndGet() > settings.maxConnections()) {
       warnings.warn(
