@@ -230,14 +230,15 @@ final class BenchScaleCommand extends LocalCommand {
     return stages.least(CONNECTED);
   }
 
-  private static long ping(List<EmulatedHost> all) throws InterruptedException {
+  /** Sends the next ping when the last is answered, or half a second after it. */
+  private static long ping(List<EmulatedHost> all) {
     Random random = new Random(1);
     List<CompletableFuture<Boolean>> pings = new ArrayList<>();
     for (int i = 0; i < PINGS; i++) {
       int from = random.nextInt(all.size());
       EmulatedHost to = all.get((from + 1 + random.nextInt(all.size() - 1)) % all.size());
       pings.add(all.get(from).ping(to.address(), PING).handle((done, late) -> late == null));
-      TimeUnit.MILLISECONDS.sleep(50);
+      pings.get(i).copy().completeOnTimeout(false, 500, TimeUnit.MILLISECONDS).join();
     }
     return pings.stream().filter(CompletableFuture::join).count();
   }
