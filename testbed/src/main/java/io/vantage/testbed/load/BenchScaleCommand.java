@@ -126,7 +126,7 @@ final class BenchScaleCommand extends LocalCommand {
 
   /** Returns a tree in which the hosts of a switch share one port. */
   private TopologySpec tree() {
-    checkArgument(switches >= 1, "--switches must be positive, not %s", switches);
+    checkArgument(switches >= 2, "--switches must be at least 2, not %s", switches);
     checkArgument(
         hosts >= 2 && hosts < 1 << 23, "--hosts must be from 2 to 8388607, not %s", hosts);
     checkArgument(atOnce >= 1, "--at-once must be positive, not %s", atOnce);
@@ -231,12 +231,16 @@ final class BenchScaleCommand extends LocalCommand {
   }
 
   /** Sends the next ping when the last is answered, or half a second after it. */
-  private static long ping(List<EmulatedHost> all) {
+  private long ping(List<EmulatedHost> all) {
     Random random = new Random(1);
     List<CompletableFuture<Boolean>> pings = new ArrayList<>();
     for (int i = 0; i < PINGS; i++) {
       int from = random.nextInt(all.size());
-      EmulatedHost to = all.get((from + 1 + random.nextInt(all.size() - 1)) % all.size());
+      int other = from;
+      while ((other - from) % switches == 0) { // hosts at one port do not hear each other here
+        other = random.nextInt(all.size());
+      }
+      EmulatedHost to = all.get(other);
       pings.add(all.get(from).ping(to.address(), PING).handle((done, late) -> late == null));
       pings.get(i).copy().completeOnTimeout(false, 500, TimeUnit.MILLISECONDS).join();
     }
