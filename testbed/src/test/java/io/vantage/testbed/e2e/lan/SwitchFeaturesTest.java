@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What users do to single switches, from the command line, at replicas that are not their master.
- * In a ring of four, port 1 of each switch has a host; s2 speaks OpenFlow 1.0 in the first test.
+ * In a ring of four, port 1 of each switch has a host.
  */
 class SwitchFeaturesTest {
   private static final Duration SOON = Duration.ofSeconds(60);
