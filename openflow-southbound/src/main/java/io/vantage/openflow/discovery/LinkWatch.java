@@ -43,6 +43,7 @@ final class LinkWatch {
   private static final long LEAST_CROSSING_MILLIS = 100;
 
   private static final long MOST_CROSSING_MILLIS = 1000;
+  private static final long MOST_SLACK_MILLIS = 1000;
 
   private final SwitchContext context;
   private final LinkDiscovery discovery;
@@ -114,6 +115,10 @@ final class LinkWatch {
     private final Backoff backoff = new Backoff(LinkDiscovery.HEARTBEAT, Duration.ofSeconds(2));
     private long heardMillis = context.clock().millis();
     private long crossingMillis = LEAST_CROSSING_MILLIS;
+
+    /** Grows with a false suspicion, then fades: inquiries would slow a busy machine further. */
+    private long slackMillis;
+
     private boolean everHeard;
     private boolean carriesLldp;
     private boolean suspected;
@@ -124,7 +129,10 @@ final class LinkWatch {
     }
 
     void heard(Probe.Kind kind, long ageMillis) {
-      heardMillis = context.clock().millis();
+      long now = context.clock().millis();
+      long late = suspected ? now - heardMillis - period().toMillis() : 0;
+      slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * late, MOST_SLACK_MILLIS));
+      heardMillis = now;
       crossingMillis =
           Longs.constrainToRange(ageMillis, LEAST_CROSSING_MILLIS, MOST_CROSSING_MILLIS);
       everHeard = true;
@@ -134,9 +142,13 @@ final class LinkWatch {
     }
 
     /** Heartbeats are LLDP, which most unmanaged switches drop. */
+    private Duration period() {
+      return everHeard && !carriesLldp ? discovery.interval : discovery.heartbeat();
+    }
+
     private Duration patience() {
-      Duration period = everHeard && !carriesLldp ? discovery.interval : discovery.heartbeat();
-      return period.plus(period.dividedBy(3));
+      Duration period = period();
+      return period.plusMillis(Math.max(period.toMillis() / 3, slackMillis));
     }
 
     private void look() {

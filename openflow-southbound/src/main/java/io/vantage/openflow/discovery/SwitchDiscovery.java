@@ -207,7 +207,10 @@ public final class SwitchDiscovery {
     if (mastership != masterships || !context.isMaster()) {
       return;
     }
-    context.after(discovery.heartbeat(), () -> beat(mastership));
+    // All switches at the same moment: waking a thread costs more than a probe, here and there.
+    long period = discovery.heartbeat().toMillis();
+    long next = period - (context.clock().millis() + period / 4) % period + period / 4;
+    context.after(Duration.ofMillis(next), () -> beat(mastership));
     if (!discovery.hasHeartbeats()) {
       watch.forget(link -> true);
       return;
