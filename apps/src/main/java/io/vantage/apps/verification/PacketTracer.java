@@ -196,13 +196,10 @@ public final class PacketTracer {
       while (!underWay.isEmpty()) {
         underWay.remove().run();
       }
-      return arrivals.isEmpty()
-          ? new Trace(outcome, reason, List.copyOf(hops), steps)
-          : new Trace(
-              Outcome.ALLOWED,
-              "arrives at " + String.join(", ", arrivals),
-              List.copyOf(hops),
-              steps);
+      String end = arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals);
+      String doubt = steps.stream().flatMap(step -> step.tie().stream()).findFirst().orElse("");
+      return new Trace(
+          arrivals.isEmpty() ? outcome : Outcome.ALLOWED, end + doubt, List.copyOf(hops), steps);
     }
 
     void end(Outcome how, String why) {

@@ -13,6 +13,7 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.IpPrefix;
+import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkCommand;
@@ -82,6 +83,16 @@ class PacketTracerTest {
     assertThat(trace().steps().get(0).shadowed())
         .singleElement()
         .matches(rule -> rule.match().get(Field.TCP_DST).isPresent());
+  }
+
+  @Test
+  void shouldSayThatTheSwitchChoosesBetweenEqualPriorities() {
+    add(on(1));
+    assertThat(reason()).doesNotContain("priorities");
+
+    add(on(1).match(Match.ANY).output(1));
+
+    assertThat(reason()).contains("the switch may choose a rule of user", "priorities are equal");
   }
 
   @Test

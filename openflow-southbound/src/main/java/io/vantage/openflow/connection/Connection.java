@@ -413,7 +413,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public void distrustBarriers() {
-    complain("{} does not answer barrier requests; asking in another way");
+    complain("{} is late with a barrier reply; also asking in another way");
     transactions.distrustBarriers();
   }
 

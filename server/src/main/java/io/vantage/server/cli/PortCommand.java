@@ -17,12 +17,20 @@ final class PortCommand {
     @Parameters(index = "0", paramLabel = "DEVICE", description = DeviceCommand.DEVICE)
     private String device;
 
-    @Parameters(index = "1", paramLabel = "PORT", description = "Number of the port.")
+    @Parameters(index = "1", paramLabel = "PORT", description = "Number or name of the port.")
     private String port;
 
     /** Returns the API path of the port. */
-    String path() {
-      return "devices/" + encoded(device) + "/ports/" + encoded(port);
+    String path(RequestOptions api) {
+      String ports = "devices/" + encoded(device) + "/ports";
+      if (!port.matches("\\d+")) {
+        for (JsonNode each : api.get(ports).path("ports")) {
+          if (each.path("name").asText().equals(port)) {
+            return ports + "/" + each.path("port").asText();
+          }
+        }
+      }
+      return ports + "/" + encoded(port);
     }
   }
 
@@ -41,7 +49,8 @@ final class PortCommand {
   }
 
   private static void set(RequestOptions api, Place place, boolean enabled) {
-    JsonNode answer = api.request("PUT", place.path() + "/state", object().put("enabled", enabled));
+    JsonNode answer =
+        api.request("PUT", place.path(api) + "/state", object().put("enabled", enabled));
     api.print(answer, fill("port {device}/{port} is {enabled?enabled:disabled}", answer));
   }
 }

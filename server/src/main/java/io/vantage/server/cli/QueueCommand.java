@@ -43,7 +43,7 @@ final class QueueCommand {
     min.ifPresent(kbps -> rates.put("minKbps", kbps));
     max.ifPresent(kbps -> rates.put("maxKbps", kbps));
     port.ifPresent(kbps -> rates.put("portKbps", kbps));
-    JsonNode answer = api.request("PUT", place.path() + "/queues/" + queue, rates);
+    JsonNode answer = api.request("PUT", place.path(api) + "/queues/" + queue, rates);
     api.print(answer, fill("queue {id} of port {device}/{port} is set", answer));
   }
 
@@ -61,7 +61,7 @@ final class QueueCommand {
       @Mixin RequestOptions api,
       @Mixin PortCommand.Place place,
       @Parameters(index = "2", paramLabel = "QUEUE", description = ID) int queue) {
-    JsonNode answer = api.request("DELETE", place.path() + "/queues/" + queue, object());
+    JsonNode answer = api.request("DELETE", place.path(api) + "/queues/" + queue, object());
     api.print(answer, fill("queue {id} of port {device}/{port} is removed", answer));
   }
 }

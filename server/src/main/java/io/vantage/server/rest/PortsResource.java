@@ -117,7 +117,7 @@ record PortsResource(ApiContext backend) {
         ApiContext.confirmed(
             backend.queues().put(find(device, port), body.at(port.number(), queue)));
     String useless =
-        "this switch has the userspace datapath, which puts all packets into queue 0; load the kernel module of Open vSwitch, or limit rates with a meter";
+        "this switch has the userspace datapath, which puts all packets into queue 0; load the kernel module of Open vSwitch, limit the whole port with queue 0, or some traffic with a meter";
     return new QueueChangeAnswer(
         device, port, queue, found.inUserspace() && queue != 0 ? List.of(useless) : List.of());
   }

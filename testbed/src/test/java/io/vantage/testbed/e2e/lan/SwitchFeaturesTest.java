@@ -56,7 +56,7 @@ class SwitchFeaturesTest {
           .containsPattern(" 1\\(.*\n.*PORT_DOWN");
       assertThat(lab.network().ping(host, "h3", 1)).isZero();
 
-      vantage(device, "port enable %d 1");
+      vantage(device, "port enable %1$d s%1$d-eth1");
       awaitPings(host, "h3");
     }
     speak("OpenFlow10,OpenFlow13", "1.3");
