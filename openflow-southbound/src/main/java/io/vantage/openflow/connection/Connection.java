@@ -75,7 +75,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   /** The switch that this connection turned out to belong to. */
   private Optional<DatapathId> device = Optional.empty();
 
-  /** As of the handshake. */
+  /** As far as they still hold since the handshake. */
   volatile Traits traits = Traits.of(SwitchDescription.UNKNOWN, List.of());
 
   /** Paces other switches that come with the same datapath ID. Synchronize on it. */
@@ -252,6 +252,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private void portStatus(Setup.PortStatus status) {
     int number = status.port().number();
     if (PortNumbers.isOrdinary(number)) {
+      traits = traits.after(status.port());
       tell(
           status.removed()
               ? listener -> listener.portRemoved(this, number)

@@ -5,6 +5,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
+import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
@@ -31,6 +32,7 @@ import java.util.function.Predicate;
  *   <li>The other switch confirms that it has sent several probes. Each has a loopback beside it,
  *       since a flooded switch drops packet-ins.
  *   <li>They get time to cross the link, and a last loopback comes back.
+ *   <li>The port has not counted a packet meanwhile: a congested link loses probes, too.
  * </ol>
  *
  * <p>Any probe over the link ends the inquiry. Confined to the switch's event loop.
@@ -122,6 +124,7 @@ final class LinkWatch {
     private boolean everHeard;
     private boolean carriesLldp;
     private boolean suspected;
+    private CompletableFuture<Long> receivedBefore;
 
     Watched(Link link) {
       this.link = link;
@@ -160,8 +163,31 @@ final class LinkWatch {
         context.after(left, this::look);
       } else {
         suspected = true;
-        then(loopback(), () -> ask(new ArrayList<>()));
+        then(loopback(), this::inquire);
       }
+    }
+
+    private void inquire() {
+      receivedBefore = received();
+      ask(new ArrayList<>());
+    }
+
+    /** Returns the port's count of packets; -1 if it has none, or if hosts may add to it. */
+    private CompletableFuture<Long> received() {
+      if (discovery.isShared(link.to())) {
+        return CompletableFuture.completedFuture(-1L);
+      }
+      return context
+          .channel()
+          .portStatistics()
+          .exceptionally(unknown -> List.of())
+          .thenApply(
+              all ->
+                  all.stream()
+                      .filter(each -> each.port() == link.to().port())
+                      .map(PortCounters::receivedPackets)
+                      .findAny()
+                      .orElse(-1L));
     }
 
     private void ask(List<CompletableFuture<Void>> asked) {
@@ -176,13 +202,22 @@ final class LinkWatch {
     }
 
     private void letCross() {
-      context.after(
-          Duration.ofMillis(crossingMillis), () -> step(() -> then(loopback(), this::conclude)));
+      context.after(Duration.ofMillis(crossingMillis), () -> step(this::lookLast));
     }
 
-    private void conclude() {
-      watched.remove(link);
-      silent.accept(link, everHeard);
+    private void lookLast() {
+      CompletableFuture<Boolean> busy =
+          receivedBefore.thenCombine(received(), (before, now) -> before >= 0 && now > before);
+      then(CompletableFuture.allOf(loopback(), busy), () -> conclude(busy.join()));
+    }
+
+    private void conclude(boolean carriesTraffic) {
+      if (carriesTraffic) {
+        giveUp();
+      } else {
+        watched.remove(link);
+        silent.accept(link, everHeard);
+      }
     }
 
     private void then(CompletableFuture<?> evidence, Runnable next) {

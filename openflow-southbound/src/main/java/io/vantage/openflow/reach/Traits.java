@@ -35,6 +35,11 @@ public record Traits(String model, List<MacAddress> addresses, int ports) {
     return listed.stream().anyMatch(each -> Cookies.isReplicated(each.rule().cookie()));
   }
 
+  /** Returns what is still certain after a port has changed: the addresses only if it is known. */
+  public Traits after(Port changed) {
+    return addresses.contains(changed.mac()) ? this : new Traits(model, List.of(), 0);
+  }
+
   /** Returns whether these cannot be of one switch, even if ports have come and gone. */
   public boolean contradict(Traits other) {
     return (!model.isBlank() && !other.model.isBlank() && !model.equals(other.model))

@@ -129,7 +129,7 @@ class PlainChannel implements SwitchChannel {
 
   @Override
   public CompletableFuture<List<PortCounters>> portStatistics() {
-    return ask(0, List::of);
+    return ask(0, device::portCounters);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.Meter;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
+import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Errors;
@@ -76,6 +77,11 @@ public class PlainSwitch {
 
   public Map<FlowKey, FlowRule> flows() {
     return flows;
+  }
+
+  /** Returns the counters of the ports that have any. */
+  protected List<PortCounters> portCounters() {
+    return List.of();
   }
 
   public List<Port> ports() {

@@ -17,14 +17,19 @@ final class Secrets {
   private static final int MIN_LENGTH = 6;
 
   private static final String WORD =
-      "(?i:passw(?:or)?d|passphrase|secret|token|credential|authorization|community"
+      "(?i:passw(?:or)?d|pwd|passphrase|secret|token|credential|authorization|community"
           + "|(?:api|access|private)[-_.]?key)";
   private static final Pattern NAME = Pattern.compile(WORD + "|(?i:key)$");
 
-  /** Quotes are escaped in a JSON log. A value without quotes takes the rest of its line. */
+  /**
+   * Quotes are escaped in a JSON log. A value without quotes takes the rest of its line, or the
+   * next if that is indented.
+   */
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
-          "(" + WORD + "[\\w.-]{0,40}+\\\\?[\"']? *+[:=] *+)(?:(\")(?:[^\"\\\\\\n]|\\\\.)*+|.*)");
+          "("
+              + WORD
+              + "[\\w.-]{0,40}+\\\\?[\"']? *+[:=] *+(?:\\R[ \\t]++)?+|\\b(?i:bearer) ++)(?:(\")(?:[^\"\\\\\\n]|\\\\.)*+|.*)");
 
   private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^/\\s\"]{1,500}(?=@)");
   private static final Pattern PRIVATE_KEY =

@@ -112,6 +112,8 @@ record PortsResource(ApiContext backend) {
       QueueSent body) {
     if (body.minKbps.orElse(0L) > body.maxKbps.orElse(MAX_KBPS)) {
       throw Problem.badRequest("minKbps", "must not exceed maxKbps");
+    } else if (body.minKbps.orElse(0L) > body.portKbps.orElse(MAX_KBPS)) {
+      throw Problem.badRequest("minKbps", "must not exceed portKbps");
     }
     Queues.QueuesFound found =
         ApiContext.confirmed(

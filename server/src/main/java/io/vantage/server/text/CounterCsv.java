@@ -36,7 +36,9 @@ public final class CounterCsv {
     if (value.isFloatingPointNumber()) {
       return Long.toString(Math.round(value.asDouble()));
     }
-    String text = value.asText();
+    // A switch chooses the names of its ports, and a spreadsheet would run a formula.
+    String text =
+        value.isTextual() ? value.asText().replaceFirst("^[=+@-]", "'$0") : value.asText();
     return text.matches("[^,\"\r\n]*") ? text : '"' + text.replace("\"", "\"\"") + '"';
   }
 }

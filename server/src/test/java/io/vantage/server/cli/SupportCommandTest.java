@@ -115,6 +115,9 @@ class SupportCommandTest {
         "\"client_secret\" : \"a \\\" hush\"",
         "{\"message\":\"sent {\\\"token\\\":\\\"hush\\\"}\"}",
         "Authorization: Bearer hush",
+        "calling with Bearer hush",
+        "pwd=hush",
+        "password:\n  hush",
         "postgres://me:hush@hush@db/x",
         "-----BEGIN EC PRIVATE KEY-----\nhush\n-----END EC PRIVATE KEY-----"
       })

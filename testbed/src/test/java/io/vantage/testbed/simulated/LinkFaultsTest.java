@@ -8,6 +8,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Port;
+import io.vantage.model.PortCounters;
 import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkEvent.LinkChanged;
@@ -65,6 +66,7 @@ class LinkFaultsTest {
   private SimulatedCluster cluster;
   private int linksLost;
   private double packetInsLost;
+  private boolean congested;
 
   /** Port 1 of each switch leads to port 2 of the next; all delays are one way. */
   private void start(int count, int ports, long delayMillis) {
@@ -84,6 +86,12 @@ class LinkFaultsTest {
               if (random.nextDouble() >= packetInsLost) {
                 super.receive(port, frame);
               }
+            }
+
+            @Override
+            protected List<PortCounters> portCounters() {
+              long packets = congested ? System.currentTimeMillis() : 0;
+              return List.of(new PortCounters(1, packets, 0, 0, 0, 0, 0, 0, 0));
             }
           });
     }
@@ -170,6 +178,17 @@ class LinkFaultsTest {
       device.silence(port, false);
       within(SECOND, () -> everywhere(view -> links(view) == 8));
     }
+  }
+
+  @Test
+  void shouldKeepALinkThatLosesItsProbesAmongOtherTraffic() {
+    start(4, 2, 1);
+    congested = true;
+
+    switches.get(0).silence(1, true);
+    simulation.sleep(SECOND.multipliedBy(4));
+
+    assertThat(linksLost).isZero();
   }
 
   @ParameterizedTest
