@@ -11,8 +11,6 @@ import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Payload.Arp;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,24 +25,10 @@ class MirrorTest {
   private static final int NAMES = 53;
 
   private final Mirror mirror = new Mirror();
-  private final Fabric fabric = new Fabric(new Both(mirror, new Forwarding()));
+  private final Fabric fabric = new Fabric(mirror, new Forwarding());
   private FakeHost a;
   private FakeHost b;
   private FakeHost observer;
-
-  /** Two apps as one. */
-  private record Both(App first, App second) implements App {
-    @Override
-    public String name() {
-      return first.name();
-    }
-
-    @Override
-    public void start(AppContext context) {
-      first.start(context);
-      second.start(context);
-    }
-  }
 
   @BeforeEach
   void startTwoHostsAndAnObserver() {

@@ -72,8 +72,8 @@ class OpenFlowJavaTest {
               "RoleRequestInput{generationId=77, role=OFPCRROLESLAVE, ",
               "RoleRequestOutput{generationId=77, role=OFPCRROLESLAVE, ",
               "tableId=TableId{value=5}, totalLen=3, ",
-              "groupId=GroupId{value=1}, packetCount=0, ",
-              "meterId=MeterId{value=2}, packetInCount=0");
+              "groupId=GroupId{value=1}, packetCount=5, ",
+              "meterId=MeterId{value=1}, packetInCount=5");
     }
   }
 }
