@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
@@ -51,6 +52,12 @@ class EventsApiTest {
     return tap;
   }
 
+  /** Counters are read from the switch; they are no part of a change. */
+  private JsonNode firstWithoutCounters(String list) {
+    ObjectNode first = (ObjectNode) api.get("/api/v1/" + list).path(list).get(0);
+    return first.without(List.of("packets", "bytes", "droppedPackets", "droppedBytes"));
+  }
+
   @Test
   void shouldTellChangesAsTheApiShowsThem() {
     EventTap tap = tap("", "");
@@ -66,10 +73,10 @@ class EventsApiTest {
     assertThat(flow.data().path("change").asText()).isEqualTo("put");
     assertThat(flow.data().path("flow")).isEqualTo(shown);
     JsonNode group = first(tap, "group-changed").data().path("group");
-    assertThat(group).isEqualTo(api.get("/api/v1/groups").path("groups").get(0));
+    assertThat(group).isEqualTo(firstWithoutCounters("groups"));
     JsonNode meter = first(tap, "meter-changed").data();
     assertThat(meter.path("partition").asText()).isEqualTo("p2");
-    assertThat(meter.path("meter")).isEqualTo(api.get("/api/v1/meters").path("meters").get(0));
+    assertThat(meter.path("meter")).isEqualTo(firstWithoutCounters("meters"));
     Told link = first(tap, "link-changed");
     assertThat(link.data().path("change").asText()).isEqualTo("removed");
     assertThat(link.data().path("link").path("to").path("port").asInt()).isEqualTo(1);
