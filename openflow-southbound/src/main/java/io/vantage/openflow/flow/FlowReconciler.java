@@ -96,12 +96,12 @@ public final class FlowReconciler {
     context.every(device, INTERVAL, this::regularly);
   }
 
-  /** Leaves a slow switch alone for as long as it took to answer, so that it can do its work. */
   /** Makes the switches take turns if this replica has last found so many rules on all of them. */
   public void share(long rules) {
     turns = (int) (1 + rules / RULES_PER_INTERVAL);
   }
 
+  /** Leaves a slow switch alone for as long as it took to answer, so that it can do its work. */
   private void regularly() {
     if (busy) {
       restIntervals++;
