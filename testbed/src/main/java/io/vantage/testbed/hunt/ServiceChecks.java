@@ -11,6 +11,7 @@ import io.vantage.model.DesiredEntry;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.openflow.simulated.FaultySwitch;
@@ -60,6 +61,7 @@ final class ServiceChecks {
       }
       difference("links", world.links(), view.topology().links()).ifPresent(gaps::add);
       gaps.addAll(world.hosts.misplaced(view));
+      DampedPort.stored(view).forEach(each -> gaps.add("port " + each.port() + " is damped"));
     }
     world.homeless.forEach(id -> gaps.add(id + " runs without its directory"));
     return gaps;
