@@ -416,6 +416,7 @@ class PageTest {
 
   @Test
   void shouldInstallAPathBetweenHostsAndRemoveIt() throws IOException {
+    awaitHosts(1);
     JsonNode hosts = cluster.rest().get(1, "/api/v1/hosts").path("hosts");
     String ends =
         "#from=%s&to=%s"
