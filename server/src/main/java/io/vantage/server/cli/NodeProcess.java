@@ -17,11 +17,15 @@ public final class NodeProcess {
           "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED",
           "-Xshare:auto",
           "-XX:+ExitOnOutOfMemoryError",
-          // The optimising compiler waits until code is hot: replicas that start together, or next
-          // to busy ones, need the CPU for their first requests.
-          "-XX:Tier4InvocationThreshold=20000",
-          "-XX:Tier4MinInvocationThreshold=2000",
-          "-XX:Tier4CompileThreshold=60000");
+          // The compilers wait until code is hot. With lower thresholds, they take almost half of
+          // the CPU time of a start, mostly for code that loads a snapshot and never runs again.
+          "-XX:Tier3InvocationThreshold=1000",
+          "-XX:Tier3MinInvocationThreshold=500",
+          "-XX:Tier3CompileThreshold=5000",
+          "-XX:Tier4InvocationThreshold=300000",
+          "-XX:Tier4MinInvocationThreshold=30000",
+          "-XX:Tier4CompileThreshold=600000",
+          "-XX:Tier4BackEdgeThreshold=600000");
 
   /**
    * Disables the optimising compiler for replicas that share a machine with each other, switches
