@@ -37,6 +37,9 @@ public final class LinkDiscovery implements PortKnowledge {
   /** Maximum for the whole cluster. */
   private static final int HEARTBEATS_PER_SECOND = 5000;
 
+  /** About so many ports of the whole network are probed in an interval. */
+  private static final int PORTS_PER_INTERVAL = 3000;
+
   private static final Logger LOG = LoggerFactory.getLogger(LinkDiscovery.class);
 
   private final Network network;
@@ -148,13 +151,18 @@ public final class LinkDiscovery implements PortKnowledge {
 
   /**
    * Returns the time between two probes over a known link, on which all replicas agree. It grows
-   * with the network, up to the interval of the rounds, which then are the only probes.
+   * with the network, up to the interval; then the rounds are the only probes.
    */
   Duration heartbeat() {
     Topology topology = network.view().topology();
     long count = Math.max(topology.links().size(), topology.devices().size());
     Duration affordable = Duration.ofMillis(1000 * count / HEARTBEATS_PER_SECOND);
     return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
+  }
+
+  /** Returns how many intervals a round of probes takes: one, unless there are very many ports. */
+  int intervalsPerRound() {
+    return 1 + network.view().topology().ports().size() / PORTS_PER_INTERVAL;
   }
 
   /** Returns false if the network is so large that links are probed only in rounds. */

@@ -19,7 +19,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The links that end at one switch, as its master sees them. Counts probe rounds instead of reading
  * a clock: a link not seen for three rounds is removed, each direction separately, and a new master
- * starts counting from zero. Confined to the switch's event loop.
+ * starts counting from zero. A busy switch or replica may not have sent or passed on the probes, so
+ * one of them must be confirmed first; without that, the link stays for ten rounds. Confined to the
+ * switch's event loop.
  *
  * <p>A link that only BDDP shows crosses unmanaged switches, or a managed one that is not
  * programmed yet. It counts if the port has received no LLDP for three rounds, and BDDP in two.
@@ -30,10 +32,12 @@ final class LinkSightings {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSightings.class);
 
   private static final int ROUNDS_MISSED = 3;
+  private static final int ROUNDS_UNCONFIRMED = 10;
   private static final int ROUNDS_OF_BDDP = 2;
 
   private final SwitchContext context;
   private final LinkDiscovery discovery;
+  private final ProbeRequests requests;
   private final Predicate<DatapathId> served;
 
   // The rounds in which a link was last seen, and in which ports last received such probes.
@@ -42,6 +46,10 @@ final class LinkSightings {
   private final Map<Integer, Integer> direct = new HashMap<>();
 
   private final Map<Link, Indirect> indirect = new HashMap<>();
+
+  /** The round in which a probe over a missing link was confirmed to have left. */
+  private final Map<Link, Integer> probed = new HashMap<>();
+
   private final Set<NetworkCommand> underWay = new HashSet<>();
   private int round;
 
@@ -51,9 +59,14 @@ final class LinkSightings {
   /**
    * @param served whether a switch has a master, as far as is known here
    */
-  LinkSightings(SwitchContext context, LinkDiscovery discovery, Predicate<DatapathId> served) {
+  LinkSightings(
+      SwitchContext context,
+      LinkDiscovery discovery,
+      ProbeRequests requests,
+      Predicate<DatapathId> served) {
     this.context = context;
     this.discovery = discovery;
+    this.requests = requests;
     this.served = served;
   }
 
@@ -64,6 +77,7 @@ final class LinkSightings {
   /** Starts a mastership: every known link gets its full time again. */
   void reset() {
     seen.clear();
+    probed.clear();
     lldp.clear();
     direct.clear();
     indirect.clear();
@@ -113,12 +127,28 @@ final class LinkSightings {
       ending.add(link);
       if (isSilent(link.from().device())) {
         seen.put(link, round);
-      } else if (isOver(seen.computeIfAbsent(link, unseen -> round - 1))
-          && propose(new NetworkCommand.RemoveLink(link))) {
+      } else if (isLost(link) && propose(new NetworkCommand.RemoveLink(link))) {
         LOG.info("Link {} -> {} is no longer seen", link.from(), link.to());
       }
     }
     seen.keySet().retainAll(ending);
+    probed.keySet().retainAll(ending);
+  }
+
+  /** Returns whether a link must go; asks for the evidence in time. */
+  private boolean isLost(Link link) {
+    int last = seen.computeIfAbsent(link, unseen -> round - 1);
+    int confirmed = probed.getOrDefault(link, last);
+    if (confirmed > last) {
+      return isOver(last) && round - confirmed > 1; // the probe has had a whole round
+    } else if (round - last >= ROUNDS_MISSED - 1) {
+      // The echo shows that what this switch sends gets through, too.
+      context.whenDone(
+          requests.send(link.from()).thenCompose(sent -> context.channel().echo()),
+          echoed -> probed.put(link, round),
+          error -> {});
+    }
+    return round - last > ROUNDS_UNCONFIRMED;
   }
 
   private boolean isOver(int lastRound) {

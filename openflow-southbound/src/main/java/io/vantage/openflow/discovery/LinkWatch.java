@@ -146,7 +146,9 @@ final class LinkWatch {
 
     /** Heartbeats are LLDP, which most unmanaged switches drop. */
     private Duration period() {
-      return everHeard && !carriesLldp ? discovery.interval : discovery.heartbeat();
+      return everHeard && !carriesLldp
+          ? discovery.interval.multipliedBy(discovery.intervalsPerRound())
+          : discovery.heartbeat();
     }
 
     private Duration patience() {

@@ -52,6 +52,7 @@ public final class SwitchDiscovery {
   private final Map<Integer, Integer> beating = new HashMap<>();
 
   private int masterships;
+  private long intervals;
 
   /** What this round has yet to probe: thousands of ports fill the outbound queue. */
   private final Queue<UpPort> due = new ArrayDeque<>();
@@ -75,7 +76,7 @@ public final class SwitchDiscovery {
       Predicate<DatapathId> served) {
     this.context = context;
     this.discovery = discovery;
-    this.sightings = new LinkSightings(context, discovery, served);
+    this.sightings = new LinkSightings(context, discovery, requests, served);
     this.watch = new LinkWatch(context, discovery, requests, this::fellSilent);
     this.damping = new FlapDamping(context);
     context.every(context.device(), discovery.interval, this::round);
@@ -251,11 +252,15 @@ public final class SwitchDiscovery {
   /** Without the key, probes can be neither sent nor checked, so all links stay as they are. */
   private void round() {
     if (context.isMaster() && discovery.codec().isPresent()) {
-      if (due.isEmpty()) {
-        due.addAll(ports.values());
-        probe();
+      // Switches take turns.
+      if (Math.floorMod(context.device().value() + intervals++, discovery.intervalsPerRound())
+          == 0) {
+        if (due.isEmpty()) {
+          due.addAll(ports.values());
+          probe();
+        }
+        sightings.round();
       }
-      sightings.round();
       damping.round();
     }
   }

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  * Thread-safe.
  */
 public final class SwitchRtt {
-  /** Limits the echoes of all switches together, while their replies are steady. */
+  /** Limits the echoes of all switches together; near the limit, quick ones come on top. */
   private static final int MOST_PER_SECOND = 1_000;
 
   /** Number of samples after one that differs, and the part of the interval before each of them. */
@@ -84,13 +84,17 @@ public final class SwitchRtt {
     }
   }
 
-  /** Returns between 0.8 and 1.2 times {@code share} of the pause. */
+  /**
+   * Returns between 0.8 and 1.2 times {@code share} of the interval, or of what the limit allows.
+   */
   private Duration jittered(double share) {
     double factor;
     synchronized (random) {
       factor = 0.8 + 0.4 * random.nextDouble();
     }
     long least = switches.getAsInt() * (1_000_000_000L / MOST_PER_SECOND);
-    return Duration.ofNanos((long) (Math.max(interval.toNanos(), least) * share * factor));
+    // On a busy machine, every reply differs from the one before.
+    double nanos = least > interval.toNanos() ? least : interval.toNanos() * share;
+    return Duration.ofNanos((long) (nanos * factor));
   }
 }

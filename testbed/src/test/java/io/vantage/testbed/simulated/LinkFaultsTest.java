@@ -191,6 +191,16 @@ class LinkFaultsTest {
     assertThat(linksLost).isZero();
   }
 
+  @Test
+  void shouldKeepTheLinksOfASwitchThatStallsForSomeRoundsOfProbes() {
+    start(4, 2, 1);
+    switches.get(0).set(Defect.DEAF, true);
+    simulation.sleep(SECOND.multipliedBy(14));
+    switches.get(0).set(Defect.DEAF, false);
+    simulation.sleep(SECOND.multipliedBy(10));
+    assertThat(linksLost).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 80})
   void shouldLoseNoLinkWhenAllElseIsSlow(int delayMillis) {
