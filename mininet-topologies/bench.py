@@ -41,6 +41,7 @@ from topologies import topology
 REPLICAS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
 DEADLINE_SECONDS = 60
 SO_RCVBUFFORCE = 33
+SOCKET_BYTES = 16 << 20
 Results = Iterator[dict[str, Any]]
 _DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -150,9 +151,25 @@ def _stream(sender: socket.socket, count: int, rate: int) -> None:
         due = max(due + 1 / rate, now - 0.005)
 
 
+@contextlib.contextmanager
+def roomy_sockets() -> Iterator[None]:
+    """Enlarges new sockets. The userspace datapath reads its ports through sockets, which by default overflow
+    when ovs-vswitchd gets no CPU time for 30 ms, whatever the rules are."""
+    setting = Path("/proc/sys/net/core/rmem_default")
+    before = setting.read_text()
+    with contextlib.ExitStack() as stack:
+        try:
+            if int(before) < SOCKET_BYTES:
+                setting.write_text(str(SOCKET_BYTES))
+                stack.callback(setting.write_text, before)
+        except OSError:  # It is read-only in a network namespace.
+            print(f"warning: packets may be lost; sysctl net.core.rmem_default={SOCKET_BYTES} helps", file=sys.stderr)
+        yield
+
+
 def reroute(options: argparse.Namespace) -> Results:
     """Sends UDP from h1 to h3 of a ring of four, by s2 and s4 in turn. No app forwards what misses a rule."""
-    with lab("ring,4", "intents") as (emulation, _):
+    with roomy_sockets(), lab("ring,4", "intents") as (emulation, _):
         source, target = emulation.host("h1"), emulation.host("h3")
         ends = {host["name"]: [f"{host['switch']}/{host['port']}"] for host in emulation.topology()["hosts"]}
         intent = {"type": "point-to-point", "ingress": ends["h1"], "egress": ends["h3"], "match": "udp"}
