@@ -134,6 +134,11 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
+  public int flowCount(DatapathId device) {
+    return read(device, 0, state -> state.flows.of(device).size());
+  }
+
+  @Override
   public Optional<FlowEntry> flow(FlowKey key) {
     return read(
         key.device(),

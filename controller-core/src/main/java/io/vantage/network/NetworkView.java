@@ -23,6 +23,9 @@ public interface NetworkView {
   /** Returns the desired rules of a switch by table, highest priority first; empty if unknown. */
   List<FlowEntry> flows(DatapathId device);
 
+  /** Returns the number of {@link #flows}, in constant time. */
+  int flowCount(DatapathId device);
+
   Optional<FlowEntry> flow(FlowKey key);
 
   List<GroupEntry> groups(DatapathId device);

@@ -108,8 +108,10 @@ public final class TwinCheck {
   private void compare(Look served) {
     if (traits.get().contradict(served.traits())) {
       conclude(Verdict.OTHER, served.address());
-    } else if (hasRules || mastership.view().flows(channel.device()).size() > MOST_RULES) {
+    } else if (hasRules || mastership.view().flowCount(channel.device()) > MOST_RULES) {
       conclude(Verdict.SAME, "");
+    } else if (!mastership.cluster().isUpToDate()) { // there may be too many, for all it knows
+      context.after(PAUSE, this::look);
     } else if (!served.hasRules().orElse(false)) {
       conclude(Verdict.UNKNOWN, "");
     } else {
