@@ -1,9 +1,27 @@
 package io.vantage.model;
 
+import java.util.List;
+
 /**
  * What a flow rule has matched since the switch installed it (OpenFlow 1.3, section A.3.5.2).
  *
  * @param rule as it is on the switch: with another cookie than its owner chose, and without the
  *     owner, whom the switch does not know
+ * @param unknown the match fields, instructions and actions that {@code rule} lacks because Vantage
+ *     cannot express them, such as {@code action 65535}; only rules of others have any
  */
-public record FlowCounters(FlowRule rule, long packets, long bytes, long durationMillis) {}
+public record FlowCounters(
+    FlowRule rule, long packets, long bytes, long durationMillis, List<String> unknown) {
+  public FlowCounters {
+    unknown = List.copyOf(unknown);
+  }
+
+  public FlowCounters(FlowRule rule, long packets, long bytes, long durationMillis) {
+    this(rule, packets, bytes, durationMillis, List.of());
+  }
+
+  /** Returns false if the rule is only fit to be shown: by its key, it would pass for another. */
+  public boolean isComplete() {
+    return unknown.isEmpty();
+  }
+}

@@ -83,7 +83,7 @@ public interface SwitchChannel {
             flows -> {
               for (FlowCounters flow : flows) {
                 long cookie = flow.rule().cookie() & which.mask();
-                if (cookie == which.cookie() && still.getAsBoolean()) {
+                if (cookie == which.cookie() && flow.isComplete() && still.getAsBoolean()) {
                   send(new FlowMod(FlowMod.Command.DELETE, flow.rule(), false));
                 }
               }

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /** Reads what switches count, at whichever replica knows it. Thread-safe; never blocks. */
 final class SwitchCounters {
   private static final String PORTS = "port-counters";
-  private static final String RULES = "rule-counters";
+  private static final String RULES = "listed-rules";
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final RecordCodec CODEC =
       RecordCodec.forMessages(DatapathId.class, Ports.class, Rules.class, Action.class);

@@ -1,5 +1,6 @@
 package io.vantage.openflow.flow;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -165,7 +166,8 @@ public final class FlowReconciler {
 
   /** Returns about how much memory a listed rule takes. */
   private static long bytes(FlowCounters listed) {
-    return 200 + 50L * (listed.rule().match().fields().size() + listed.rule().actions().size());
+    int parts = listed.rule().match().fields().size() + listed.rule().actions().size();
+    return 200 + 50L * parts + 100L * listed.unknown().size();
   }
 
   /** Returns the rules last found on the switch, if this replica is its master; thread-safe. */
@@ -291,7 +293,7 @@ public final class FlowReconciler {
     foundMemory.set(shown.stream().mapToLong(FlowReconciler::bytes).sum());
     Map<FlowKey, FlowRule> onSwitch = new HashMap<>(shown.size() * 4 / 3 + 1);
     boolean blank = true;
-    for (FlowCounters flow : shown) {
+    for (FlowCounters flow : Iterables.filter(shown, FlowCounters::isComplete)) {
       FlowKey key = flow.rule().key();
       onSwitch.put(key, flow.rule());
       blank &= !Cookies.isReplicated(flow.rule().cookie()) || !ledger.isQuietSince(key, compared);

@@ -1,5 +1,7 @@
 package io.vantage.openflow.protocol;
 
+import static io.vantage.openflow.protocol.InexpressibleException.tolerate;
+
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Action;
 import io.vantage.model.ActionType;
@@ -10,11 +12,13 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** What rules do: actions (OpenFlow 1.3, section A.2.5; 1.0, 5.2.4) and instructions (A.2.4). */
 final class Actions {
   private static final int OUTPUT = 0;
   private static final int SET_FIELD = 25;
+  private static final int EXPERIMENTER = 0xffff;
 
   /** In OpenFlow 1.0. */
   private static final int STRIP_VLAN = 3;
@@ -51,10 +55,16 @@ final class Actions {
    * Reads what {@link #writeInstructions} writes, up to the end of {@code in}.
    *
    * @param match of the rule; in OpenFlow 1.0, only it distinguishes TCP ports from UDP ports
+   * @param skipped gets the reason for each instruction or action that cannot be expressed
    */
-  static void readInstructions(ByteBuf in, boolean old, Match match, FlowRule.Builder rule) {
+  static void readInstructions(
+      ByteBuf in,
+      boolean old,
+      Match match,
+      FlowRule.Builder rule,
+      Consumer<RuntimeException> skipped) {
     if (old) {
-      rule.actions(read(in, true, match.fields().contains(MatchField.UDP)));
+      rule.actions(read(in, true, match.fields().contains(MatchField.UDP), skipped));
       return;
     }
     while (in.isReadable()) {
@@ -63,10 +73,14 @@ final class Actions {
       switch (type) {
         case GOTO_TABLE -> rule.gotoTable(body.readUnsignedByte());
         case METER -> rule.meter(body.readInt());
-        case APPLY_ACTIONS -> rule.actions(read(body.skipBytes(4), false, false));
-        default -> throw new InexpressibleException("instruction " + type);
+        case APPLY_ACTIONS -> rule.actions(read(body.skipBytes(4), false, false, skipped));
+        default -> skipped.accept(new InexpressibleException(name("instruction", type)));
       }
     }
+  }
+
+  private static String name(String what, int type) {
+    return type == EXPERIMENTER ? "experimenter " + what : what + " " + type;
   }
 
   /**
@@ -126,12 +140,13 @@ final class Actions {
    *
    * @param udp whether transport ports in OpenFlow 1.0 belong to UDP, not TCP
    */
-  static List<Action> read(ByteBuf in, boolean old, boolean udp) {
+  static List<Action> read(
+      ByteBuf in, boolean old, boolean udp, Consumer<RuntimeException> skipped) {
     List<Action> actions = new ArrayList<>(2);
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
       ByteBuf body = readBody("action", type, in);
-      actions.add(old ? read10(type, body, udp) : read13(type, body));
+      tolerate(skipped, () -> actions.add(old ? read10(type, body, udp) : read13(type, body)));
     }
     return actions;
   }
@@ -156,7 +171,7 @@ final class Actions {
         return each.maker().apply(in.readInt() >>> -each.bits());
       }
     }
-    throw new InexpressibleException("action " + type);
+    throw new InexpressibleException(name("action", type));
   }
 
   private static Action read10(int type, ByteBuf in, boolean udp) {
@@ -172,6 +187,6 @@ final class Actions {
         return new Action.SetField(Match10.readValue(field, 0, in));
       }
     }
-    throw new InexpressibleException("action " + type);
+    throw new InexpressibleException(name("action", type));
   }
 }

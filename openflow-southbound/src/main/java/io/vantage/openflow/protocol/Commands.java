@@ -1,5 +1,7 @@
 package io.vantage.openflow.protocol;
 
+import static io.vantage.openflow.protocol.InexpressibleException.STRICT;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.vantage.model.Action;
@@ -174,7 +176,7 @@ public final class Commands {
     }
     FlowRule.Builder rule = FlowRule.on(device).table(table).priority(priority).cookie(cookie);
     rule.match(match).idleTimeoutSeconds(idleTimeout).hardTimeoutSeconds(hardTimeout);
-    Actions.readInstructions(in, old, match, rule);
+    Actions.readInstructions(in, old, match, rule, STRICT);
     FlowMod.Command change = command == ADD ? FlowMod.Command.ADD : FlowMod.Command.DELETE;
     return new FlowMod(change, rule.build(), notify);
   }
@@ -201,7 +203,7 @@ public final class Commands {
     int inPort = old ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
     int length = in.readUnsignedShort();
     in.skipBytes(old ? 0 : 6);
-    List<Action> actions = Actions.read(in.readSlice(length), old, false);
+    List<Action> actions = Actions.read(in.readSlice(length), old, false, STRICT);
     return new PacketOut(buffer, inPort, actions, ByteBufUtil.getBytes(in));
   }
 
@@ -232,7 +234,7 @@ public final class Commands {
       ByteBuf bucket = in.readSlice(in.getUnsignedShort(in.readerIndex())).skipBytes(2);
       int weight = bucket.readUnsignedShort();
       int watchPort = bucket.readInt();
-      List<Action> actions = Actions.read(bucket.skipBytes(8), false, false);
+      List<Action> actions = Actions.read(bucket.skipBytes(8), false, false, STRICT);
       buckets.add(new Group.Bucket(weight, watchPort, actions));
     }
     return new GroupMod(command, new Group(device, id, type, buckets, ""));

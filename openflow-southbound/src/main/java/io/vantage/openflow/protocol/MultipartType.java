@@ -15,6 +15,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.MultipartReplyMessage;
 import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.MultipartReplyBody;
 import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.multipart.reply.body.MultipartReplyDescCase;
@@ -58,6 +59,9 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Less than that is padding. */
   private static final int LEAST_ITEM_BYTES = 24;
+
+  /** Of a rule's parts that cannot be expressed, so many are named. */
+  private static final int MOST_UNKNOWN = 4;
 
   /** Reads all items of a reply. */
   interface Reader<T> {
@@ -113,8 +117,8 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   /**
-   * Reads one part of a reply. Omits rules that {@link FlowRule} cannot express (other controllers'
-   * extensions): with a condition or action missing, they would pass for other rules.
+   * Reads one part of a reply. Rules with extensions of other controllers are not {@linkplain
+   * FlowCounters#isComplete complete}; items that make no sense at all are omitted.
    */
   public List<T> read(ByteBuf frame, DatapathId device) {
     if (of(frame) != number) {
@@ -224,9 +228,16 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     rule.cookie(in.skipBytes(6).readLong());
     long packets = in.readLong();
     long bytes = in.readLong();
-    match = old ? match : Oxm.readMatch(in);
-    Actions.readInstructions(in, old, match, rule.match(match));
-    return new FlowCounters(rule.build(), packets, bytes, durationMillis);
+    List<String> unknown = new ArrayList<>(0);
+    Consumer<RuntimeException> skipped =
+        part -> {
+          if (unknown.size() < MOST_UNKNOWN && !unknown.contains(part.getMessage())) {
+            unknown.add(String.valueOf(part.getMessage()));
+          }
+        };
+    match = old ? match : Oxm.readMatch(in, skipped);
+    Actions.readInstructions(in, old, match, rule.match(match), skipped);
+    return new FlowCounters(rule.build(), packets, bytes, durationMillis, unknown);
   }
 
   private static void write(PortCounters port, boolean old, ByteBuf out) {

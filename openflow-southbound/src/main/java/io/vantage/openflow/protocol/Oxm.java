@@ -1,11 +1,15 @@
 package io.vantage.openflow.protocol;
 
+import static io.vantage.openflow.protocol.InexpressibleException.STRICT;
+import static io.vantage.openflow.protocol.InexpressibleException.tolerate;
+
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Field;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The match of OpenFlow 1.3, a list of OXM TLVs (section A.2.3). As the section requires, bits
@@ -91,6 +95,11 @@ final class Oxm {
    * @throws IllegalArgumentException likewise, if {@link Match} cannot express it
    */
   static Match readMatch(ByteBuf in) {
+    return readMatch(in, STRICT);
+  }
+
+  /** Does the same, but passes on why it skips a field, instead of throwing that. */
+  static Match readMatch(ByteBuf in, Consumer<RuntimeException> skipped) {
     int start = in.readerIndex();
     int length = length(in, start);
     ByteBuf fields = in.slice(start + 4, length - 4);
@@ -100,7 +109,7 @@ final class Oxm {
     }
     List<MatchField> read = new ArrayList<>();
     while (fields.isReadable()) {
-      read.add(read(fields));
+      tolerate(skipped, () -> read.add(read(fields)));
     }
     return new Match(read);
   }

@@ -187,6 +187,13 @@ class OpenVSwitchTest {
       ovs("ovs-ofctl", "-O", ofctl(), "add-flow", BRIDGE, "priority=9998,reg0=5,actions=drop");
     }
     check("rules", readRules(), expected);
+    check(
+        "parts left out of a rule with an extension",
+        get(channel.flowStatistics()).stream()
+            .filter(flow -> flow.rule().priority() == 9999)
+            .map(FlowCounters::unknown)
+            .toList(),
+        List.of(List.of("experimenter action")));
     confirm(
         rules.stream()
             .map(rule -> new FlowMod(FlowMod.Command.DELETE, rule, false))
@@ -212,6 +219,7 @@ class OpenVSwitchTest {
 
   private Set<FlowRule> readRules() throws Exception {
     return get(channel.flowStatistics()).stream()
+        .filter(FlowCounters::isComplete)
         .map(FlowCounters::rule)
         .collect(Collectors.toCollection(HashSet::new));
   }

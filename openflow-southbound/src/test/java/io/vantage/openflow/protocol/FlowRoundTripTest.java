@@ -5,6 +5,7 @@ import static io.vantage.openflow.protocol.SampleMessages.REMOVED;
 import static io.vantage.openflow.protocol.SampleMessages.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -175,7 +176,7 @@ class FlowRoundTripTest {
   }
 
   @Test
-  void shouldLeaveOutRulesWithExtensionsButNotTheirNeighbours() {
+  void shouldNameWhatItLeavesOutOfRulesWithExtensions() {
     String plain = flowEntry("0001 000c 80000004 00000001 00000000", "");
     String register = flowEntry("0001 000c 00010004 00000001 00000000", "");
     String resubmit =
@@ -187,8 +188,12 @@ class FlowRoundTripTest {
         frame(
             "04 13 0000 00000001 0001 0000 00000000" + register + resubmit + plain + clearActions);
     assertThat(MultipartType.FLOWS.read(reply, DEVICE))
-        .extracting(flow -> flow.rule().match())
-        .containsExactly(Match.of(Field.IN_PORT.is(1)));
+        .extracting(flow -> flow.rule().match(), FlowCounters::unknown)
+        .containsExactly(
+            tuple(Match.ANY, List.of("field 0 of OXM class 1")),
+            tuple(Match.of(Field.IN_PORT.is(2)), List.of("experimenter action")),
+            tuple(Match.of(Field.IN_PORT.is(1)), List.of()),
+            tuple(Match.of(Field.IN_PORT.is(3)), List.of("instruction 5")));
   }
 
   @Test

@@ -216,7 +216,8 @@ final class Lists {
 
   /** Returns what a rule does with packets. */
   static String actions(JsonNode flow) {
-    String actions = fill("[{actions}][ meter:{meter}][ goto_table:{gotoTable}]", flow);
+    String actions =
+        fill("[{actions}][ meter:{meter}][ goto_table:{gotoTable}][ (not shown: {unknown})]", flow);
     return actions.isEmpty() ? "drop" : actions.strip();
   }
 

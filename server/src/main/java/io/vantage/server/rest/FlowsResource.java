@@ -53,7 +53,10 @@ public record FlowsResource(ApiContext backend) {
       @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
       @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
       @Description("True if its cookie shows that Vantage has not written it.")
-          Optional<Boolean> foreign) {
+          Optional<Boolean> foreign,
+      @Description(
+              "Match fields, instructions and actions of a foreign rule that Vantage cannot express, and leaves out.")
+          Optional<List<String>> unknown) {
     static final Comparator<FlowAnswer> ORDER =
         Comparator.comparing((FlowAnswer flow) -> flow.rule.device.orElseThrow())
             .thenComparing(flow -> flow.rule.table)
@@ -65,7 +68,12 @@ public record FlowsResource(ApiContext backend) {
           new Json.ProgressAnswer(entry.state(), reason, entry.revision());
       Optional<Long> packets = onSwitch.map(FlowCounters::packets);
       return new FlowAnswer(
-          rule, progress, packets, onSwitch.map(FlowCounters::bytes), Optional.empty());
+          rule,
+          progress,
+          packets,
+          onSwitch.map(FlowCounters::bytes),
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** Returns a rule that is on a switch although it is not in the replicated state. */
@@ -77,7 +85,8 @@ public record FlowsResource(ApiContext backend) {
           progress,
           Optional.of(found.packets()),
           Optional.of(found.bytes()),
-          Optional.of(Cookies.isForeign(found.rule().cookie())));
+          Optional.of(Cookies.isForeign(found.rule().cookie())),
+          found.isComplete() ? Optional.empty() : Optional.of(found.unknown()));
     }
   }
 
@@ -223,7 +232,7 @@ public record FlowsResource(ApiContext backend) {
     Stream<FlowAnswer> others =
         devices.stream()
             .flatMap(found::on)
-            .filter(flow -> backend.view().flow(flow.rule().key()).isEmpty())
+            .filter(flow -> !flow.isComplete() || backend.view().flow(flow.rule().key()).isEmpty())
             .filter(flow -> wanted.test(FlowState.ADDED, remote.withOwner(flow.rule())))
             .map(flow -> FlowAnswer.ofOthers(flow, remote));
     return Stream.concat(kept.stream(), others).sorted(FlowAnswer.ORDER).toList();

@@ -26,43 +26,49 @@ final class RulesOnSwitches {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
   private static final int MOST_FROM_OTHERS = 10_000;
 
-  private final Map<DatapathId, CompletableFuture<Map<FlowKey, FlowCounters>>> found =
-      new HashMap<>();
+  private final Map<DatapathId, CompletableFuture<Listing>> found = new HashMap<>();
+
+  private record Listing(List<FlowCounters> all, Map<FlowKey, FlowCounters> complete) {
+    static final Listing EMPTY = of(List.of());
+
+    static Listing of(List<FlowCounters> all) {
+      return new Listing(
+          all,
+          all.stream()
+              .filter(FlowCounters::isComplete)
+              .collect(toMap(flow -> flow.rule().key(), Function.identity(), (one, same) -> one)));
+    }
+  }
 
   RulesOnSwitches(ApiContext backend, Set<DatapathId> devices) {
     int fromOthers = 0;
     for (DatapathId device : new TreeSet<>(devices)) {
       boolean isOurs = backend.leads(device);
-      fromOthers += isOurs ? 0 : backend.view().flows(device).size();
+      fromOthers += isOurs ? 0 : backend.view().flowCount(device);
       if (isOurs || fromOthers <= MOST_FROM_OTHERS) {
         found.put(
             device,
             backend
                 .switchRules()
                 .apply(device)
-                .thenApply(RulesOnSwitches::byKey)
-                .completeOnTimeout(Map.of(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(unreachable -> Map.of()));
+                .thenApply(Listing::of)
+                .completeOnTimeout(Listing.EMPTY, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(unreachable -> Listing.EMPTY));
       }
     }
   }
 
-  private static Map<FlowKey, FlowCounters> byKey(List<FlowCounters> flows) {
-    return flows.stream()
-        .collect(toMap(flow -> flow.rule().key(), Function.identity(), (one, same) -> one));
-  }
-
   /** Returns a rule as it is on its switch; empty if it is not there, or if that is unknown. */
   Optional<FlowCounters> of(FlowKey key) {
-    return Optional.ofNullable(of(key.device()).get(key));
+    return Optional.ofNullable(of(key.device()).complete.get(key));
   }
 
   /** Returns all rules on a switch; none if its master is unknown or does not answer. */
   Stream<FlowCounters> on(DatapathId device) {
-    return of(device).values().stream();
+    return of(device).all.stream();
   }
 
-  private Map<FlowKey, FlowCounters> of(DatapathId device) {
-    return found.getOrDefault(device, CompletableFuture.completedFuture(Map.of())).join();
+  private Listing of(DatapathId device) {
+    return found.getOrDefault(device, CompletableFuture.completedFuture(Listing.EMPTY)).join();
   }
 }

@@ -143,6 +143,7 @@ record TraceResource(ApiContext backend) {
                 device ->
                     new RulesOnSwitches(backend, Set.of(device))
                         .on(device)
+                        .filter(FlowCounters::isComplete)
                         .map(FlowCounters::rule)
                         .map(backend.apps().remote::withOwner))));
   }

@@ -148,7 +148,9 @@ export class Details {
     return [
       part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
       part("Flow rules", flows.flows, ["priority", "table", "match", "actions", "state", "packets", "owner"], flow => [
-        flow.priority, flow.table, matchText(flow.match), flow.actions.join(", ") || "drop", state(flow), flow.packets ?? "–",
+        flow.priority, flow.table, matchText(flow.match),
+        [...flow.actions, ...flow.unknown ? [`(not shown: ${flow.unknown.join(", ")})`] : []].join(", ") || "drop",
+        state(flow), flow.packets ?? "–",
         flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app"], more),
       part("Groups", groups.groups, ["group", "type", "buckets", "state", "packets", "by bucket"], group =>
         [group.id, group.type, group.buckets.length, state(group), group.packets ?? "–", group.bucketPackets?.join(", ") ?? "–"]),

@@ -243,6 +243,18 @@ class ApiTest {
   }
 
   @Test
+  void shouldNotTakeARuleWithUnknownPartsForTheOneThatItResembles() {
+    api.send("POST", FLOWS, RULE);
+    FlowRule alike = api.network.view().flow(key()).orElseThrow().rule().withoutOwner();
+    List<String> unknown = List.of("field 0 of OXM class 1");
+    api.onSwitches.put(TestApi.S1, List.of(new FlowCounters(alike, 5, 300, 1, unknown)));
+
+    assertThat(api.get(FLOWS + "?all=true").path("flows"))
+        .extracting(flow -> flow.path("packets").asText() + flow.path("unknown"))
+        .containsExactly("", "5[\"field 0 of OXM class 1\"]");
+  }
+
+  @Test
   void shouldListRulesThoughTheMasterOfTheirSwitchCannotTellWhatItHas() {
     api.send("POST", FLOWS, RULE);
     api.onSwitches.remove(TestApi.S1);
