@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -126,11 +127,12 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public List<FlowEntry> flows(DatapathId device) {
+  public List<FlowEntry> flows(DatapathId device, Predicate<FlowEntry> wanted) {
     return read(
         device,
         List.of(),
-        state -> state.flows.of(device).values().stream().sorted(TABLE_ORDER).toList());
+        state ->
+            state.flows.of(device).values().stream().filter(wanted).sorted(TABLE_ORDER).toList());
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The network's state as applied on this replica, across all partitions. Reads never leave the
@@ -21,7 +22,12 @@ public interface NetworkView {
   Topology topology();
 
   /** Returns the desired rules of a switch by table, highest priority first; empty if unknown. */
-  List<FlowEntry> flows(DatapathId device);
+  default List<FlowEntry> flows(DatapathId device) {
+    return flows(device, any -> true);
+  }
+
+  /** Returns some of the rules, in the same order; much faster than sorting all of them first. */
+  List<FlowEntry> flows(DatapathId device, Predicate<FlowEntry> wanted);
 
   /** Returns the number of {@link #flows}, in constant time. */
   int flowCount(DatapathId device);

@@ -126,9 +126,11 @@ final class HostWatch {
     MatchField source = Field.ETH_SRC.is(host.mac());
     MatchField port = Field.IN_PORT.is(host.location().port());
     boolean sends =
-        dispatcher.view.flows(host.location().device()).stream()
+        dispatcher
+            .view
+            .flows(host.location().device(), entry -> entry.rule().idleTimeoutSeconds() > 0)
+            .stream()
             .map(FlowEntry::rule)
-            .filter(rule -> rule.idleTimeoutSeconds() > 0)
             .anyMatch(rule -> rule.match().fields().containsAll(List.of(source, port)));
     if (!sends) {
       dispatcher.network.submit(new RemoveHost(host));

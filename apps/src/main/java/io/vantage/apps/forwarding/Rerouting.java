@@ -184,7 +184,7 @@ public final class Rerouting {
   }
 
   private List<FlowRule> rulesOn(DatapathId device) {
-    return DesiredRules.rulesOn(context.network(), device).filter(this::isOurs).toList();
+    return DesiredRules.rulesOn(context.network(), device, this::isOurs).toList();
   }
 
   /** Returns whether this app has made a rule; others may have been added in its name. */

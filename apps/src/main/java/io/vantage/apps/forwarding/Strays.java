@@ -102,8 +102,8 @@ final class Strays {
 
   /** Returns whether rules send the sender's packets, to any receiver, out of the port. */
   private boolean sendsHere(Pair pair, ConnectPoint port) {
-    return DesiredRules.rulesOn(context.network(), port.device())
-        .filter(rule -> Pair.output(rule).equals(Optional.of(port)))
+    return DesiredRules.rulesOn(
+            context.network(), port.device(), rule -> Pair.output(rule).equals(Optional.of(port)))
         .flatMap(rule -> Pair.of(rule).stream())
         .anyMatch(other -> other.src().equals(pair.src()) && other.vlan() == pair.vlan());
   }

@@ -7,6 +7,7 @@ import io.vantage.apps.policy.Label;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.model.Action;
+import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
@@ -38,9 +39,14 @@ public final class Fragments implements App {
     new RuleReconciler(context, NAME, Fragments::mayConcern)
         .want(
             (device, topology) -> {
+              if (context.network().flows(device.id(), Fragments::missesFragments).isEmpty()) {
+                return DesiredRules.of(List.of());
+              }
               List<FlowRule> others =
-                  DesiredRules.rulesOn(context.network(), device.id())
-                      .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
+                  DesiredRules.rulesOn(
+                          context.network(),
+                          device.id(),
+                          rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
                       .toList();
               return DesiredRules.of(
                   new FragmentRules(device, Stage.FORWARDING, NAME).beside(others));
@@ -52,9 +58,11 @@ public final class Fragments implements App {
   private static boolean mayConcern(NetworkEvent event) {
     return event instanceof NetworkEvent.DeviceChanged
         || event instanceof NetworkEvent.PartitionRestored
-        || (event instanceof NetworkEvent.FlowChanged changed
-            && !RuleList.isOfLine(changed.entry().rule())
-            && FragmentRules.missesFragments(changed.entry().rule().match()));
+        || (event instanceof NetworkEvent.FlowChanged changed && missesFragments(changed.entry()));
+  }
+
+  private static boolean missesFragments(FlowEntry entry) {
+    return FragmentRules.missesFragments(entry.rule().match()) && !RuleList.isOfLine(entry.rule());
   }
 
   /** Hides fragments from all apps until the switch has applied its policies to them. */

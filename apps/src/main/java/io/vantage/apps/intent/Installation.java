@@ -102,10 +102,10 @@ final class Installation {
     Map<IntentId, List<FlowRule>> rules = new HashMap<>();
     Map<IntentId, List<Group>> groups = new HashMap<>();
     for (DatapathId device : view.assignments().keySet()) {
-      for (FlowEntry entry : view.flows(device)) {
+      for (FlowEntry entry : view.flows(device, each -> isOurs(each.rule().owner(), each))) {
         FlowRule rule = entry.rule();
         Optional<IntentId> id = IntentId.ofCookie(rule.cookie());
-        if (id.isPresent() && isOurs(rule.owner(), entry)) {
+        if (id.isPresent()) {
           rules
               .computeIfAbsent(id.get(), n -> new ArrayList<>())
               .add(entry.state() == FlowState.FAILED ? rule.toBuilder().actions().build() : rule);

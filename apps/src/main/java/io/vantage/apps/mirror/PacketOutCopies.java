@@ -59,7 +59,7 @@ final class PacketOutCopies implements PacketInterceptor {
 
   private List<FlowRule> rulesOn(DatapathId device) {
     return rules.computeIfAbsent(
-        device, id -> DesiredRules.rulesOn(view, id).filter(PacketOutCopies::isMirror).toList());
+        device, id -> DesiredRules.rulesOn(view, id, PacketOutCopies::isMirror).toList());
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Rules, meters and groups that an app wants on switches, or has requested there. */
@@ -55,7 +56,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
   /** Returns what an app has requested on a switch so far. */
   public static DesiredRules present(NetworkView view, DatapathId device, String owner) {
     return new DesiredRules(
-        rulesOn(view, device).filter(rule -> rule.owner().equals(owner)).toList(),
+        rulesOn(view, device, rule -> rule.owner().equals(owner)).toList(),
         requested(view.meters(device), MeterEntry::meter)
             .filter(meter -> meter.owner().equals(owner))
             .toList(),
@@ -69,7 +70,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
    */
   static Stream<DesiredEntry> entries(NetworkView view, DatapathId device, String owner) {
     return Stream.<Stream<? extends DesiredEntry>>of(
-            view.flows(device).stream().filter(entry -> entry.rule().owner().equals(owner)),
+            view.flows(device, entry -> entry.rule().owner().equals(owner)).stream(),
             view.meters(device).stream().filter(entry -> entry.meter().owner().equals(owner)),
             view.groups(device).stream().filter(entry -> entry.group().owner().equals(owner)))
         .flatMap(Function.identity());
@@ -77,7 +78,13 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
 
   /** Returns the rules that anybody has requested on a switch, without those that are to go. */
   public static Stream<FlowRule> rulesOn(NetworkView view, DatapathId device) {
-    return requested(view.flows(device), FlowEntry::rule);
+    return rulesOn(view, device, any -> true);
+  }
+
+  /** Returns some of those rules; much faster than filtering all of them afterwards. */
+  public static Stream<FlowRule> rulesOn(
+      NetworkView view, DatapathId device, Predicate<FlowRule> wanted) {
+    return requested(view.flows(device, entry -> wanted.test(entry.rule())), FlowEntry::rule);
   }
 
   private static <E extends DesiredEntry, T> Stream<T> requested(

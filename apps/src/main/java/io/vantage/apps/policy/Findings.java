@@ -161,8 +161,9 @@ public final class Findings {
   public void checkBypasses(Stage stage) {
     Map<String, List<DatapathId>> byOwner = new TreeMap<>();
     for (Device device : topology.devices().values()) {
-      DesiredRules.rulesOn(network, device.id())
-          .filter(
+      DesiredRules.rulesOn(
+              network,
+              device.id(),
               rule ->
                   rule.table() < device.table(stage)
                       || (stage == Stage.ACCESS

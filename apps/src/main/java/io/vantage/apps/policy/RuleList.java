@@ -101,8 +101,9 @@ public final class RuleList {
       return List.of();
     }
     Map<Long, Integer> present = new HashMap<>();
-    DesiredRules.rulesOn(view, device.id())
-        .filter(
+    DesiredRules.rulesOn(
+            view,
+            device.id(),
             rule ->
                 rule.owner().equals(owner) && rule.priority() > BOTTOM && rule.priority() <= TOP)
         .forEach(rule -> present.put(rule.cookie(), rule.priority()));

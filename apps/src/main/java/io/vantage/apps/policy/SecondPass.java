@@ -65,8 +65,7 @@ public final class SecondPass {
       return List.of();
     }
     List<Match> services =
-        DesiredRules.rulesOn(view, device.id())
-            .filter(SecondPass::isService)
+        DesiredRules.rulesOn(view, device.id(), SecondPass::isService)
             .map(rule -> Match.of(MatchField.IPV4, rule.match().get(Field.IP_DST).orElseThrow()))
             .toList();
     List<FlowRule> again = new ArrayList<>();

@@ -45,8 +45,7 @@ final class RuleTables {
             .apply(egress)
             .sorted(Comparator.comparingInt(FlowRule::priority).reversed())
             .collect(Collectors.groupingBy(FlowRule::table));
-    this.refused =
-        view.flows(device).stream().filter(entry -> entry.state() == FlowState.FAILED).toList();
+    this.refused = view.flows(device, entry -> entry.state() == FlowState.FAILED);
   }
 
   boolean isEmpty() {

@@ -91,8 +91,7 @@ public final class FlowProgrammer {
     ledger.desiredResources().forEach(each -> ledger.touch(each.key()));
     // A switch deletes the rules of a group with it, and the last master may have left such rules.
     boolean rewrites = Egress.isShrinking(view, device);
-    view.flows(device).stream()
-        .filter(entry -> entry.state() != FlowState.ADDED || rewrites)
+    view.flows(device, entry -> entry.state() != FlowState.ADDED || rewrites).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
         .forEach(entry -> ledger.touch(entry.rule().key()));
     if (rewrites) {

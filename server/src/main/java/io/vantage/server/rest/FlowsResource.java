@@ -213,8 +213,12 @@ public record FlowsResource(ApiContext backend) {
     MissingTargets missing = new MissingTargets(backend.view());
     List<FlowEntry> entries =
         devices.stream()
-            .flatMap(each -> backend.view().flows(each).stream())
-            .filter(entry -> wanted.test(entry.state(), entry.rule()))
+            .flatMap(
+                each ->
+                    backend
+                        .view()
+                        .flows(each, entry -> wanted.test(entry.state(), entry.rule()))
+                        .stream())
             .toList();
     Set<DatapathId> shown =
         all

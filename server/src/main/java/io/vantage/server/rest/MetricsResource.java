@@ -15,6 +15,7 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
+import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowState;
 import io.vantage.network.NetworkView;
 import io.vantage.runtime.AppStatistics;
@@ -25,6 +26,7 @@ import io.vantage.server.openapi.Route;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
@@ -67,7 +69,9 @@ record MetricsResource(ApiContext backend) {
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
     EnumSet.allOf(FlowState.class).forEach(state -> flows.put(state, 0L));
     for (DatapathId device : topology.devices().keySet()) {
-      view.flows(device).forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
+      List<FlowEntry> others = view.flows(device, entry -> entry.state() != FlowState.ADDED);
+      others.forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
+      flows.merge(FlowState.ADDED, Math.max(0L, view.flowCount(device) - others.size()), Long::sum);
     }
     new Metric(all, "switches", "Known switches.").is(topology.devices().size());
     new Metric(all, "switches_connected", "Known switches that are connected to a master.")
