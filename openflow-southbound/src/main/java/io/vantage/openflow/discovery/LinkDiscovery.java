@@ -35,7 +35,7 @@ public final class LinkDiscovery implements PortKnowledge {
   static final Duration HEARTBEAT = Duration.ofMillis(300);
 
   /** Maximum for the whole cluster. */
-  private static final int HEARTBEATS_PER_SECOND = 5000;
+  private static final int HEARTBEATS_PER_INTERVAL = 10_000;
 
   /** About so many ports of the whole network are probed in an interval. */
   private static final int PORTS_PER_INTERVAL = 3000;
@@ -156,7 +156,7 @@ public final class LinkDiscovery implements PortKnowledge {
   Duration heartbeat() {
     Topology topology = network.view().topology();
     long count = Math.max(topology.links().size(), topology.devices().size());
-    Duration affordable = Duration.ofMillis(1000 * count / HEARTBEATS_PER_SECOND);
+    Duration affordable = Duration.ofMillis(interval.toMillis() * count / HEARTBEATS_PER_INTERVAL);
     return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
   }
 
