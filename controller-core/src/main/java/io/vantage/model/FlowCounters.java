@@ -7,21 +7,28 @@ import java.util.List;
  *
  * @param rule as it is on the switch: with another cookie than its owner chose, and without the
  *     owner, whom the switch does not know
- * @param unknown the match fields, instructions and actions that {@code rule} lacks because Vantage
- *     cannot express them, such as {@code action 65535}; only rules of others have any
+ * @param unknownFields the conditions that {@code rule} lacks because Vantage cannot express them;
+ *     only rules of others have any
+ * @param unknownActions likewise, its instructions and actions, such as {@code experimenter action}
  */
 public record FlowCounters(
-    FlowRule rule, long packets, long bytes, long durationMillis, List<String> unknown) {
+    FlowRule rule,
+    long packets,
+    long bytes,
+    long durationMillis,
+    List<String> unknownFields,
+    List<String> unknownActions) {
   public FlowCounters {
-    unknown = List.copyOf(unknown);
+    unknownFields = List.copyOf(unknownFields);
+    unknownActions = List.copyOf(unknownActions);
   }
 
   public FlowCounters(FlowRule rule, long packets, long bytes, long durationMillis) {
-    this(rule, packets, bytes, durationMillis, List.of());
+    this(rule, packets, bytes, durationMillis, List.of(), List.of());
   }
 
   /** Returns false if the rule is only fit to be shown: by its key, it would pass for another. */
   public boolean isComplete() {
-    return unknown.isEmpty();
+    return unknownFields.isEmpty() && unknownActions.isEmpty();
   }
 }

@@ -185,7 +185,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public CompletableFuture<List<FlowCounters>> flowCounters(DatapathId device) {
-    return ask(device, SwitchChannel::flowStatistics);
+    return ask(device, SwitchChannel::flowStatistics)
+        .thenApply(all -> all.stream().filter(FlowCounters::isComplete).toList());
   }
 
   private <T> CompletableFuture<T> ask(

@@ -6,6 +6,7 @@ import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRule;
 import io.vantage.model.PortCounters;
 import io.vantage.openflow.Southbound;
 import io.vantage.southbound.SwitchChannel;
@@ -21,9 +22,14 @@ import java.util.function.Predicate;
 final class SwitchCounters {
   private static final String PORTS = "port-counters";
   private static final String RULES = "listed-rules";
+
+  /** What releases before 1.0 know instead. */
+  private static final String COMPLETE_RULES = "rule-counters";
+
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(DatapathId.class, Ports.class, Rules.class, Action.class);
+      RecordCodec.forMessages(
+          DatapathId.class, Ports.class, CompleteRules.class, Action.class, Rules.class);
 
   private record Ports(List<PortCounters> all) {}
 
@@ -38,6 +44,24 @@ final class SwitchCounters {
     }
   }
 
+  private record CompleteRule(FlowRule rule, long packets, long bytes, long durationMillis) {}
+
+  private record CompleteRules(List<CompleteRule> all) {
+    static CompleteRules of(Rules rules) {
+      return new CompleteRules(
+          rules.all.stream()
+              .filter(FlowCounters::isComplete)
+              .map(it -> new CompleteRule(it.rule(), it.packets(), it.bytes(), it.durationMillis()))
+              .toList());
+    }
+
+    List<FlowCounters> counters() {
+      return all.stream()
+          .map(it -> new FlowCounters(it.rule, it.packets, it.bytes, it.durationMillis))
+          .toList();
+    }
+  }
+
   private final ClusterMessaging messaging;
   private final Southbound southbound;
 
@@ -46,12 +70,16 @@ final class SwitchCounters {
     this.messaging = messaging;
     this.southbound = southbound;
     serve(PORTS, device -> portsHere(device).thenApply(Ports::new).thenApply(CODEC::encode));
-    // Away from the threads of the network, which carry Raft's messages too.
+    serve(RULES, device -> rulesHere(device).thenApplyAsync(CODEC::encode));
     serve(
-        RULES,
-        device ->
-            CompletableFuture.supplyAsync(
-                () -> CODEC.encode(Rules.fitting(southbound.rulesOn(device).orElse(List.of())))));
+        COMPLETE_RULES,
+        device -> rulesHere(device).thenApplyAsync(rules -> CODEC.encode(CompleteRules.of(rules))));
+  }
+
+  /** Works away from the threads of the network, which carry Raft's messages too. */
+  private CompletableFuture<Rules> rulesHere(DatapathId device) {
+    return CompletableFuture.supplyAsync(
+        () -> Rules.fitting(southbound.rulesOn(device).orElse(List.of())));
   }
 
   private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> answer) {
@@ -88,7 +116,12 @@ final class SwitchCounters {
     return here.isPresent() || leader.isEmpty()
         ? CompletableFuture.completedFuture(here.orElse(List.of()))
         : ask(leader.get(), RULES, device)
-            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all);
+            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all)
+            .exceptionallyCompose(
+                perhapsOlder ->
+                    ask(leader.get(), COMPLETE_RULES, device)
+                        .thenApplyAsync(
+                            answer -> CODEC.decode(answer, CompleteRules.class).counters()));
   }
 
   private CompletableFuture<byte[]> ask(ReplicaId leader, String subject, DatapathId device) {

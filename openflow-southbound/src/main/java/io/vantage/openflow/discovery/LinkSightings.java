@@ -145,7 +145,11 @@ final class LinkSightings {
       // The echo shows that what this switch sends gets through, too.
       context.whenDone(
           requests.send(link.from()).thenCompose(sent -> context.channel().echo()),
-          echoed -> probed.put(link, round),
+          echoed -> {
+            if (seen.getOrDefault(link, round) == last) { // else the probe has arrived
+              probed.put(link, round);
+            }
+          },
           error -> {});
     }
     return round - last > ROUNDS_UNCONFIRMED;

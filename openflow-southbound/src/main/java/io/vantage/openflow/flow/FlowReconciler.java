@@ -167,7 +167,9 @@ public final class FlowReconciler {
   /** Returns about how much memory a listed rule takes. */
   private static long bytes(FlowCounters listed) {
     int parts = listed.rule().match().fields().size() + listed.rule().actions().size();
-    return 200 + 50L * parts + 100L * listed.unknown().size();
+    return 200
+        + 50L * parts
+        + 100L * (listed.unknownFields().size() + listed.unknownActions().size());
   }
 
   /** Returns the rules last found on the switch, if this replica is its master; thread-safe. */

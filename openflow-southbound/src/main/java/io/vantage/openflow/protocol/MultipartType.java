@@ -228,16 +228,19 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     rule.cookie(in.skipBytes(6).readLong());
     long packets = in.readLong();
     long bytes = in.readLong();
-    List<String> unknown = new ArrayList<>(0);
-    Consumer<RuntimeException> skipped =
-        part -> {
-          if (unknown.size() < MOST_UNKNOWN && !unknown.contains(part.getMessage())) {
-            unknown.add(String.valueOf(part.getMessage()));
-          }
-        };
-    match = old ? match : Oxm.readMatch(in, skipped);
-    Actions.readInstructions(in, old, match, rule.match(match), skipped);
-    return new FlowCounters(rule.build(), packets, bytes, durationMillis, unknown);
+    List<String> fields = new ArrayList<>(0);
+    List<String> actions = new ArrayList<>(0);
+    match = old ? match : Oxm.readMatch(in, notingIn(fields));
+    Actions.readInstructions(in, old, match, rule.match(match), notingIn(actions));
+    return new FlowCounters(rule.build(), packets, bytes, durationMillis, fields, actions);
+  }
+
+  private static Consumer<RuntimeException> notingIn(List<String> unknown) {
+    return part -> {
+      if (unknown.size() < MOST_UNKNOWN && !unknown.contains(part.getMessage())) {
+        unknown.add(String.valueOf(part.getMessage()));
+      }
+    };
   }
 
   private static void write(PortCounters port, boolean old, ByteBuf out) {

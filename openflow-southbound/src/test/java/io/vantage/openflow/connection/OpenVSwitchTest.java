@@ -191,7 +191,7 @@ class OpenVSwitchTest {
         "parts left out of a rule with an extension",
         get(channel.flowStatistics()).stream()
             .filter(flow -> flow.rule().priority() == 9999)
-            .map(FlowCounters::unknown)
+            .map(FlowCounters::unknownActions)
             .toList(),
         List.of(List.of("experimenter action")));
     confirm(

@@ -188,12 +188,13 @@ class FlowRoundTripTest {
         frame(
             "04 13 0000 00000001 0001 0000 00000000" + register + resubmit + plain + clearActions);
     assertThat(MultipartType.FLOWS.read(reply, DEVICE))
-        .extracting(flow -> flow.rule().match(), FlowCounters::unknown)
+        .extracting(
+            flow -> flow.rule().match(), FlowCounters::unknownFields, FlowCounters::unknownActions)
         .containsExactly(
-            tuple(Match.ANY, List.of("field 0 of OXM class 1")),
-            tuple(Match.of(Field.IN_PORT.is(2)), List.of("experimenter action")),
-            tuple(Match.of(Field.IN_PORT.is(1)), List.of()),
-            tuple(Match.of(Field.IN_PORT.is(3)), List.of("instruction 5")));
+            tuple(Match.ANY, List.of("field 0 of OXM class 1"), List.of()),
+            tuple(Match.of(Field.IN_PORT.is(2)), List.of(), List.of("experimenter action")),
+            tuple(Match.of(Field.IN_PORT.is(1)), List.of(), List.of()),
+            tuple(Match.of(Field.IN_PORT.is(3)), List.of(), List.of("instruction 5")));
   }
 
   @Test

@@ -211,13 +211,17 @@ final class Lists {
   }
 
   static String match(JsonNode flow) {
-    return flow.path("match").isEmpty() ? "any" : text(flow.path("match"));
+    String match = flow.path("match").isEmpty() ? "" : text(flow.path("match"));
+    String all = match + fill("[ (not shown: {unknownFields})]", flow);
+    return all.isEmpty() ? "any" : all.strip();
   }
 
   /** Returns what a rule does with packets. */
   static String actions(JsonNode flow) {
     String actions =
-        fill("[{actions}][ meter:{meter}][ goto_table:{gotoTable}][ (not shown: {unknown})]", flow);
+        fill(
+            "[{actions}][ meter:{meter}][ goto_table:{gotoTable}][ (not shown: {unknownActions})]",
+            flow);
     return actions.isEmpty() ? "drop" : actions.strip();
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
@@ -54,9 +55,10 @@ public record FlowsResource(ApiContext backend) {
       @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
       @Description("True if its cookie shows that Vantage has not written it.")
           Optional<Boolean> foreign,
-      @Description(
-              "Match fields, instructions and actions of a foreign rule that Vantage cannot express, and leaves out.")
-          Optional<List<String>> unknown) {
+      @Description("Match fields of a foreign rule that Vantage cannot express, and leaves out.")
+          Optional<List<String>> unknownFields,
+      @Description("Likewise, its instructions and actions.")
+          Optional<List<String>> unknownActions) {
     static final Comparator<FlowAnswer> ORDER =
         Comparator.comparing((FlowAnswer flow) -> flow.rule.device.orElseThrow())
             .thenComparing(flow -> flow.rule.table)
@@ -73,6 +75,7 @@ public record FlowsResource(ApiContext backend) {
           packets,
           onSwitch.map(FlowCounters::bytes),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -86,7 +89,8 @@ public record FlowsResource(ApiContext backend) {
           Optional.of(found.packets()),
           Optional.of(found.bytes()),
           Optional.of(Cookies.isForeign(found.rule().cookie())),
-          found.isComplete() ? Optional.empty() : Optional.of(found.unknown()));
+          Optional.of(found.unknownFields()).filter(not(List::isEmpty)),
+          Optional.of(found.unknownActions()).filter(not(List::isEmpty)));
     }
   }
 
@@ -394,7 +398,12 @@ public record FlowsResource(ApiContext backend) {
             .collect(groupingBy(FlowKey::device));
     RulesOnSwitches found = new RulesOnSwitches(backend, foreign.keySet());
     for (FlowKey key : Iterables.concat(foreign.values())) {
-      if (found.of(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {
+      if (found.of(key).isEmpty()
+          && found.on(key.device()).anyMatch(it -> it.rule().key().equals(key))) {
+        throw Problem.conflict(
+            "the rule with priority %d on switch %s has parts that Vantage cannot express; delete it with ovs-ofctl, or through its controller"
+                .formatted(key.priority(), key.device()));
+      } else if (found.of(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {
         throw Problem.notFound(
             "switch %s has no rule with table %d, priority %d and match '%s'"
                 .formatted(key.device(), key.table(), key.priority(), MatchText.text(key.match())));

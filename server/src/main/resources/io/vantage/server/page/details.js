@@ -144,12 +144,13 @@ export class Details {
     const part = (name, list, heads, row, more = "") => list.length === 0
       ? element("p", { class: "note" }, `No ${name.toLowerCase()}.`)
       : table(`${name}${more}`, heads, list.map(row));
+    const notShown = parts => parts ? ` (not shown: ${parts.join(", ")})` : "";
     const more = flows.total > flows.flows.length ? `, first ${flows.flows.length} of ${flows.total}` : ` (${flows.total})`;
     return [
       part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
       part("Flow rules", flows.flows, ["priority", "table", "match", "actions", "state", "packets", "owner"], flow => [
-        flow.priority, flow.table, matchText(flow.match),
-        [...flow.actions, ...flow.unknown ? [`(not shown: ${flow.unknown.join(", ")})`] : []].join(", ") || "drop",
+        flow.priority, flow.table, matchText(flow.match) + notShown(flow.unknownFields),
+        flow.actions.join(", ") + notShown(flow.unknownActions) || "drop",
         state(flow), flow.packets ?? "–",
         flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app"], more),
       part("Groups", groups.groups, ["group", "type", "buckets", "state", "packets", "by bucket"], group =>

@@ -247,10 +247,10 @@ class ApiTest {
     api.send("POST", FLOWS, RULE);
     FlowRule alike = api.network.view().flow(key()).orElseThrow().rule().withoutOwner();
     List<String> unknown = List.of("field 0 of OXM class 1");
-    api.onSwitches.put(TestApi.S1, List.of(new FlowCounters(alike, 5, 300, 1, unknown)));
+    api.onSwitches.put(TestApi.S1, List.of(new FlowCounters(alike, 5, 300, 1, unknown, List.of())));
 
     assertThat(api.get(FLOWS + "?all=true").path("flows"))
-        .extracting(flow -> flow.path("packets").asText() + flow.path("unknown"))
+        .extracting(flow -> flow.path("packets").asText() + flow.path("unknownFields"))
         .containsExactly("", "5[\"field 0 of OXM class 1\"]");
   }
 
