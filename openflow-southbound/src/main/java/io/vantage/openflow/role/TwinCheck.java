@@ -65,8 +65,36 @@ public final class TwinCheck {
   public void start() {
     if (looksLeft == 0 && !channel.isBorrowed()) {
       context.after(PAUSE, this::look);
+      twins.lentAddress(channel.device()).ifPresent(this::refuseIfAlive);
     }
     looksLeft = MOST_LOOKS;
+  }
+
+  /** A switch has one connection to a replica: if the lent one still answers, this is another's. */
+  private void refuseIfAlive(String lent) {
+    Optional<ReplicaId> leader = leader();
+    if (leader.isPresent() && !leader.get().equals(mastership.cluster().local())) {
+      context.whenDone(
+          twins.lookAt(channel.device(), leader.get()),
+          served -> {
+            if (served.address().equals(lent) && !lent.equals(channel.address())) {
+              refuse(lent);
+            }
+          },
+          error -> {}); // the regular looks decide
+    }
+  }
+
+  private Optional<ReplicaId> leader() {
+    return mastership.leadership(channel.device()).flatMap(Leadership::leader);
+  }
+
+  private void refuse(String served) {
+    DatapathId device = channel.device();
+    String address = channel.address();
+    Duration hold = twins.nextHold(device);
+    twins.raise(
+        device, served, address, channel.refuse("another switch has its datapath id", hold));
   }
 
   /** Must be called when the connection ends. */
@@ -89,8 +117,7 @@ public final class TwinCheck {
 
   private void look() {
     Optional<String> lent = twins.lentAddress(channel.device());
-    Optional<ReplicaId> leader =
-        mastership.leadership(channel.device()).flatMap(Leadership::leader);
+    Optional<ReplicaId> leader = leader();
     if (lent.isPresent()) {
       conclude(Verdict.OTHER, lent.get());
     } else if (context.isMaster()) {
@@ -142,10 +169,7 @@ public final class TwinCheck {
     suspected = differs ? Optional.of(served) : Optional.empty();
     DatapathId device = channel.device();
     if (twice && verdict == Verdict.OTHER) {
-      String address = channel.address();
-      Duration hold = twins.nextHold(device);
-      twins.raise(
-          device, served, address, channel.refuse("another switch has its datapath id", hold));
+      refuse(served);
       return;
     }
     if (twice && !alarmed) {
