@@ -28,6 +28,9 @@ public final class TwinCheck {
   /** While nothing speaks for or against; the master lists the rules every five seconds. */
   private static final int MOST_LOOKS = 8;
 
+  /** Looks at a lent connection, within the first pause. */
+  private static final int QUICK_LOOKS = 10;
+
   /** More rules are not read for this. */
   private static final int MOST_RULES = 1000;
 
@@ -65,24 +68,34 @@ public final class TwinCheck {
   public void start() {
     if (looksLeft == 0 && !channel.isBorrowed()) {
       context.after(PAUSE, this::look);
-      twins.lentAddress(channel.device()).ifPresent(this::refuseIfAlive);
+      refuseIfLentOneAnswers(QUICK_LOOKS);
     }
     looksLeft = MOST_LOOKS;
   }
 
-  /** A switch has one connection to a replica: if the lent one still answers, this is another's. */
-  private void refuseIfAlive(String lent) {
+  /**
+   * A switch has one connection to a replica: if a lent one still answers, this is another's. The
+   * leader cannot tell while it is taking the lent one over.
+   */
+  private void refuseIfLentOneAnswers(int attempts) {
+    Optional<String> lent = twins.lentAddress(channel.device());
     Optional<ReplicaId> leader = leader();
-    if (leader.isPresent() && !leader.get().equals(mastership.cluster().local())) {
-      context.whenDone(
-          twins.lookAt(channel.device(), leader.get()),
-          served -> {
-            if (served.address().equals(lent) && !lent.equals(channel.address())) {
-              refuse(lent);
-            }
-          },
-          error -> {}); // the regular looks decide
+    if (attempts == 0 || lent.isEmpty() || leader.isEmpty()) {
+      return; // the regular looks decide
     }
+    Runnable again =
+        () ->
+            context.after(PAUSE.dividedBy(QUICK_LOOKS), () -> refuseIfLentOneAnswers(attempts - 1));
+    context.whenDone(
+        twins.lookAt(channel.device(), leader.get()),
+        served -> {
+          if (served.address().equals(lent.get()) && !lent.get().equals(channel.address())) {
+            refuse(lent.get());
+          } else {
+            again.run();
+          }
+        },
+        error -> again.run());
   }
 
   private Optional<ReplicaId> leader() {
