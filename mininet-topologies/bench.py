@@ -40,6 +40,7 @@ from topologies import topology
 
 REPLICAS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
 DEADLINE_SECONDS = 60
+PING_SECONDS = 10
 SO_RCVBUFFORCE = 33
 SOCKET_BYTES = 16 << 20
 Results = Iterator[dict[str, Any]]
@@ -216,9 +217,13 @@ def network(options: argparse.Namespace) -> Results:
         yield {"topo": options.topo, "directedLinks": api("links?limit=1")["total"], "seconds": round(seconds, 1)}
         hosts, chance = emulation.net.hosts, random.Random(1)
         pairs = [(a.name, b.name, b.IP()) for a, b in (chance.sample(hosts, 2) for _ in range(100))]
+        for host in hosts:  # Linux drops a ping after 3 s without an ARP reply; a long path can take longer.
+            host.cmd(f"echo {PING_SECONDS} >/proc/sys/net/ipv4/neigh/{host.defaultIntf()}/mcast_solicit")
         with contextlib.closing(EchoEngine({host.name: host.pid for host in hosts})) as engine:
             began = time.monotonic()
-            done = sweep(engine, pairs, 10, 1, 4, began + DEADLINE_SECONDS)
+            done = sweep(engine, pairs, PING_SECONDS, 1, 4, began + 3 * DEADLINE_SECONDS)
+        for source, target in done.lost:
+            print(f"no answer: {source} to {target}", file=sys.stderr)
         yield {"pings": 100, "seconds": round(time.monotonic() - began, 1), "missing": 100 - done.received}
         for replica in range(len(REPLICAS)):
             pid = api("cluster", replica=replica)["process"]
