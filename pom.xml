@@ -31,6 +31,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The time of every entry in the jars: the same sources and JDK give the same bytes. -->
+    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Given by the design: see docs/adr for what binds these versions together. -->
     <atomix.version>3.1.12</atomix.version>
@@ -464,6 +466,15 @@
                 <version>${google-java-format.version}</version>
               </googleJavaFormat>
             </java>
+          </configuration>
+        </plugin>
+        <plugin>
+          <!-- In no phase: 'vantage sbom' runs it, for the module that has all libraries. -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <skip>true</skip>
           </configuration>
         </plugin>
         <plugin>

@@ -107,6 +107,16 @@
     </resources>
     <plugins>
       <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <configuration>
+          <skip>false</skip>
+          <projectType>application</projectType>
+          <includeProvidedScope>false</includeProvidedScope>
+          <outputFormat>json</outputFormat>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -114,6 +114,7 @@ class PackagesTest(unittest.TestCase):
 
         vantage = "env VANTAGE_OPTS=-XX:TieredStopAtLevel=1 ~student/'my tools/vantage'"
         self.sh(f"{vantage} warm-up; test -s ~student/*/target/vantage.jsa")
+        self.assertIn('"name" : "netty-handler"', self.sh(f"{vantage} sbom"))
         self.assertIn("needs the sources", self.sh(f"{vantage} test", code=1))
         self.sh(f"{STUDENT} {vantage} run >/tmp/run 2>&1 & " + until("grep ^ready /tmp/run"))
         self.sh("kill $(pgrep -u student java); " + until("! pgrep -u student java"))

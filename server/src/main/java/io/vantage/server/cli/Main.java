@@ -45,6 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "'vantage COMMAND --help' explains a command. 'vantage build' rebuilds what has changed, as"
           + " other commands do when necessary. 'vantage test' runs all tests of the project."
           + " 'vantage package' makes a .deb and a tar archive. These three need the sources."
+          + " 'vantage sbom' lists the libraries, as CycloneDX."
     })
 public final class Main implements Runnable {
   /** Commands by name: classes, or classes with a method of that name. */

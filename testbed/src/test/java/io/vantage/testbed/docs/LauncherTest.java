@@ -78,6 +78,7 @@ class LauncherTest {
     "cluster start --help, Usage: vantage cluster start ",
     "--version, vantage 1.",
     "package --help, Usage: vantage package ",
+    "sbom --help, Usage: vantage sbom",
     "completion, #!/usr/bin/env bash",
   })
   void shouldAnswerWithoutABuild(String words, String answer) throws IOException {
