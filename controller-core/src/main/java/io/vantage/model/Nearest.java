@@ -22,6 +22,7 @@ public final class Nearest {
     }
     int most = Math.max(1, word.length() / 3);
     return candidates.stream()
+        .filter(candidate -> Math.abs(word.length() - candidate.length()) <= most) // is cheaper
         .filter(candidate -> TYPOS.apply(word, candidate) <= most)
         .sorted() // so that it is the first of equally similar ones
         .min(Comparator.comparingInt(candidate -> TYPOS.apply(word, candidate)));

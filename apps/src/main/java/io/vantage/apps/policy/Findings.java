@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import com.google.common.base.Ascii;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -36,6 +37,9 @@ public final class Findings {
   /** Switches or lines that a finding names; others are counted. */
   private static final int NAMED = 3;
 
+  /** Characters of a line that each finding repeats; a line can have thousands of findings. */
+  private static final int QUOTED = 200;
+
   private static final Pattern PREFIX =
       Pattern.compile("(?:^|\\s)(?:src|dst|ip)=(([^\\s/]+)/\\S+)");
 
@@ -66,7 +70,7 @@ public final class Findings {
   /** Runs a check on each line; its findings quote the line. */
   public <T> void eachLine(List<String> lines, Function<String, T> parser, Consumer<T> check) {
     for (String line : lines) {
-      place = setting + " '" + line + "'";
+      place = setting + " '" + Ascii.truncate(line, QUOTED, "...") + "'";
       check.accept(parser.apply(line));
       checkPrefixes(line);
     }

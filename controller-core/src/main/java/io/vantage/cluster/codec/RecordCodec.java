@@ -118,6 +118,7 @@ public final class RecordCodec {
               .formatted(bytes[0] & 0xff, message, version));
     }
     try {
+      checkArgument(bytes.length <= MAX_BYTES, "at most %s are allowed", MAX_BYTES);
       Input input = new Input(bytes, 0, bytes.length);
       input.readByte();
       T value = kind.cast(read(input, 0));

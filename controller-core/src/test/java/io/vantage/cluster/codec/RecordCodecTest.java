@@ -93,6 +93,13 @@ class RecordCodecTest {
   }
 
   @Test
+  void shouldNotReadMoreThanItWouldWrite() {
+    byte[] bytes = Arrays.copyOf(CODEC.encode(new Empty()), RecordCodec.MAX_BYTES + 1);
+
+    assertThatThrownBy(() -> CODEC.decode(bytes, Empty.class)).hasMessageContaining("at most");
+  }
+
+  @Test
   void shouldWriteEqualSetsAsEqualBytes() throws Exception {
     List<String> names = IntStream.range(0, 50).mapToObj(i -> "name" + i).toList();
     Set<String> ascending = new java.util.LinkedHashSet<>(names);

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Converts settings of apps to and from JSON objects. */
 public final class JsonSettings implements AppSettingsReader {
@@ -74,7 +75,7 @@ public final class JsonSettings implements AppSettingsReader {
       }
       given
           .properties()
-          .forEach(each -> refuseNull(each.getKey(), each.getValue(), whole.path(each.getKey())));
+          .forEach(each -> refuseNull(each::getKey, each.getValue(), whole.path(each.getKey())));
       whole.setAll(given);
       @SuppressWarnings("unchecked")
       Class<C> type = (Class<C>) defaults.getClass();
@@ -87,12 +88,13 @@ public final class JsonSettings implements AppSettingsReader {
   }
 
   /** An app would fail on it with an error that names no setting. */
-  private static void refuseNull(String where, JsonNode value, JsonNode byDefault) {
+  private static void refuseNull(Supplier<String> where, JsonNode value, JsonNode byDefault) {
     if (value.isNull() && !byDefault.isNull()) {
-      throw new IllegalArgumentException(where + ": must not be null");
+      throw new IllegalArgumentException(where.get() + ": must not be null");
     }
     for (int at = 0; value.isArray() && at < value.size(); at++) {
-      refuseNull(where + "[" + at + "]", value.get(at), MissingNode.getInstance());
+      int index = at;
+      refuseNull(() -> where.get() + "[" + index + "]", value.get(at), MissingNode.getInstance());
     }
   }
 

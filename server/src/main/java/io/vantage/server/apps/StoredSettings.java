@@ -1,5 +1,9 @@
 package io.vantage.server.apps;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static io.vantage.network.NetworkCommands.MAX_BYTES;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -98,6 +102,9 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
   private NetworkCommand checked(UnaryOperator<String> change) {
     String before = text();
     String after = change.apply(before);
+    // Before the app sees them: its checks may compare every line with every other one.
+    int bytes = after.getBytes(UTF_8).length;
+    checkArgument(bytes <= MAX_BYTES, "settings have %s bytes; at most %s fit", bytes, MAX_BYTES);
     List<String> harmful =
         findings(after).stream().filter(Finding::harmful).map(Finding::text).toList();
     List<String> known = harmful.isEmpty() ? List.of() : warnings();

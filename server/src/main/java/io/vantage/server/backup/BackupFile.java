@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.collect.ImmutableMap.toImmutableMap;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -155,8 +157,8 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
   }
 
   private BackupFile checked() {
-    List<String> present =
-        jars.stream().map(jar -> Hashing.sha256().hashBytes(jar).toString()).toList();
+    Set<String> present =
+        jars.stream().map(jar -> Hashing.sha256().hashBytes(jar).toString()).collect(toSet());
     installed(state)
         .forEach(
             (name, app) ->

@@ -62,7 +62,7 @@ final class Import {
   private static final IntentId NO_NUMBER = new IntentId(IntentId.MAX);
 
   /** An error that begins with the path of a setting. */
-  private static final Pattern SETTING = Pattern.compile("((\\w+)[^ :]*):? (.*)");
+  private static final Pattern SETTING = Pattern.compile("((\\w++)[^ :]*+):? (.*)");
 
   private record AppSent(boolean running, Optional<ObjectNode> settings) {}
 

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
@@ -40,6 +39,9 @@ public enum Notation {
 
   /** Maximum size of a text. */
   public static final int MAX_BYTES = 64 << 20;
+
+  /** SnakeYAML takes quadratic time for a word or a comment. Stored values have up to 48 KiB. */
+  private static final int MAX_LINE_BYTES = 256 << 10;
 
   /** Strings that no reader of YAML takes for anything else. */
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z]([\\w=,./ -]|:(?=\\w))*+(?<! )");
@@ -106,6 +108,9 @@ public enum Notation {
 
   /** Returns the document in a text; fails with a {@link Problem} that names the line. */
   JsonNode read(byte[] text) {
+    if (this == YAML) {
+      requireShortLines(text);
+    }
     try (JsonParser parser = strict(parser(text))) {
       JsonNode document = JSON_MAPPER.readTree(parser);
       if (parser.nextToken() != null) {
@@ -120,6 +125,17 @@ public enum Notation {
       throw invalid(line, e.getOriginalMessage().replaceFirst(" \\(start marker at .*", ""));
     } catch (IOException e) {
       throw invalid(1, e.getMessage());
+    }
+  }
+
+  private void requireShortLines(byte[] text) {
+    for (int at = 0, start = 0, line = 1; at < text.length; at++) {
+      if (text[at] == '\n') {
+        start = at + 1;
+        line++;
+      } else if (at - start == MAX_LINE_BYTES) {
+        throw invalid(line, "a line may have at most " + MAX_LINE_BYTES + " bytes");
+      }
     }
   }
 
@@ -156,16 +172,9 @@ public enum Notation {
    */
   List<FieldError> withLines(byte[] text, List<FieldError> errors) {
     int[] lines = new int[errors.size()];
-    int[] matched = new int[errors.size()];
     try (JsonParser parser = parser(text)) {
-      while (parser.nextToken() != null) {
-        String path = path(parser.getParsingContext());
-        for (int i = 0; i < lines.length; i++) {
-          if (path.length() > matched[i] && contains(path, errors.get(i).field())) {
-            matched[i] = path.length();
-            lines[i] = parser.currentTokenLocation().getLineNr();
-          }
-        }
+      if (parser.nextToken() != null) {
+        findLines(parser, 0, IntStream.range(0, lines.length).toArray(), errors, lines);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -181,18 +190,35 @@ public enum Notation {
         .toList();
   }
 
-  private static boolean contains(String outer, String path) {
-    return path.startsWith(outer)
-        && (path.equals(outer) || ".[".indexOf(path.charAt(outer.length())) >= 0);
+  /**
+   * Reads the value at which the parser stands, and notes the lines of errors in it.
+   *
+   * @param length of the value's path
+   * @param inside indices of the errors whose fields begin with that path
+   */
+  private static void findLines(
+      JsonParser parser, int length, int[] inside, List<FieldError> errors, int[] lines)
+      throws IOException {
+    if (inside.length == 0 || !parser.currentToken().isStructStart()) {
+      parser.skipChildren();
+      return;
+    }
+    for (int index = 0; !parser.nextToken().isStructEnd(); index++) {
+      boolean isField = parser.hasToken(JsonToken.FIELD_NAME);
+      String step = isField ? (length == 0 ? "" : ".") + parser.currentName() : "[" + index + "]";
+      int[] deeper =
+          IntStream.of(inside).filter(i -> hasStep(errors.get(i).field(), length, step)).toArray();
+      IntStream.of(deeper).forEach(i -> lines[i] = parser.currentTokenLocation().getLineNr());
+      if (isField) {
+        parser.nextToken();
+      }
+      findLines(parser, length + step.length(), deeper, errors, lines);
+    }
   }
 
-  private static String path(JsonStreamContext place) {
-    String outer = place.inRoot() ? "" : path(place.getParent());
-    if (place.inArray() && place.hasCurrentIndex()) {
-      return outer + "[" + place.getCurrentIndex() + "]";
-    }
-    return place.hasCurrentName()
-        ? outer + (outer.isEmpty() ? "" : ".") + place.getCurrentName()
-        : outer;
+  private static boolean hasStep(String path, int at, String step) {
+    int end = at + step.length();
+    return path.startsWith(step, at)
+        && (end == path.length() || ".[".indexOf(path.charAt(end)) >= 0);
   }
 }

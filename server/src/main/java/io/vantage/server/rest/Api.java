@@ -21,7 +21,6 @@ import io.vantage.server.openapi.Operation;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Tagged;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,7 +87,10 @@ public final class Api {
 
     @Override
     public JsonNode body() {
-      byte[] bytes = body("application/json", MAX_BODY_BYTES);
+      return parse(body("application/json", MAX_BODY_BYTES));
+    }
+
+    static JsonNode parse(byte[] bytes) {
       try {
         return JSON.readTree(bytes);
       } catch (JsonProcessingException e) {
@@ -99,7 +101,7 @@ public final class Api {
         String reason = e.getOriginalMessage().replaceFirst(" \\(start marker at .*", "");
         throw Problem.badRequest("body", "is not JSON" + where + ": " + reason);
       } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        throw Problem.badRequest("body", "is not JSON: " + e.getMessage()); // its encoding
       }
     }
 

@@ -316,6 +316,7 @@ class AppApiTest {
     assertThat(api.get(path)).hasToString("{\"priority\":20,\"mode\":\"rough\"}");
     assertThat(api.send("POST", path, "{\"priority\":0}").status()).isEqualTo(400);
     assertThat(api.send("POST", path, "7").status()).isEqualTo(400);
+    wrongSettings("{\"mode\":\"%s\"}".formatted("x".repeat(50_000)), "settings have 50011 bytes");
   }
 
   /** Another release may not have the others, or better defaults for them. */
