@@ -1,0 +1,92 @@
+package io.vantage.server.rest;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.reflect.ClassPath;
+import io.vantage.fuzz.FuzzTarget;
+import io.vantage.server.openapi.Document;
+import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Requests of the REST API, and the messages of remote apps, without HTTP. An input begins with a
+ * line such as {@code PUT /api/v1/intents/{intent}} or {@code SubscribeSent}; an operation's
+ * parameters follow as {@code NAME=VALUE}, one on each line, and then the body.
+ */
+class RequestFuzzTest extends FuzzTarget {
+  private static final Pattern PARAMETER = Pattern.compile("([\\w-]+)=(.*)\n");
+
+  private final Map<String, BiConsumer<Request, List<FieldError>>> readers = new HashMap<>();
+
+  RequestFuzzTest() throws IOException {
+    for (var each :
+        ClassPath.from(getClass().getClassLoader())
+            .getTopLevelClassesRecursive("io.vantage.server")) {
+      if (each.getName().endsWith("Resource")) {
+        Document document = new Document("", "", Json.TYPES, Problem.ProblemAnswer.class);
+        for (Operation operation : document.add("", each.load())) {
+          readers.put(operation.method + " " + operation.path, operation::read);
+        }
+      }
+    }
+    for (Class<?> type : PacketMessages.class.getDeclaredClasses()) {
+      var reader = Json.TYPES.checkingReader(type);
+      readers.put(type.getSimpleName(), (request, errors) -> reader.apply(request.body(), errors));
+    }
+  }
+
+  @Override
+  protected boolean accepts(byte[] input) {
+    Addressed request = Addressed.of(input);
+    if (!readers.containsKey(request.name())) {
+      return false;
+    }
+    ListMultimap<String, String> parameters = ArrayListMultimap.create();
+    Matcher line = PARAMETER.matcher(new String(request.body(), ISO_8859_1));
+    while (line.lookingAt()) {
+      parameters.put(line.group(1), line.group(2));
+      line.region(line.end(), line.regionEnd());
+    }
+    byte[] body = Arrays.copyOfRange(request.body(), line.regionStart(), line.regionEnd());
+    List<FieldError> errors = new ArrayList<>();
+    try {
+      readers.get(request.name()).accept(new Request(request.name(), parameters, body), errors);
+      return errors.isEmpty();
+    } catch (Problem e) {
+      return false;
+    }
+  }
+
+  private record Request(String context, ListMultimap<String, String> parameters, byte[] bytes)
+      implements Operation.Request {
+    @Override
+    public Set<String> queryNames() {
+      return Sets.filter(
+          parameters.keySet(), name -> !context.contains("{" + name + "}") && !name.contains("-"));
+    }
+
+    @Override
+    public List<String> values(Operation.In in, String name) {
+      return parameters.get(name);
+    }
+
+    @Override
+    public JsonNode body() {
+      return Api.Request.parse(bytes);
+    }
+  }
+}
