@@ -4,6 +4,7 @@
 rules      rules per second that 16 switches confirm, beside ovs-ofctl
 reroute    packets lost while an intent changes its path, beside a run without changes
 network    time until all links are known, pings of random pairs, memory of the replicas
+flood      pings lost by other hosts while one sends from made-up addresses
 
 The exit code is 1 if a rule, a link or a packet is missing.
 """
@@ -12,6 +13,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import itertools
 import json
 import multiprocessing
 import os
@@ -19,12 +21,13 @@ import random
 import re
 import signal
 import socket
+import struct
 import sys
 import tempfile
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -41,6 +44,7 @@ from topologies import topology
 REPLICAS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
 DEADLINE_SECONDS = 60
 PING_SECONDS = 10
+FLOOD_RATE = 4000
 SO_RCVBUFFORCE = 33
 SOCKET_BYTES = 16 << 20
 Results = Iterator[dict[str, Any]]
@@ -141,14 +145,14 @@ def rules(options: argparse.Namespace) -> Results:
                 until("empty switches", lambda: not present())
 
 
-def _stream(sender: socket.socket, count: int, rate: int) -> None:
-    """Sends numbered packets evenly. After a stall, it does not catch up in a burst, which no switch would buffer."""
+def _stream(sender: socket.socket, packets: Iterable[bytes], rate: int) -> None:
+    """Sends packets evenly. After a stall, it does not catch up in a burst, which no switch would buffer."""
     due = time.monotonic()
-    for number in range(count):
+    for packet in packets:
         now = time.monotonic()
         if due > now:
             time.sleep(due - now)
-        sender.send(number.to_bytes(4, "big"))
+        sender.send(packet)
         due = max(due + 1 / rate, now - 0.005)
 
 
@@ -197,7 +201,8 @@ def reroute(options: argparse.Namespace) -> Results:
         sender.connect((target.IP(), 9000))
         for changing in (False, True):
             began = time.monotonic()
-            stream = multiprocessing.Process(target=_stream, args=(sender, count, options.rate), daemon=True)
+            numbered = (number.to_bytes(4, "big") for number in range(count))
+            stream = multiprocessing.Process(target=_stream, args=(sender, numbered, options.rate), daemon=True)
             stream.start()
             while stream.is_alive():
                 stream.join(0.2)
@@ -225,25 +230,84 @@ def network(options: argparse.Namespace) -> Results:
         for source, target in done.lost:
             print(f"no answer: {source} to {target}", file=sys.stderr)
         yield {"pings": 100, "seconds": round(time.monotonic() - began, 1), "missing": 100 - done.received}
-        for replica in range(len(REPLICAS)):
-            pid = api("cluster", replica=replica)["process"]
-            resident = re.findall(r"VmRSS:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]
-            memory = {"replica": f"r{replica + 1}", "residentMB": round(int(resident) * 1024 / 1e6)}
-            with contextlib.suppress(CommandError):  # A runtime without the JDK has no jcmd.
-                memory["liveHeapMB"] = round(int(output("jcmd", pid, "GC.class_histogram").split()[-1]) / 1e6)
-            yield memory
+        yield from memory()
+
+
+def memory() -> Results:
+    """Yields the memory of each replica."""
+    for replica in range(len(REPLICAS)):
+        pid = api("cluster", replica=replica)["process"]
+        resident = re.findall(r"VmRSS:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]
+        figures = {"replica": f"r{replica + 1}", "residentMB": round(int(resident) * 1024 / 1e6)}
+        with contextlib.suppress(CommandError):  # A runtime without the JDK has no jcmd.
+            figures["liveHeapMB"] = round(int(output("jcmd", pid, "GC.class_histogram").split()[-1]) / 1e6)
+        yield figures
+
+
+def _made_up(number: int, mac: bytes, address: bytes) -> bytes:
+    """Returns a frame from a made-up sender. In turn: ARP for a host, UDP to it, ARP for nobody, UDP to nobody."""
+    src, src_address = b"\x02\xff" + struct.pack("!I", number), struct.pack("!I", 0x0A800000 + number)
+    if number % 4 > 1:
+        mac, address = b"\x02\xfe" + src[2:], struct.pack("!I", 0x0A400000 + number)
+    if number % 2 == 0:
+        arp = struct.pack("!HHBBH6s4s6x4s", 1, 0x0800, 6, 4, 1, src, src_address, address)
+        return b"\xff" * 6 + src + b"\x08\x06" + arp
+    ip = struct.pack("!BxH4xBBxx4s4s", 0x45, 28, 64, socket.IPPROTO_UDP, src_address, address)
+    checksum = struct.pack("!H", -int.from_bytes(ip, "big") % 0xFFFF)
+    return mac + src + b"\x08\x00" + ip[:10] + checksum + ip[12:] + struct.pack("!4H", 9, 9, 8, 0)
+
+
+def flood(options: argparse.Namespace) -> Results:
+    """One of 16 hosts sends from made-up addresses. Ten pairs of the others ping from before, and every half second
+    a new pair begins; each pings five times a second. A ping is sent once."""
+    with roomy_sockets(), lab("linear,4,4", options.apps) as (emulation, _):
+        attacker, *hosts = emulation.net.hosts
+        pairs = [(a.name, b.name, b.IP()) for a, b in itertools.combinations(hosts, 2)]
+        random.Random(1).shuffle(pairs)
+        victim = emulation.host(pairs[0][1])
+        target = bytes.fromhex(victim.MAC().replace(":", "")), socket.inet_aton(victim.IP())
+        frames = (_made_up(number, *target) for number in range(options.addresses))
+        sender = socket_in(attacker.pid, lambda: socket.socket(socket.AF_PACKET, socket.SOCK_RAW))
+        sender.bind((str(attacker.defaultIntf()), 0))
+
+        def log_entries() -> int:
+            return sum(partition["appliedIndex"] for partition in api("partitions")["partitions"])
+
+        with contextlib.closing(EchoEngine({host.name: host.pid for host in hosts})) as engine:
+            if sweep(engine, pairs[:10], PING_SECONDS, 3, 4, time.monotonic() + DEADLINE_SECONDS).lost:
+                raise CommandError("hosts do not reach each other even without a flood")
+            echoes, entries, began = [], log_entries(), time.monotonic()
+            stream = multiprocessing.Process(target=_stream, args=(sender, frames, FLOOD_RATE), daemon=True)
+            stream.start()
+            while stream.is_alive():
+                talking = pairs[: 10 + int(2 * (time.monotonic() - began))]
+                echoes += [engine.send(source, address) for source, _, address in talking]
+                stream.join(0.2)
+            rate = round(options.addresses / (time.monotonic() - began))
+            if stream.exitcode:
+                raise CommandError("the flood has ended early")
+            with engine.changed:
+                engine.changed.wait_for(lambda: all(echo.replied for echo in echoes), PING_SECONDS)
+        times = [echo.rtt_ms for echo in echoes if echo.replied]
+        figures = {"pairs": len(talking), "pings": len(echoes), "slowestMs": round(max(times, default=0))}
+        yield {"madeUp": options.addresses, "perSecond": rate, **figures, "missing": len(echoes) - len(times)}
+        known = {name: api(f"{name}?limit=1")["total"] for name in ("hosts", "flows")}
+        yield {**known, "logEntries": log_entries() - entries}
+        yield from memory()
 
 
 def main() -> int:
     """Runs one benchmark; returns the exit code."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    benchmarks = {each.__name__: each for each in (rules, reroute, network)}
+    benchmarks = {each.__name__: each for each in (rules, reroute, network, flood)}
     parser.add_argument("benchmark", choices=benchmarks)
     parser.add_argument("--rules", type=int, default=20_000, help="rules: on all switches together (20000)")
     parser.add_argument("--rounds", type=int, default=3, help="rules: repetitions; the first meets cold replicas (3)")
     parser.add_argument("--rate", type=int, default=10_000, help="reroute: packets per second (10000)")
     parser.add_argument("--seconds", type=int, default=10, help="reroute: length of each run (10)")
     parser.add_argument("--topo", default="linear,100", help="network: as for mn (linear,100)")
+    parser.add_argument("--addresses", type=int, default=100_000, help="flood: sent at 4000 a second (100000)")
+    parser.add_argument("--apps", default="forwarding", help="flood: apps of the replicas (forwarding)")
     parser.add_argument("--json", action="store_true", help="prints lines of JSON")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))

@@ -1,8 +1,6 @@
 package io.vantage.network;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Multimaps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
@@ -13,6 +11,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -26,20 +25,23 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
       Comparator.comparingInt(InetAddress::hashCode)
           .thenComparing(InetAddress::getAddress, Arrays::compare);
 
-  static final HostTable EMPTY = new HostTable(TreePMap.empty(), TreePMap.empty(ADDRESS_ORDER));
+  static final HostTable EMPTY =
+      new HostTable(TreePMap.empty(), TreePMap.empty(ADDRESS_ORDER), TreePMap.empty());
 
   final TreePMap<HostKey, Host> byKey;
   private final TreePMap<InetAddress, TreePSet<HostKey>> byAddress;
+  private final TreePMap<ConnectPoint, TreePSet<HostKey>> byPlace;
 
   // Built on first use.
   private final Supplier<List<Host>> sorted = Suppliers.memoize(this::sort);
-  private final Supplier<ListMultimap<ConnectPoint, Host>> byPlace =
-      Suppliers.memoize(() -> Multimaps.index(this, Host::location));
 
   private HostTable(
-      TreePMap<HostKey, Host> byKey, TreePMap<InetAddress, TreePSet<HostKey>> byAddress) {
+      TreePMap<HostKey, Host> byKey,
+      TreePMap<InetAddress, TreePSet<HostKey>> byAddress,
+      TreePMap<ConnectPoint, TreePSet<HostKey>> byPlace) {
     this.byKey = byKey;
     this.byAddress = byAddress;
+    this.byPlace = byPlace;
   }
 
   /** Returns a table with the newest sighting of each host. */
@@ -57,11 +59,11 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     if (host.equals(byKey.get(key))) {
       return this;
     }
-    TreePMap<InetAddress, TreePSet<HostKey>> index = without(key).byAddress;
-    for (InetAddress address : host.addresses()) {
-      index = index.plus(address, index.getOrDefault(address, TreePSet.empty()).plus(key));
-    }
-    return new HostTable(byKey.plus(key, host), index);
+    HostTable others = without(key);
+    return new HostTable(
+        byKey.plus(key, host),
+        plus(others.byAddress, host.addresses(), key),
+        plus(others.byPlace, Set.of(host.location()), key));
   }
 
   HostTable without(HostKey key) {
@@ -69,12 +71,27 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     if (old == null) {
       return this;
     }
-    TreePMap<InetAddress, TreePSet<HostKey>> index = byAddress;
-    for (InetAddress address : old.addresses()) {
-      TreePSet<HostKey> others = index.get(address).minus(key);
-      index = others.isEmpty() ? index.minus(address) : index.plus(address, others);
+    return new HostTable(
+        byKey.minus(key),
+        minus(byAddress, old.addresses(), key),
+        minus(byPlace, Set.of(old.location()), key));
+  }
+
+  private static <T> TreePMap<T, TreePSet<HostKey>> plus(
+      TreePMap<T, TreePSet<HostKey>> index, Set<T> terms, HostKey key) {
+    for (T term : terms) {
+      index = index.plus(term, index.getOrDefault(term, TreePSet.empty()).plus(key));
     }
-    return new HostTable(byKey.minus(key), index);
+    return index;
+  }
+
+  private static <T> TreePMap<T, TreePSet<HostKey>> minus(
+      TreePMap<T, TreePSet<HostKey>> index, Set<T> terms, HostKey key) {
+    for (T term : terms) {
+      TreePSet<HostKey> others = index.get(term).minus(key);
+      index = others.isEmpty() ? index.minus(term) : index.plus(term, others);
+    }
+    return index;
   }
 
   List<Host> having(InetAddress address) {
@@ -87,7 +104,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   }
 
   List<Host> at(ConnectPoint port) {
-    return byPlace.get().get(port);
+    return byPlace.getOrDefault(port, TreePSet.empty()).stream().map(byKey::get).toList();
   }
 
   private List<Host> sort() {

@@ -140,7 +140,10 @@ public interface AppContext {
   /** Returns a counter that all instances of this app share. */
   AppCounter counter(String name);
 
-  /** Records where a host is attached; repeating known facts costs nothing. */
+  /**
+   * Records where a host is attached; repeating known facts costs nothing. Does nothing while its
+   * port is over its budget of changes.
+   */
   void learn(Host host);
 
   /**

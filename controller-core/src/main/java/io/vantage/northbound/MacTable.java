@@ -30,6 +30,10 @@ public final class MacTable {
     return known == null ? UNKNOWN : known;
   }
 
+  public boolean has(long mac) {
+    return get(mac) != UNKNOWN;
+  }
+
   public void put(long mac, int port) {
     long key = spread(mac);
     Integer before = ports.get(key);

@@ -18,6 +18,7 @@ final class Backlog {
   private static final int CAPACITY = 4096;
 
   private final Dispatcher dispatcher;
+  private final PortShares room = new PortShares(CAPACITY);
 
   /** In the order of their arrival; see {@link Waiting#key}. */
   private final Map<Object, Waiting> queue = new LinkedHashMap<>();
@@ -55,10 +56,13 @@ final class Backlog {
 
   private record Content(ConnectPoint from, ByteBuffer data) {}
 
-  /** Adds a packet, unless it has waited too long or there is no room. */
+  /** Adds a packet, unless it has waited too long or its port has no room. */
   synchronized void add(Waiting waiting) {
-    if (queue.size() < CAPACITY && !waiting.isOver(dispatcher.nanoTime.getAsLong())) {
-      queue.putIfAbsent(waiting.key(), waiting);
+    Object key = waiting.key();
+    if (!waiting.isOver(dispatcher.nanoTime.getAsLong())
+        && !queue.containsKey(key)
+        && room.tryAcquire(waiting.forwarded().place())) {
+      queue.put(key, waiting);
     }
   }
 
@@ -82,6 +86,7 @@ final class Backlog {
   private synchronized List<Waiting> take(Predicate<Waiting> ready) {
     List<Waiting> taken = new ArrayList<>();
     queue.values().removeIf(waiting -> ready.test(waiting) && taken.add(waiting));
+    taken.forEach(waiting -> room.release(waiting.forwarded().place()));
     return taken;
   }
 }

@@ -98,6 +98,7 @@ public final class Dispatcher implements AutoCloseable {
     every(RETRY_MILLIS, "watch the memory", this::watchMemory);
     every(LET_GO_MILLIS, "let go of packets", apps::letGo);
     every(WATCH_MILLIS, "look after hosts", watch::tick);
+    every(WATCH_MILLIS, "limit the hosts of ports", hosts::trim);
   }
 
   private void followEgress(NetworkEvent event) {
@@ -189,12 +190,17 @@ public final class Dispatcher implements AutoCloseable {
   /** Must be called on the event loop of the switch. */
   void deliver(PacketIn packet, SwitchHandle from) {
     byte[] frame = packet.data();
-    if (!EthernetHeader.isComplete(frame)
-        || EthernetHeader.isDiscovery(frame)
-        || probes.take(packet)) {
+    if (EthernetHeader.isComplete(frame) && !EthernetHeader.isDiscovery(frame)) {
+      from.senders.filter(packet);
+    }
+  }
+
+  /** Goes on with a packet whose sender is within the budget of its port. */
+  void offer(PacketIn packet, SwitchHandle from) {
+    if (probes.take(packet)) {
       return;
     }
-    if (EthernetHeader.isMulticast(EthernetHeader.dst(frame))
+    if (EthernetHeader.isMulticast(EthernetHeader.dst(packet.data()))
         && edges.isUndecided(packet.receivedAt())) {
       router.takeWhenDecided(packet);
       return;

@@ -14,6 +14,7 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.PortBudget;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
@@ -57,10 +58,23 @@ final class HostProbes {
   private final ExpiringSet<Host> searched;
   private final ExpiringSet<AddressTest> tests;
 
+  // So that no port fills those sets.
+  private final PortBudget searches;
+  private final PortBudget testers;
+
   HostProbes(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH, dispatcher.nanoTime);
     this.tests = new ExpiringSet<>(MAX_OPEN, TESTING, dispatcher.nanoTime);
+    this.searches =
+        new PortBudget(
+            "searches for silent hosts",
+            MAX_SEARCHES / 4,
+            SEARCH.dividedBy(10),
+            dispatcher.nanoTime);
+    this.testers =
+        new PortBudget(
+            "tests of addresses", MAX_OPEN / 8, TESTING.dividedBy(500), dispatcher.nanoTime);
   }
 
   /**
@@ -173,6 +187,8 @@ final class HostProbes {
   private void search(Host silent, InetAddress address) {
     if (dispatcher.hosts.knows(silent)
         && !tests.contains(new AddressTest(MacAddress.BROADCAST, silent.vlan(), address))
+        && !searched.contains(silent)
+        && searches.spend(silent.location())
         && searched.add(silent)) {
       dispatcher.router.broadcast(
           Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()), ConnectPoint.NOWHERE);
@@ -194,12 +210,12 @@ final class HostProbes {
     if (EthernetHeader.src(frame) == Frames.CONTROLLER.value()) {
       return true;
     }
-    note(frame);
+    note(frame, packet.receivedAt());
     return false;
   }
 
   /** Notes that a host is testing an address, or has begun to use it. */
-  void note(byte[] frame) {
+  void note(byte[] frame, ConnectPoint from) {
     if (!EthernetHeader.isMulticast(EthernetHeader.dst(frame))) {
       return;
     }
@@ -208,6 +224,10 @@ final class HostProbes {
     if (parsed.isPresent()) {
       EthernetFrame arp = parsed.get();
       arp.testedAddress()
+          .filter(
+              address ->
+                  !tests.contains(new AddressTest(arp.src(), arp.vlan(), address))
+                      && testers.spend(from))
           .ifPresent(
               address -> {
                 tests.add(new AddressTest(arp.src(), arp.vlan(), address));

@@ -38,8 +38,8 @@ final class PacketRouter {
 
   private static final int MAX_IN_FLIGHT = 4096;
 
-  /** To one replica, which answers when it has sent them on. */
-  private static final int MAX_BROADCASTS = 256;
+  /** To one replica, which answers when it has sent them on; half of them from one port. */
+  private static final int MAX_BROADCASTS = 512;
 
   private static final TimeoutException NO_ROOM = new TimeoutException("too many messages");
   private static final byte[] TAKEN = {1};
@@ -69,7 +69,7 @@ final class PacketRouter {
   /** Requests to other replicas. */
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
-  private final Map<ReplicaId, Semaphore> broadcastsTo = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, PortShares> broadcastsTo = new ConcurrentHashMap<>();
 
   PacketRouter(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
@@ -180,14 +180,14 @@ final class PacketRouter {
     Broadcast broadcast = new Broadcast(except, frame);
     emitAtEdges(broadcast);
     byte[] message = broadcast.encode();
-    dispatcher.cluster.others().forEach(other -> broadcast(other, message));
+    dispatcher.cluster.others().forEach(other -> broadcast(other, message, except));
   }
 
   /** In a storm, Raft's messages would wait behind thousands of broadcasts. */
-  private void broadcast(ReplicaId to, byte[] message) {
-    Semaphore theirs = broadcastsTo.computeIfAbsent(to, id -> new Semaphore(MAX_BROADCASTS));
-    if (theirs.tryAcquire()) {
-      request(to, message, HOLD).whenComplete((answer, error) -> theirs.release());
+  private void broadcast(ReplicaId to, byte[] message, ConnectPoint from) {
+    PortShares theirs = broadcastsTo.computeIfAbsent(to, id -> new PortShares(MAX_BROADCASTS));
+    if (theirs.tryAcquire(from)) {
+      request(to, message, HOLD).whenComplete((answer, error) -> theirs.release(from));
     }
   }
 
@@ -209,7 +209,7 @@ final class PacketRouter {
   /** Returns false if another replica leads the switch. */
   private boolean received(ForwardedPacket forwarded) {
     if (forwarded instanceof Broadcast broadcast) {
-      dispatcher.probes.note(broadcast.frame());
+      dispatcher.probes.note(broadcast.frame(), broadcast.place());
       emitAtEdges(broadcast);
       return true;
     }

@@ -49,6 +49,7 @@ final class SwitchHandle implements Switch {
 
   final SwitchChannel channel;
   final PortLists ports;
+  final Senders senders;
   private final PartitionLog log;
   private final Dispatcher dispatcher;
   private final long term;
@@ -63,6 +64,7 @@ final class SwitchHandle implements Switch {
     this.channel = channel;
     this.log = dispatcher.cluster.partition(confirmed.partition());
     this.ports = new PortLists(channel.device(), dispatcher.edges);
+    this.senders = new Senders(dispatcher, packet -> dispatcher.offer(packet, this));
     this.term = confirmed.term();
   }
 

@@ -22,9 +22,11 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Paths;
 import io.vantage.southbound.SwitchMessage.PacketOut;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -461,6 +463,71 @@ class DispatcherTest {
     dispatcher.mastered(channel.channel(), network.leadership(device));
 
     assertThat(recorder.seen).hasSize(1);
+  }
+
+  @Test
+  void shouldKeepRoomForOtherPortsWhileTheFloodOfOneWaitsForAMaster() {
+    dispatcher.start(List.of(recorder));
+    network.cluster().lead(P1, Optional.empty());
+    for (int number = 1; number <= 5_000; number++) {
+      dispatcher.packetIn(channel.channel(), from(1, number));
+    }
+    dispatcher.packetIn(channel.channel(), from(2, 1));
+
+    network.cluster().lead(P1, Optional.of(R1));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+
+    assertThat(recorder.seen).filteredOn(packet -> packet.inPort() == 2).hasSize(1);
+  }
+
+  @Test
+  void shouldBroadcastForOtherPortsWhileAReplicaHasNotTakenTheStormOfOne() {
+    network.cluster().addMember(R2);
+    network
+        .cluster()
+        .answer(
+            R2,
+            "dispatch",
+            (from, message) -> {
+              atR2.add(message);
+              return new CompletableFuture<>();
+            });
+    dispatcher.start(List.of(recorder));
+    for (int number = 1; number <= 1_000; number++) {
+      recorder.context.broadcast(from(1, number).data(), new ConnectPoint(device, 1));
+    }
+    assertThat(atR2).hasSizeBetween(1, 999);
+    atR2.clear();
+
+    recorder.context.broadcast(from(2, 1).data(), new ConnectPoint(device, 2));
+
+    assertThat(atR2).hasSize(1);
+  }
+
+  @Test
+  void shouldAdmitFewerNewSendersWhileTheyAreSlowToHandle() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.interceptors.add(
+        new PacketInterceptor() {
+          @Override
+          public boolean arriving(PacketIn packet, Switch from) {
+            nanos.addAndGet(Duration.ofMillis(5).toNanos());
+            return false;
+          }
+        });
+
+    for (int number = 1; number <= HostLearning.BURST; number++) {
+      dispatcher.packetIn(channel.channel(), from(1, number));
+    }
+
+    assertThat(Duration.ofNanos(nanos.get()))
+        .isBetween(Duration.ofMillis(500), Duration.ofSeconds(1));
+  }
+
+  private PacketIn from(int port, int sender) {
+    byte[] frame = Frames.ethernet(B, new MacAddress(0x100 + sender), 0, 0x88b5, new byte[0]);
+    return new PacketIn(device, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
   }
 
   @Test

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,7 +116,7 @@ class HostLearningTest {
   void shouldKeepAsManyAddressesAsItHasRoomFor() {
     for (int i = 1; i <= 40; i++) {
       learn(A, InetAddresses.forString("10.0.0." + i), 1);
-      time.advance(MOMENT);
+      time.advance(MOMENT.multipliedBy(5));
     }
     assertThat(network.view().topology().host(A, 0).orElseThrow().addresses())
         .hasSize(32)
@@ -161,6 +163,75 @@ class HostLearningTest {
     assertThat(network.cluster().partition(P1).appliedIndex() - before).isEqualTo(2);
     time.advance(MOMENT.multipliedBy(2));
     assertThat(network.cluster().partition(P1).appliedIndex() - before).isEqualTo(2);
+  }
+
+  @Test
+  void shouldCommitLittleForTwoSilentHostsThatClaimOneAddress() {
+    InetAddress address = InetAddresses.forString("10.0.0.1");
+
+    assertThat(commandsFor(i -> learn(i % 2 == 0 ? A : B, address, 1 + i % 2))).isLessThan(10);
+    assertThat(told).hasSizeLessThan(4);
+  }
+
+  @Test
+  void shouldCommitLittleForOneHostAtTwoPorts() {
+    assertThat(commandsFor(i -> learn(A, Set.of(), 1 + i % 2))).isLessThan(15);
+  }
+
+  @Test
+  void shouldCommitLittleForAHostThatMakesUpAddresses() {
+    assertThat(commandsFor(i -> learn(A, InetAddresses.fromInteger(1 + i), 1))).isLessThan(32 + 15);
+  }
+
+  /** Returns the commands that 500 packets in 5 s cause. */
+  private long commandsFor(IntConsumer packet) {
+    long before = network.cluster().partition(P1).appliedIndex();
+    for (int i = 0; i < 500; i++) {
+      packet.accept(i);
+      time.advance(Duration.ofMillis(10));
+    }
+    return network.cluster().partition(P1).appliedIndex() - before;
+  }
+
+  @Test
+  void shouldLearnAtOtherPortsWhileOneHasSpentItsBudget() {
+    for (int i = 0; i < 2 * HostLearning.BURST; i++) {
+      learn(new MacAddress(0x100 + i), Set.of(), 1);
+    }
+    learn(A, Set.of(), 2);
+    time.advance(MOMENT);
+
+    assertThat(at(1)).hasSize(HostLearning.BURST);
+    assertThat(at(2)).containsExactly(A);
+  }
+
+  @Test
+  void shouldPushOutHostsOfTheFullPortOnlyAndNeitherItsOldestNorItsNewest() {
+    learn(B, Set.of(), 2);
+    int each = 32;
+    int room = HostLearning.MAX_PER_PORT / each;
+    for (int i = 1; i <= 2 * room; i++) {
+      IntStream numbers = IntStream.range(i * each, (i + 1) * each);
+      learn(
+          new MacAddress(0x100 + i),
+          numbers.mapToObj(InetAddresses::fromInteger).collect(Collectors.toSet()),
+          1);
+      time.advance(Duration.ofMillis(1));
+    }
+
+    hosts.trim();
+    time.advance(MOMENT);
+
+    assertThat(at(1))
+        .hasSize(room)
+        .contains(new MacAddress(0x101), new MacAddress(0x100 + 2 * room));
+    assertThat(at(2)).containsExactly(B);
+  }
+
+  private List<MacAddress> at(int port) {
+    return network.view().topology().hostsAt(new ConnectPoint(device, port)).stream()
+        .map(Host::mac)
+        .toList();
   }
 
   private void learn(MacAddress mac, InetAddress address, int port) {

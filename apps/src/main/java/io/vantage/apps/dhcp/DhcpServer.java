@@ -15,14 +15,17 @@ import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.PortBudget;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * Assigns IPv4 addresses to hosts. An address is acknowledged only once its lease is committed, so
@@ -38,9 +41,15 @@ public final class DhcpServer implements App {
   private static final InetAddress NONE = Address.of(0);
   private static final InetAddress EVERYBODY = Address.of(0xffff_ffffL);
 
+  /** Messages that a port may send at once; each may cost a commit, or a search of the pool. */
+  static final int BURST = 1_000;
+
+  private static final Duration INTERVAL = Duration.ofMillis(50);
+
   private volatile Optional<Pool> pool = Optional.empty();
   private volatile AppContext context;
   private volatile Leases leases;
+  private volatile PortBudget messages;
 
   /** A client's message and the port by which it came in. */
   private record Request(DhcpMessage message, EthernetFrame frame, ConnectPoint at, Pool pool) {
@@ -128,6 +137,7 @@ public final class DhcpServer implements App {
   public void start(AppContext given) {
     context = given;
     leases = new Leases(given.map("leases", Lease::text, Lease::parse), given.clock());
+    messages = new PortBudget("DHCP messages", BURST, INTERVAL, given::nanoTime);
     given.configure(DhcpSettings.DEFAULT, settings -> pool = settings.pool());
     given.onPacketIn(this::handle);
   }
@@ -149,7 +159,8 @@ public final class DhcpServer implements App {
     return forUs
         && DhcpMessage.parse(packet.data(), frame)
             .filter(message -> !message.reply() && message.relay().isAnyLocalAddress())
-            .filter(message -> serve(new Request(message, frame, at, now.get())))
+            .filter(
+                message -> !messages.spend(at) || serve(new Request(message, frame, at, now.get())))
             .isPresent();
   }
 
@@ -179,9 +190,12 @@ public final class DhcpServer implements App {
 
   private void offer(Request request) {
     leases
-        .offer(
-            request.client(), request.requested(), request.pool(), other -> isUsed(other, request))
-        .ifPresent(address -> answer(request, Kind.OFFER, Optional.of(address)));
+        .offer(request.client(), request.requested(), request.pool(), unavailable(request))
+        .ifPresent(
+            address -> {
+              leases.charge(address, request.at(), request.pool());
+              answer(request, Kind.OFFER, Optional.of(address));
+            });
   }
 
   private void lease(Request request) {
@@ -195,8 +209,9 @@ public final class DhcpServer implements App {
     if (othersOffer || address.isEmpty()) {
       return;
     }
+    leases.charge(address.get(), request.at(), request.pool());
     leases
-        .take(request.client(), address.get(), request.pool(), other -> isUsed(other, request))
+        .take(request.client(), address.get(), request.pool(), unavailable(request))
         .thenAccept(
             done -> {
               if (done) {
@@ -204,6 +219,15 @@ public final class DhcpServer implements App {
               }
               answer(request, done ? Kind.ACK : Kind.NAK, done ? address : Optional.empty());
             }); // If it fails, the lease may not be committed: the client will ask again.
+  }
+
+  /** Returns the addresses that a client cannot get, unless it has a lease for them. */
+  private LongPredicate unavailable(Request request) {
+    if (!leases.hasItsShare(request.at(), request.pool())) {
+      return address -> isUsed(address, request);
+    }
+    messages.warn(request.at(), "DHCP addresses: the rest of the pool is for other ports");
+    return address -> !leases.isOfferedTo(request.client(), address) || isUsed(address, request);
   }
 
   /** Returns whether another host of the client's VLAN is known to have an address. */

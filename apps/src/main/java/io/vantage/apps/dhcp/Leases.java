@@ -1,12 +1,16 @@
 package io.vantage.apps.dhcp;
 
+import com.google.common.collect.Maps;
+import io.vantage.model.ConnectPoint;
 import io.vantage.northbound.AppMap;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -26,10 +30,16 @@ final class Leases {
   /** How long a host that has released its address may still be known with it. */
   private static final Duration REMEMBERED = Duration.ofSeconds(60);
 
+  /** A port may hold this many times the addresses that are free: four fifths of the pool. */
+  private static final int SHARE = 4;
+
   private final AppMap<Lease> committed;
   private final Clock clock;
   private final ConcurrentMap<Long, Lease> leases = new ConcurrentHashMap<>();
   private final ConcurrentMap<Long, Lease> offers = new ConcurrentHashMap<>();
+
+  /** Where this replica was last asked for each address, or has offered it. */
+  private final ConcurrentMap<Long, ConnectPoint> ports = new ConcurrentHashMap<>();
 
   /**
    * @param committed leases by address, as text
@@ -91,9 +101,36 @@ final class Leases {
     if (lease != null && isKept(lease)) {
       return pool.contains(address) && lease.isOf(client);
     }
-    boolean released =
-        lease != null && lease.wasReleasedAfter(clock.millis() - REMEMBERED.toMillis());
+    boolean released = lease != null && isJustReleased(lease);
     return pool.contains(address) && (released || !used.test(address));
+  }
+
+  /** Counts an address towards the share of a port, for as long as it is offered or leased. */
+  void charge(long address, ConnectPoint port, Pool pool) {
+    if (pool.contains(address)) {
+      ports.put(address, port);
+    }
+  }
+
+  /** Returns whether a port has its share, so that the rest of the pool is for other ports. */
+  boolean hasItsShare(ConnectPoint port, Pool pool) {
+    long now = clock.millis();
+    Set<Long> held =
+        new HashSet<>(
+            Maps.filterValues(leases, lease -> isKept(lease) || isJustReleased(lease)).keySet());
+    held.addAll(Maps.filterValues(offers, offer -> offer.runs(now)).keySet());
+    held.removeIf(address -> !pool.contains(address));
+    long here = held.stream().filter(address -> port.equals(ports.get(address))).count();
+    return held.size() < pool.size() && here > (long) SHARE * (pool.size() - held.size());
+  }
+
+  boolean isOfferedTo(String client, long address) {
+    Lease offer = offers.get(address);
+    return offer != null && offer.isOf(client) && offer.runs(clock.millis());
+  }
+
+  private boolean isJustReleased(Lease lease) {
+    return lease.wasReleasedAfter(clock.millis() - REMEMBERED.toMillis());
   }
 
   private boolean isKept(Lease lease) {
@@ -108,9 +145,7 @@ final class Leases {
    */
   CompletableFuture<Boolean> take(String client, long address, Pool pool, LongPredicate used) {
     long now = clock.millis();
-    Lease offer = offers.get(address);
-    boolean offeredToAnother = offer != null && offer.runs(now) && !offer.isOf(client);
-    if (offeredToAnother || !isFor(client, address, pool, used)) {
+    if (!offerTo(client, address, pool, used)) {
       return CompletableFuture.completedFuture(false);
     }
     Lease lease = new Lease(client, now + pool.leaseSeconds() * 1000L);

@@ -63,6 +63,7 @@ public final class Forwarding implements App {
   private volatile Rerouting rerouting;
   private volatile Neighbours neighbours;
   private volatile Strays strays;
+  private volatile RuleBudget budget;
 
   @Override
   public String name() {
@@ -84,10 +85,12 @@ public final class Forwarding implements App {
     context = given;
     neighbours = new Neighbours(given);
     strays = new Strays(given);
+    budget = new RuleBudget(given, name());
     installing = new ExpiringSet<>(MAX_INSTALLING, INSTALLING, given::nanoTime);
     rerouting = new Rerouting(given, name(), PRIORITY);
     given.configure(Settings.DEFAULT, now -> rerouting.multipath.on = now.multipath());
     given.every(SWEEP, rerouting.multipath::sweep);
+    given.every(SWEEP, budget::count);
     given.onPacketIn(this::handle);
   }
 
@@ -189,7 +192,7 @@ public final class Forwarding implements App {
     context.send(onwards.to(), packet.data());
     Set<ConnectPoint> behind = context.paths().medium(packet.receivedAt());
     boolean turnsBack = onwards.links().stream().map(Link::from).anyMatch(behind::contains);
-    if (!turnsBack && installing.add(pair)) {
+    if (!turnsBack && begin(pair, onwards)) {
       List<FlowRule> rules = pair.rules(onwards, context.network().topology(), name(), PRIORITY);
       add(DesiredRules.of(withTag(rules, packet)), pair, onwards);
     }
@@ -204,8 +207,13 @@ public final class Forwarding implements App {
     return rules;
   }
 
+  /** Returns whether to make rules for a pair now. What a port may not have fills no set either. */
+  private boolean begin(Pair pair, Path path) {
+    return !installing.contains(pair) && budget.spend(path.from()) && installing.add(pair);
+  }
+
   private void install(Pair pair, Path path, PacketIn packet) {
-    if (!installing.add(pair)) {
+    if (!begin(pair, path)) {
       return;
     }
     strays.announce(pair, path);

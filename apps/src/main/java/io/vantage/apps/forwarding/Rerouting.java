@@ -60,6 +60,9 @@ public final class Rerouting {
   private final Wakeup wakeup;
   private volatile Duration delay = Duration.ZERO;
 
+  /** Anyone can make hosts change all the time; checks for that get a tenth of the thread. */
+  private volatile Duration hostDelay = Duration.ZERO;
+
   /**
    * Begins at once.
    *
@@ -72,6 +75,8 @@ public final class Rerouting {
     this.multipath = new Multipath(context, owner, priority);
     this.wakeup = new Wakeup(context, () -> delay, this::repair);
     wakeup.follow(Rerouting::mayBreakRules);
+    new Wakeup(context, () -> hostDelay, wakeup::request)
+        .follow(NetworkEvent.HostChanged.class::isInstance);
     context.every(LOOK, this::repair);
   }
 
@@ -89,10 +94,12 @@ public final class Rerouting {
     if (event instanceof NetworkEvent.PortChanged port) {
       return port.change() == Change.REMOVED || !port.port().up();
     }
-    return Wakeup.isOfTopology(event); // also a new link, which may mend what was left broken
+    // Also a new link, which may mend what was left broken.
+    return Wakeup.isOfTopology(event) && !(event instanceof NetworkEvent.HostChanged);
   }
 
   private void repair() {
+    long began = context.nanoTime();
     Topology topology = context.network().topology();
     delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.devices().size() / 100);
     List<DesiredRules> rules = new ArrayList<>();
@@ -111,6 +118,7 @@ public final class Rerouting {
       replace(changed, wanted, topology);
       context.schedule(SETTLED, () -> tidy(changed, wanted));
     }
+    hostDelay = Duration.ofNanos(Math.min(9 * (context.nanoTime() - began), SETTLED.toNanos()));
   }
 
   /**

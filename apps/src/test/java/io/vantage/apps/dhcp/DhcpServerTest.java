@@ -9,11 +9,13 @@ import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.Host;
+import io.vantage.model.MacAddress;
 import io.vantage.model.packet.DhcpMessage;
 import io.vantage.model.packet.DhcpMessage.Kind;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.NetworkCommand;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -77,6 +79,40 @@ class DhcpServerTest {
     assertThat(given.kind()).isEqualTo(Kind.ACK);
     assertThat(Address.number(given.yours())).isEqualTo(offered);
     return offered;
+  }
+
+  @Test
+  void shouldKeepAFifthOfThePoolFromMadeUpClientsOfOnePort() {
+    fabric.configure(
+        app, new DhcpSettings("10.0.9.0/24", "10.0.9.10", "10.0.9.59", "10.0.9.1", "", "", 600));
+    List<DhcpClient> clients = clients(2);
+    DhcpClient forger = clients.get(0);
+    fabric.rest();
+
+    List<Integer> requests = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      forger.host().take(new MacAddress(0x100 + i));
+      requests.add(forger.say(Kind.REQUEST, Map.of(REQUESTED_ADDRESS, FIRST + i)));
+    }
+    fabric.rest();
+
+    assertThat(requests).filteredOn(each -> answer(forger, each).kind() == Kind.ACK).hasSize(41);
+    assertThat(lease(clients.get(1))).isGreaterThan(FIRST + 40);
+  }
+
+  @Test
+  void shouldNotCommitARenewalForEachPacket() {
+    DhcpClient client = clients(1).get(0);
+    long address = lease(client);
+    fabric.rest();
+    long before = fabric.applied();
+
+    for (int i = 0; i < 2 * DhcpServer.BURST; i++) {
+      client.renew(address);
+      fabric.advance(Duration.ofMillis(1));
+    }
+
+    assertThat(fabric.applied() - before).isLessThan(DhcpServer.BURST + 100);
   }
 
   @Test

@@ -47,6 +47,10 @@ final class BenchScaleCommand extends LocalCommand {
   private static final int REPLICAS = 3;
   private static final int FAN_OUT = 16;
   private static final int HOST_PORT = FAN_OUT + 2;
+
+  /** Within the budget of a port. */
+  private static final int HOSTS_PER_PORT = 1_000;
+
   private static final int HOSTS_AT_ONCE = 2_000;
   private static final Duration HOST_PATIENCE = Duration.ofSeconds(3);
   private static final int RULES_PER_REQUEST = 200;
@@ -124,7 +128,7 @@ final class BenchScaleCommand extends LocalCommand {
     return stages.allHold() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** Returns a tree in which the hosts of a switch share one port. */
+  /** Returns a tree in which the hosts of a switch share few ports. */
   private TopologySpec tree() {
     checkArgument(switches >= 2, "--switches must be at least 2, not %s", switches);
     checkArgument(
@@ -146,7 +150,12 @@ final class BenchScaleCommand extends LocalCommand {
                         Duration.ZERO))
             .toList(),
         IntStream.rangeClosed(1, hosts)
-            .mapToObj(k -> new HostNode(k, (10 << 24) + k, new End(k % switches + 1, HOST_PORT)))
+            .mapToObj(
+                k ->
+                    new HostNode(
+                        k,
+                        (10 << 24) + k,
+                        new End(k % switches + 1, HOST_PORT + (k - 1) / switches / HOSTS_PER_PORT)))
             .toList(),
         List.of());
   }

@@ -1,0 +1,63 @@
+package io.vantage.apps.forwarding;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
+import io.vantage.apps.policy.DesiredRules;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.PortBudget;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Limits the pairs of hosts that get rules, by the port of the sender: how fast they come, and how
+ * many there are. Packets of other pairs still arrive, through the controller. Thread-safe.
+ */
+final class RuleBudget {
+  static final int BURST = 200;
+  static final int MAX_PAIRS = 4_096;
+  static final Duration INTERVAL = Duration.ofMillis(20);
+
+  private final AppContext context;
+  private final String owner;
+  private final PortBudget newPairs;
+  private volatile Set<ConnectPoint> full = Set.of();
+
+  RuleBudget(AppContext context, String owner) {
+    this.context = context;
+    this.owner = owner;
+    this.newPairs =
+        new PortBudget("rules for new pairs of hosts", BURST, INTERVAL, context::nanoTime);
+  }
+
+  /** Returns whether one more pair that begins at this port may get rules. */
+  boolean spend(ConnectPoint origin) {
+    if (full.contains(origin)) {
+      newPairs.warn(origin, "rules for " + MAX_PAIRS + " pairs of hosts");
+      return false;
+    }
+    return newPairs.spend(origin);
+  }
+
+  /** Counts the rules, which last as long as a sender uses them; must be called periodically. */
+  void count() {
+    NetworkView view = context.network();
+    Multiset<ConnectPoint> pairs = HashMultiset.create();
+    for (DatapathId device : view.topology().devices().keySet()) {
+      if (view.flowCount(device) >= MAX_PAIRS) {
+        DesiredRules.rulesOn(view, device, rule -> rule.owner().equals(owner))
+            .flatMap(rule -> rule.match().get(Field.IN_PORT).stream())
+            .forEach(in -> pairs.add(new ConnectPoint(device, in.number())));
+      }
+    }
+    full =
+        Set.copyOf(
+            Sets.filter(
+                pairs.elementSet(),
+                port -> pairs.count(port) >= MAX_PAIRS && context.paths().isEdge(port)));
+  }
+}
