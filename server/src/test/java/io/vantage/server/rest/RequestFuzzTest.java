@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,7 +30,8 @@ import java.util.regex.Pattern;
 class RequestFuzzTest extends FuzzTarget {
   private static final Pattern PARAMETER = Pattern.compile("([\\w-]+)=(.*)\n");
 
-  private final Map<String, BiConsumer<Request, List<FieldError>>> readers = new HashMap<>();
+  private final Map<String, BiFunction<Request, List<FieldError>, Object>> readers =
+      new HashMap<>();
 
   RequestFuzzTest() throws IOException {
     for (var each :
@@ -64,7 +65,8 @@ class RequestFuzzTest extends FuzzTarget {
     byte[] body = Arrays.copyOfRange(request.body(), line.regionStart(), line.regionEnd());
     List<FieldError> errors = new ArrayList<>();
     try {
-      readers.get(request.name()).accept(new Request(request.name(), parameters, body), errors);
+      var unused =
+          readers.get(request.name()).apply(new Request(request.name(), parameters, body), errors);
       return errors.isEmpty();
     } catch (Problem e) {
       return false;
