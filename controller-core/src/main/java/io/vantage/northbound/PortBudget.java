@@ -49,15 +49,6 @@ public final class PortBudget {
     return false;
   }
 
-  /** Has what a port has just spent count for so much time, if more, as far as it has any left. */
-  public synchronized void surcharge(ConnectPoint port, long nanos) {
-    if (nanos > intervalNanos) {
-      long empty = nanoTime.getAsLong() + burst * intervalNanos;
-      fullAt.computeIfPresent(
-          port, (same, time) -> time + Math.min(nanos - intervalNanos, empty - time));
-    }
-  }
-
   /** Logs that a port is over this or a related budget, unless it has just been named. */
   public void warn(ConnectPoint port, String budget) {
     if (named.add(port)) {

@@ -9,6 +9,7 @@ import io.vantage.model.packet.EthernetHeader;
 import io.vantage.northbound.MacTable;
 import io.vantage.northbound.PortBudget;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,17 +21,30 @@ import java.util.function.Consumer;
  */
 final class Senders {
   /**
-   * A new sender that is slow to handle counts for more, so that a cold or overloaded replica does
-   * not keep other ports waiting behind a whole burst: that lasts 0.8 s at most.
+   * The new senders of a port get a fifth of the event loop's time, so that a cold or overloaded
+   * replica does not keep other ports waiting behind a whole burst.
    */
-  private static final int SLOWNESS_FACTOR = 50;
+  private static final int REST_FACTOR = 5;
+
+  /** How much rest a port may owe: enough for half a second of work at a stretch. */
+  private static final long MAX_OWED_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** A longer wait is the replica's fault. */
+  private static final long MAX_WORK_NANOS = Duration.ofMillis(200).toNanos();
 
   private final Dispatcher dispatcher;
   private final Consumer<PacketIn> onwards;
   private final PortBudget budget;
 
-  /** By port; each is used as a set. */
-  private final IntObjectHashMap<MacTable> admitted = new IntObjectHashMap<>();
+  private final IntObjectHashMap<Entrance> entrances = new IntObjectHashMap<>();
+
+  /** The state of one port. */
+  private final class Entrance {
+    /** Used as a set. */
+    final MacTable admitted = new MacTable(2 * HostLearning.MAX_PER_PORT);
+
+    long restedAtNanos = dispatcher.nanoTime.getAsLong();
+  }
 
   Senders(Dispatcher dispatcher, Consumer<PacketIn> onwards) {
     this.onwards = onwards;
@@ -50,24 +64,33 @@ final class Senders {
             : Optional.empty();
     // Negative, unlike any MAC address.
     long address = claimed.isPresent() ? Long.MIN_VALUE | claimed.get().hashCode() : mac;
-    MacTable known = admitted.get(packet.inPort());
-    boolean isAdmitted = known != null && known.has(mac) && (address == mac || known.has(address));
+    Entrance entrance = entrances.get(packet.inPort());
+    boolean isAdmitted =
+        entrance != null
+            && entrance.admitted.has(mac)
+            && (address == mac || entrance.admitted.has(address));
     if (isAdmitted || isOfLink(packet.receivedAt())) {
       onwards.accept(packet);
       return;
     }
-    if (isOfHost(frame, claimed) || budget.spend(packet.receivedAt())) {
-      if (known == null) {
-        known = new MacTable(2 * HostLearning.MAX_PER_PORT);
-        admitted.put(packet.inPort(), known);
-      }
-      known.put(mac, 0);
-      known.put(address, 0);
-      long began = dispatcher.nanoTime.getAsLong();
+    entrance = entrances.computeIfAbsent(packet.inPort(), port -> new Entrance());
+    long began = dispatcher.nanoTime.getAsLong();
+    long owed = Math.max(0, entrance.restedAtNanos - began);
+    if (isOfHost(frame, claimed) || hasRoom(packet.receivedAt(), owed)) {
+      entrance.admitted.put(mac, 0);
+      entrance.admitted.put(address, 0);
       onwards.accept(packet);
-      long nanos = dispatcher.nanoTime.getAsLong() - began;
-      budget.surcharge(packet.receivedAt(), SLOWNESS_FACTOR * nanos);
+      long work = Math.min(dispatcher.nanoTime.getAsLong() - began, MAX_WORK_NANOS);
+      entrance.restedAtNanos = began + Math.min(owed, MAX_OWED_NANOS) + REST_FACTOR * work;
     }
+  }
+
+  private boolean hasRoom(ConnectPoint port, long owedNanos) {
+    if (owedNanos > MAX_OWED_NANOS) {
+      budget.warn(port, "time for new source addresses");
+      return false;
+    }
+    return budget.spend(port);
   }
 
   /** What comes over a direct link was admitted where it entered the network. */

@@ -522,7 +522,7 @@ class DispatcherTest {
     }
 
     assertThat(Duration.ofNanos(nanos.get()))
-        .isBetween(Duration.ofMillis(500), Duration.ofSeconds(1));
+        .isBetween(Duration.ofMillis(400), Duration.ofMillis(600));
   }
 
   private PacketIn from(int port, int sender) {

@@ -18,9 +18,9 @@ import java.util.Set;
  * many there are. Packets of other pairs still arrive, through the controller. Thread-safe.
  */
 final class RuleBudget {
-  static final int BURST = 200;
-  static final int MAX_PAIRS = 4_096;
-  static final Duration INTERVAL = Duration.ofMillis(20);
+  private static final int BURST = 200;
+  private static final int MAX_PAIRS = 4_096;
+  private static final Duration INTERVAL = Duration.ofMillis(20);
 
   private final AppContext context;
   private final String owner;
