@@ -44,6 +44,7 @@
     <commons-lang3.version>3.22.0</commons-lang3.version>
 
     <auto-service.version>1.1.1</auto-service.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <commons-text.version>1.15.0</commons-text.version>
     <micrometer.version>1.18.0</micrometer.version>
     <config.version>1.4.10</config.version>
@@ -89,6 +90,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>${bouncycastle.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

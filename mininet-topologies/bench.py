@@ -26,13 +26,12 @@ import sys
 import tempfile
 import time
 import urllib.error
-import urllib.request
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from cluster import LAUNCHER, ClusterError, replicas_at
+from cluster import LAUNCHER, ClusterError, replicas_at, request
 from echoes import EchoEngine, sweep
 from emulation import CommandError, Emulation, run
 from graphs import TopologyError
@@ -48,21 +47,17 @@ FLOOD_RATE = 4000
 SO_RCVBUFFORCE = 33
 SOCKET_BYTES = 16 << 20
 Results = Iterator[dict[str, Any]]
-_DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def api(path: str, method: str = "GET", body: Any = None, replica: int = 0) -> Any:
     """Calls the REST API; `body` is bytes, or anything that can be written as JSON."""
     data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-    url = f"http://{REPLICAS[replica]}:8181/api/v1/{path}"
-    request = urllib.request.Request(url, data, {"Content-Type": "application/json"}, method=method)
     deadline = time.monotonic() + DEADLINE_SECONDS
     while True:
         try:
-            with _DIRECTLY.open(request, timeout=DEADLINE_SECONDS + 5) as answer:
-                return json.load(answer)
+            return request(REPLICAS[replica], path, method, data, DEADLINE_SECONDS + 5)
         except urllib.error.HTTPError as error:
-            problem = f"{method} {url}: {error.read().decode()}"
+            problem = f"{method} {error.url}: {error.read().decode()}"
             if error.code not in (503, 504) or time.monotonic() > deadline:
                 raise CommandError(problem) from None
             print(f"trying again: {problem}", file=sys.stderr)

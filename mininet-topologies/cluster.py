@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import contextlib
+import hmac
 import http.client
 import json
 import os
 import re
+import secrets
 import signal
 import socket
 import subprocess
@@ -265,9 +267,7 @@ def store_places(ip: str, switches: Any) -> None:
 
     def store(key: str) -> None:
         body = json.dumps({"value": wanted[key]}).encode() if key in wanted else None
-        url = f"http://{ip}:{API_PORT}/api/v1/configuration/{key}"
-        headers = {"Content-Type": "application/json"}
-        _DIRECTLY.open(urllib.request.Request(url, body, headers, method="PUT" if body else "DELETE"), timeout=5).close()
+        request(ip, f"configuration/{key}", "PUT" if body else "DELETE", body)
 
     with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
         stored = {each["key"]: each["value"] for each in _list(ip, "configuration") if each["key"].startswith("place.")}
@@ -278,12 +278,33 @@ def store_places(ip: str, switches: Any) -> None:
 
 
 def _list(ip: str, kind: str) -> list[dict[str, Any]]:
-    return _field(ip, kind, kind)
+    return request(ip, kind)[kind]
 
 
-def _field(ip: str, path: str, name: str) -> Any:
-    with _DIRECTLY.open(f"http://{ip}:{API_PORT}/api/v1/{path}", timeout=5) as answer:
-        return json.load(answer)[name]
+def request(ip: str, path: str, method: str = "GET", body: bytes | None = None, timeout: float = 5) -> Any:
+    """Calls the REST API of a replica on this machine, and returns its JSON."""
+    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {_token(ip, timeout)}"}
+    url = f"http://{ip}:{API_PORT}/api/v1/{path}"
+    with _DIRECTLY.open(urllib.request.Request(url, body, headers, method=method), timeout=timeout) as answer:
+        return json.load(answer)
+
+
+def _local(ip: str, challenge: str = "", timeout: float = 5) -> Any:
+    with _DIRECTLY.open(f"http://{ip}:{API_PORT}/api/v1/local?challenge={challenge}", timeout=timeout) as answer:
+        return json.load(answer)
+
+
+def _token(ip: str, timeout: float) -> str:
+    """Returns the token whose file a replica names, if it proves to know it: any program can take a free port."""
+    challenge = secrets.token_hex(16)
+    local = _local(ip, challenge, timeout)
+    message = f"{challenge} {socket.inet_aton(socket.gethostbyname(ip)).hex()} {API_PORT}".encode()
+    for file in filter(os.path.isfile, local["tokenFiles"]):
+        with contextlib.suppress(OSError), open(file, "rb") as content:
+            token = content.read(1024).strip()
+            if hmac.digest(token, message, "sha256").hex() == local["proof"]:
+                return token.decode()
+    return ""
 
 
 def _is_free(ip: str, port: int) -> bool:
@@ -301,7 +322,7 @@ def _running_replicas() -> list[Replica]:
         replica = Replica(f"r{i}", f"127.0.0.{i}")
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
             if not _is_free(replica.ip, replica.port):
-                found.setdefault(_field(replica.ip, "cluster", "process"), replica)  # One may listen everywhere.
+                found.setdefault(_local(replica.ip)["process"], replica)  # One may listen everywhere.
     return list(found.values())
 
 

@@ -160,6 +160,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cluster" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} alarms" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} apps" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} audit" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} devices" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flows" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} groups" ];    then _picocli_vantage; return $?; fi
@@ -170,6 +171,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partitions" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} ports" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replicas" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} tokens" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} topology" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replica" ];    then _picocli_vantage; return $?; fi
@@ -187,6 +189,9 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} counters" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} trace" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} events" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} token" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} login" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} certificates" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} doctor" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} support" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} completion" ];    then _picocli_vantage; return $?; fi
@@ -244,6 +249,11 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app start" ];    then _picocli_vantage_app; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} app stop" ];    then _picocli_vantage_app; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} policy test" ];    then _picocli_vantage_policy; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} token create" ];    then _picocli_vantage_token; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} token revoke" ];    then _picocli_vantage_token; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} certificates issue" ];    then _picocli_vantage_certificates; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} certificates switch" ];    then _picocli_vantage_certificates; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} certificates renew" ];    then _picocli_vantage_certificates; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench packet-in" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench failover" ];    then _picocli_vantage_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench restart" ];    then _picocli_vantage_bench; return $?; fi
@@ -268,207 +278,227 @@ function _complete_vantage() {
   local cmds3=(cluster)
   local cmds4=(alarms)
   local cmds5=(apps)
-  local cmds6=(devices)
-  local cmds7=(flows)
-  local cmds8=(groups)
-  local cmds9=(hosts)
-  local cmds10=(intents)
-  local cmds11=(links)
-  local cmds12=(meters)
-  local cmds13=(partitions)
-  local cmds14=(ports)
-  local cmds15=(replicas)
-  local cmds16=(topology)
-  local cmds17=(member)
-  local cmds18=(replica)
-  local cmds19=(upgrade)
-  local cmds20=(partition)
-  local cmds21=(leader)
-  local cmds22=(seer)
-  local cmds23=(device)
-  local cmds24=(port)
-  local cmds25=(queue)
-  local cmds26=(flow)
-  local cmds27=(intent)
-  local cmds28=(app)
-  local cmds29=(policy)
-  local cmds30=(counters)
-  local cmds31=(trace)
-  local cmds32=(events)
-  local cmds33=(doctor)
-  local cmds34=(support)
-  local cmds35=(completion)
-  local cmds36=(demo)
-  local cmds37=(docs)
-  local cmds38=(bench)
-  local cmds39=(evaluate)
-  local cmds40=(experiment)
-  local cmds41=(hunt)
-  local cmds42=(places)
-  local cmds43=(wan)
-  local cmds44=(backup)
-  local cmds45=(restore)
-  local cmds46=(export)
-  local cmds47=(import)
-  local cmds48=(help)
-  local cmds49=(cluster start)
-  local cmds50=(cluster stop)
-  local cmds51=(cluster status)
-  local cmds52=(cluster kill)
-  local cmds53=(cluster restart)
-  local cmds54=(cluster verify)
-  local cmds55=(member add)
-  local cmds56=(member cancel)
-  local cmds57=(member remove)
-  local cmds58=(member replace)
-  local cmds59=(replica drain)
-  local cmds60=(replica undrain)
-  local cmds61=(upgrade finish)
-  local cmds62=(upgrade hold)
-  local cmds63=(upgrade status)
-  local cmds64=(partition add)
-  local cmds65=(leader transfer)
-  local cmds66=(seer explain)
-  local cmds67=(seer status)
-  local cmds68=(seer strategy)
-  local cmds69=(device forget)
-  local cmds70=(device move)
-  local cmds71=(port disable)
-  local cmds72=(port enable)
-  local cmds73=(queue list)
-  local cmds74=(queue remove)
-  local cmds75=(queue set)
-  local cmds76=(flow add)
-  local cmds77=(flow remove)
-  local cmds78=(intent add)
-  local cmds79=(intent remove)
-  local cmds80=(intent show)
-  local cmds81=(app new)
-  local cmds82=(app dev)
-  local cmds83=(app install)
-  local cmds84=(app log)
-  local cmds85=(app remove)
-  local cmds86=(app settings)
-  local cmds87=(app start)
-  local cmds88=(app stop)
-  local cmds89=(policy test)
-  local cmds90=(bench packet-in)
-  local cmds91=(bench failover)
-  local cmds92=(bench restart)
-  local cmds93=(bench flaps)
-  local cmds94=(bench members)
-  local cmds95=(bench scale)
-  local cmds96=(bench tasks)
-  local cmds97=(bench placement)
-  local cmds98=(bench relay)
-  local cmds99=(experiment run)
-  local cmds100=(wan run)
-  local cmds101=(wan bandwidth)
-  local cmds102=(wan cut)
-  local cmds103=(wan delay)
-  local cmds104=(wan heal)
-  local cmds105=(wan status)
+  local cmds6=(audit)
+  local cmds7=(devices)
+  local cmds8=(flows)
+  local cmds9=(groups)
+  local cmds10=(hosts)
+  local cmds11=(intents)
+  local cmds12=(links)
+  local cmds13=(meters)
+  local cmds14=(partitions)
+  local cmds15=(ports)
+  local cmds16=(replicas)
+  local cmds17=(tokens)
+  local cmds18=(topology)
+  local cmds19=(member)
+  local cmds20=(replica)
+  local cmds21=(upgrade)
+  local cmds22=(partition)
+  local cmds23=(leader)
+  local cmds24=(seer)
+  local cmds25=(device)
+  local cmds26=(port)
+  local cmds27=(queue)
+  local cmds28=(flow)
+  local cmds29=(intent)
+  local cmds30=(app)
+  local cmds31=(policy)
+  local cmds32=(counters)
+  local cmds33=(trace)
+  local cmds34=(events)
+  local cmds35=(token)
+  local cmds36=(login)
+  local cmds37=(certificates)
+  local cmds38=(doctor)
+  local cmds39=(support)
+  local cmds40=(completion)
+  local cmds41=(demo)
+  local cmds42=(docs)
+  local cmds43=(bench)
+  local cmds44=(evaluate)
+  local cmds45=(experiment)
+  local cmds46=(hunt)
+  local cmds47=(places)
+  local cmds48=(wan)
+  local cmds49=(backup)
+  local cmds50=(restore)
+  local cmds51=(export)
+  local cmds52=(import)
+  local cmds53=(help)
+  local cmds54=(cluster start)
+  local cmds55=(cluster stop)
+  local cmds56=(cluster status)
+  local cmds57=(cluster kill)
+  local cmds58=(cluster restart)
+  local cmds59=(cluster verify)
+  local cmds60=(member add)
+  local cmds61=(member cancel)
+  local cmds62=(member remove)
+  local cmds63=(member replace)
+  local cmds64=(replica drain)
+  local cmds65=(replica undrain)
+  local cmds66=(upgrade finish)
+  local cmds67=(upgrade hold)
+  local cmds68=(upgrade status)
+  local cmds69=(partition add)
+  local cmds70=(leader transfer)
+  local cmds71=(seer explain)
+  local cmds72=(seer status)
+  local cmds73=(seer strategy)
+  local cmds74=(device forget)
+  local cmds75=(device move)
+  local cmds76=(port disable)
+  local cmds77=(port enable)
+  local cmds78=(queue list)
+  local cmds79=(queue remove)
+  local cmds80=(queue set)
+  local cmds81=(flow add)
+  local cmds82=(flow remove)
+  local cmds83=(intent add)
+  local cmds84=(intent remove)
+  local cmds85=(intent show)
+  local cmds86=(app new)
+  local cmds87=(app dev)
+  local cmds88=(app install)
+  local cmds89=(app log)
+  local cmds90=(app remove)
+  local cmds91=(app settings)
+  local cmds92=(app start)
+  local cmds93=(app stop)
+  local cmds94=(policy test)
+  local cmds95=(token create)
+  local cmds96=(token revoke)
+  local cmds97=(certificates issue)
+  local cmds98=(certificates switch)
+  local cmds99=(certificates renew)
+  local cmds100=(bench packet-in)
+  local cmds101=(bench failover)
+  local cmds102=(bench restart)
+  local cmds103=(bench flaps)
+  local cmds104=(bench members)
+  local cmds105=(bench scale)
+  local cmds106=(bench tasks)
+  local cmds107=(bench placement)
+  local cmds108=(bench relay)
+  local cmds109=(experiment run)
+  local cmds110=(wan run)
+  local cmds111=(wan bandwidth)
+  local cmds112=(wan cut)
+  local cmds113=(wan delay)
+  local cmds114=(wan heal)
+  local cmds115=(wan status)
 
-  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_vantage_wan_status; return $?; fi
-  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_vantage_wan_heal; return $?; fi
-  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_vantage_wan_delay; return $?; fi
-  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_vantage_wan_cut; return $?; fi
-  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
-  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_wan_run; return $?; fi
-  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_experiment_run; return $?; fi
-  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_bench_relay; return $?; fi
-  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_bench_placement; return $?; fi
-  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
-  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_bench_scale; return $?; fi
-  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_bench_members; return $?; fi
-  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_bench_flaps; return $?; fi
-  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_bench_restart; return $?; fi
-  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_bench_failover; return $?; fi
-  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_policy_test; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_app_stop; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_app_start; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_app_settings; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_app_remove; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_app_log; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_app_install; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_app_dev; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_app_new; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_intent_show; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_intent_remove; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_intent_add; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_flow_remove; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_flow_add; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_queue_set; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_queue_remove; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_queue_list; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_port_enable; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_port_disable; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_device_move; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_device_forget; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_seer_status; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_seer_explain; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_partition_add; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_replica_drain; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_member_replace; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_member_remove; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_member_cancel; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_member_add; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_cluster_status; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_cluster_start; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_help; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_import; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_export; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_restore; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_backup; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_wan; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_places; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_hunt; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_experiment; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_evaluate; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_bench; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_docs; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_demo; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_completion; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_support; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_doctor; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_events; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_trace; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_counters; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_policy; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_app; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_intent; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_flow; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_queue; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_port; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_device; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_seer; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_leader; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_partition; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_upgrade; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_replica; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_member; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_vantage_topology; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_vantage_replicas; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_vantage_ports; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_vantage_partitions; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_vantage_meters; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_vantage_links; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_vantage_intents; return $?; fi
-  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_vantage_hosts; return $?; fi
-  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_vantage_groups; return $?; fi
-  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_vantage_flows; return $?; fi
-  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_vantage_devices; return $?; fi
+  if CompWordsContainsArray "${cmds115[@]}"; then _picocli_vantage_wan_status; return $?; fi
+  if CompWordsContainsArray "${cmds114[@]}"; then _picocli_vantage_wan_heal; return $?; fi
+  if CompWordsContainsArray "${cmds113[@]}"; then _picocli_vantage_wan_delay; return $?; fi
+  if CompWordsContainsArray "${cmds112[@]}"; then _picocli_vantage_wan_cut; return $?; fi
+  if CompWordsContainsArray "${cmds111[@]}"; then _picocli_vantage_wan_bandwidth; return $?; fi
+  if CompWordsContainsArray "${cmds110[@]}"; then _picocli_vantage_wan_run; return $?; fi
+  if CompWordsContainsArray "${cmds109[@]}"; then _picocli_vantage_experiment_run; return $?; fi
+  if CompWordsContainsArray "${cmds108[@]}"; then _picocli_vantage_bench_relay; return $?; fi
+  if CompWordsContainsArray "${cmds107[@]}"; then _picocli_vantage_bench_placement; return $?; fi
+  if CompWordsContainsArray "${cmds106[@]}"; then _picocli_vantage_bench_tasks; return $?; fi
+  if CompWordsContainsArray "${cmds105[@]}"; then _picocli_vantage_bench_scale; return $?; fi
+  if CompWordsContainsArray "${cmds104[@]}"; then _picocli_vantage_bench_members; return $?; fi
+  if CompWordsContainsArray "${cmds103[@]}"; then _picocli_vantage_bench_flaps; return $?; fi
+  if CompWordsContainsArray "${cmds102[@]}"; then _picocli_vantage_bench_restart; return $?; fi
+  if CompWordsContainsArray "${cmds101[@]}"; then _picocli_vantage_bench_failover; return $?; fi
+  if CompWordsContainsArray "${cmds100[@]}"; then _picocli_vantage_bench_packetin; return $?; fi
+  if CompWordsContainsArray "${cmds99[@]}"; then _picocli_vantage_certificates_renew; return $?; fi
+  if CompWordsContainsArray "${cmds98[@]}"; then _picocli_vantage_certificates_switch; return $?; fi
+  if CompWordsContainsArray "${cmds97[@]}"; then _picocli_vantage_certificates_issue; return $?; fi
+  if CompWordsContainsArray "${cmds96[@]}"; then _picocli_vantage_token_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds95[@]}"; then _picocli_vantage_token_create; return $?; fi
+  if CompWordsContainsArray "${cmds94[@]}"; then _picocli_vantage_policy_test; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_vantage_app_stop; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_vantage_app_start; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_vantage_app_settings; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_vantage_app_remove; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_vantage_app_log; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_vantage_app_install; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_vantage_app_dev; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_vantage_app_new; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_vantage_intent_show; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_vantage_intent_remove; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_vantage_intent_add; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_vantage_flow_remove; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_vantage_flow_add; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_vantage_queue_set; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_vantage_queue_remove; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_vantage_queue_list; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_vantage_port_enable; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_vantage_port_disable; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_vantage_device_move; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_vantage_device_forget; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_vantage_seer_strategy; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_vantage_seer_status; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_vantage_seer_explain; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_vantage_leader_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_vantage_partition_add; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_vantage_upgrade_status; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_vantage_upgrade_hold; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_vantage_upgrade_finish; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_vantage_replica_undrain; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_vantage_replica_drain; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_vantage_member_replace; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_vantage_member_remove; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_vantage_member_cancel; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_vantage_member_add; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_vantage_cluster_verify; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_vantage_cluster_restart; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_vantage_cluster_kill; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_vantage_cluster_status; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_vantage_cluster_stop; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_vantage_cluster_start; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_vantage_help; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_vantage_import; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_vantage_export; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_vantage_restore; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_vantage_backup; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_vantage_wan; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_vantage_places; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_vantage_hunt; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_vantage_experiment; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_vantage_evaluate; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_vantage_bench; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_vantage_docs; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_vantage_demo; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_vantage_completion; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_vantage_support; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_vantage_doctor; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_vantage_certificates; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_vantage_login; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_vantage_token; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_vantage_events; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_vantage_trace; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_vantage_counters; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_vantage_policy; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_vantage_app; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_vantage_intent; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_vantage_flow; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_vantage_queue; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_vantage_port; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_vantage_device; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_vantage_seer; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_vantage_leader; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_vantage_partition; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_vantage_upgrade; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_vantage_replica; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_vantage_member; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_vantage_topology; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_vantage_tokens; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_vantage_replicas; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_vantage_ports; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_vantage_partitions; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_vantage_meters; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_vantage_links; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_vantage_intents; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_vantage_hosts; return $?; fi
+  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_vantage_groups; return $?; fi
+  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_vantage_flows; return $?; fi
+  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_vantage_devices; return $?; fi
+  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_vantage_audit; return $?; fi
   if CompWordsContainsArray "${cmds5[@]}"; then _picocli_vantage_apps; return $?; fi
   if CompWordsContainsArray "${cmds4[@]}"; then _picocli_vantage_alarms; return $?; fi
   if CompWordsContainsArray "${cmds3[@]}"; then _picocli_vantage_cluster; return $?; fi
@@ -485,7 +515,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
+  local commands="run init node cluster alarms apps audit devices flows groups hosts intents links meters partitions ports replicas tokens topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events token login certificates doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -505,7 +535,7 @@ function _picocli_vantage_run() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--keep' '-v' '--verbose' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--insecure' '--keep' '-v' '--verbose' '-h' '--help' '-V' '--version'"
   local arg_opts="'--apps' '--port' '--bind' '--http'"
 
   type compopt &>/dev/null && compopt +o default
@@ -541,7 +571,7 @@ function _picocli_vantage_init() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--remote-api' '--json' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--remote-api' '--insecure-switches' '--json' '-h' '--help' '-V' '--version'"
   local arg_opts="'--dir' '--data'"
 
   type compopt &>/dev/null && compopt +o default
@@ -671,6 +701,45 @@ function _picocli_vantage_apps() {
       return
       ;;
     '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `audit` subcommand.
+function _picocli_vantage_audit() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index' '--limit' '--user'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+    '--limit')
+      return
+      ;;
+    '--user')
       return
       ;;
   esac
@@ -989,6 +1058,39 @@ function _picocli_vantage_ports() {
 
 # Generates completions for the options and subcommands of the `replicas` subcommand.
 function _picocli_vantage_replicas() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--watch' '--min-index'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--watch')
+      return
+      ;;
+    '--min-index')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `tokens` subcommand.
+function _picocli_vantage_tokens() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
@@ -1391,6 +1493,87 @@ function _picocli_vantage_events() {
       return
       ;;
     '--count')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `token` subcommand.
+function _picocli_vantage_token() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands="create revoke"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `login` subcommand.
+function _picocli_vantage_login() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `certificates` subcommand.
+function _picocli_vantage_certificates() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands="issue switch renew"
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
       return
       ;;
   esac
@@ -1895,7 +2078,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps devices flows groups hosts intents links meters partitions ports replicas topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
+  local commands="run init node cluster alarms apps audit devices flows groups hosts intents links meters partitions ports replicas tokens topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events token login certificates doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 
@@ -3217,6 +3400,165 @@ function _picocli_vantage_policy_test() {
       type compopt &>/dev/null && compopt -o filenames
       positionals=$( compgen -f -- "${curr_word}" ) # files
     fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `create` subcommand.
+function _picocli_vantage_token_create() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url' '--role' '--valid'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+    '--role')
+      return
+      ;;
+    '--valid')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `revoke` subcommand.
+function _picocli_vantage_token_revoke() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--url'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--url')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `issue` subcommand.
+function _picocli_vantage_certificates_issue() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--dir' '--days'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--days')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `switch` subcommand.
+function _picocli_vantage_certificates_switch() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--dir' '--days'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--days')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `renew` subcommand.
+function _picocli_vantage_certificates_renew() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--dir' '--days'"
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--days')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
   fi

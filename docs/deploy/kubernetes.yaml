@@ -13,7 +13,7 @@ data:
         { id = vantage-2, host = vantage-2.vantage, port = 5679 }
       ]
       data-directory = /var/lib/vantage
-      openflow { bind = 0.0.0.0 }
+      openflow { bind = 0.0.0.0, tls { certificate = ${HOSTNAME}".crt", key = ${HOSTNAME}".key", trusted = ca.crt } }
       http { bind = 0.0.0.0 }
       apps = [forwarding, intents]
     }
@@ -67,7 +67,11 @@ spec:
             - { name: data, mountPath: /var/lib/vantage }
       volumes:
         - name: config
-          configMap: { name: vantage }
+          projected:
+            defaultMode: 0440
+            sources:
+              - configMap: { name: vantage }
+              - secret: { name: vantage }
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -86,7 +90,7 @@ spec:
   selector:
     matchLabels: { app: vantage }
 ---
-# The API has no login and the replicas trust each other: other pods reach neither.
+# Other pods reach only the port for switches.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -8,6 +8,7 @@ import json
 import os
 import shlex
 import shutil
+import ssl
 import subprocess
 import threading
 import urllib.request
@@ -19,7 +20,6 @@ from harness import LAUNCHER, MODULE, eventually
 
 DEPLOY = MODULE.parent / "docs" / "deploy"
 REQUEST_SECONDS = 2
-DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def run(command: str) -> str:
@@ -31,13 +31,16 @@ def run(command: str) -> str:
 
 
 class Machine:
-    """A replica in a network namespace; `directory` is its disk, with the file written by `vantage init`."""
+    """A replica in a network namespace; `directory` is its disk, with the files written by `vantage init`."""
 
     def __init__(self, name: str, address: str, directory: Path) -> None:
         self.name = name
         self.address = address
         self.directory = directory
         self.process: subprocess.Popen[bytes] | None = None
+        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=directory / "ca.crt"))
+        self._client = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls)
+        self._token = (directory / "admin.token").read_text().strip()
         self.namespace = f"vantage-{name}"
         if Path("/run/netns", self.namespace).exists():
             run(f"ip netns del {self.namespace}")  # Left by a killed run.
@@ -80,12 +83,12 @@ class Machine:
     def ask(self, path: str, value: dict[str, Any] | None = None) -> Any:
         """Returns the answer to GET, or to PUT if there is a value; raises OSError for an error or no answer."""
         request = urllib.request.Request(
-            f"http://{self.address}:8181{path}",
+            f"https://{self.address}:8181{path}",
             method="GET" if value is None else "PUT",
-            headers={"Content-Type": "application/json"},
+            headers={"Content-Type": "application/json", "Authorization": f"Bearer {self._token}"},
             data=None if value is None else json.dumps(value).encode(),
         )
-        with DIRECTLY.open(request, timeout=REQUEST_SECONDS) as answer:
+        with self._client.open(request, timeout=REQUEST_SECONDS) as answer:
             return json.load(answer)
 
     def is_ready(self) -> bool:

@@ -16,11 +16,12 @@ from typing import Any, Literal, TypeVar, overload
 
 from .aio import AsyncClient
 from .client import Client
-from .connection import Connection, Refused
+from .connection import Connection
 from .model import Actions, Host, Json, Link, Match, Port, Switch, match_json, switch_json
 from .packet import Packet, packet_out
 from .rest import Unavailable, VantageError, log, pauses
 from .topology import KINDS, Topology
+from .websocket import Refused
 
 OnPacket = TypeVar("OnPacket", bound=Callable[[Packet], Any])
 OnSwitch = TypeVar("OnSwitch", bound=Callable[[Switch], Any])

@@ -38,6 +38,7 @@ class Client:
     Args:
         name: the owner of this client's rules and shared maps.
         url: one or more replicas; by default `$VANTAGE_URL`, or else this machine. One is enough to find the others.
+            The token is `$VANTAGE_TOKEN`, or else found as commands find it.
     """
 
     def __init__(self, name: str = "python", url: str | Sequence[str] | None = None) -> None:

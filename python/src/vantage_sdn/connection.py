@@ -8,19 +8,16 @@ import contextlib
 from collections.abc import Callable
 
 from . import topology
+from .credentials import address, tls, token
 from .model import Json
-from .rest import PREFIX, VantageError, address, log
-from .websocket import WebSocket
+from .rest import PREFIX, log
+from .websocket import Refused, WebSocket
 
 
 _CONNECT_SECONDS = 1.0
 _SUBSCRIBE_SECONDS = 5.0
 _HEARTBEAT_SECONDS = 0.5
 _MISSED_HEARTBEATS = 3
-
-
-class Refused(VantageError):
-    """The replica does not want this app; no other one would."""
 
 
 class Connection:
@@ -36,20 +33,23 @@ class Connection:
         self._early: list[Json] | None = []
         self._events: asyncio.StreamReader | None = None
         self._closing = contextlib.ExitStack()
-        self._host = url.split("//")[-1].rstrip("/")
-        self.socket = WebSocket(self._host, PREFIX + "packets", self._receive)
+        self.socket = WebSocket(self._receive)
 
     async def open(self, subscription: Json, kinds: list[str]) -> None:
         """Subscribes to packets, and to events about these kinds of things. Both wait until `run`."""
         host, port = address(self.url)
-        connecting = asyncio.get_running_loop().create_connection(lambda: self.socket, host, port)
+        loop, secure = asyncio.get_running_loop(), tls(self.url)
+        secret = await asyncio.wait_for(loop.run_in_executor(None, token, self.url), _CONNECT_SECONDS)
+        headers = f"Host: {self.url.split('//')[-1].rstrip('/')}\r\nAuthorization: Bearer {secret}\r\n"
+        connecting = loop.create_connection(lambda: self.socket, host, port, ssl=secure)
         await asyncio.wait_for(connecting, _CONNECT_SECONDS)
         self._closing.callback(self.socket.close)
+        self.socket.upgrade(PREFIX + "packets", headers)
         self.socket.send(subscription)
         if kinds:
-            reader, writer = await asyncio.wait_for(asyncio.open_connection(host, port), _CONNECT_SECONDS)
+            reader, writer = await asyncio.wait_for(asyncio.open_connection(host, port, ssl=secure), _CONNECT_SECONDS)
             self._closing.callback(writer.close)
-            await asyncio.wait_for(topology.subscribe(reader, writer, self._host, kinds), _SUBSCRIBE_SECONDS)
+            await asyncio.wait_for(topology.subscribe(reader, writer, headers, kinds), _SUBSCRIBE_SECONDS)
             self._events = reader
         await self._first_of(self._subscribed, timeout=_SUBSCRIBE_SECONDS)
         if not self._subscribed.done():

@@ -8,11 +8,14 @@ import json
 import logging
 import os
 import selectors
+import ssl
 import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
-from urllib.parse import urlencode, urlsplit
+from urllib.parse import urlencode
+
+from .credentials import address, tls, token
 
 log = logging.getLogger("vantage_sdn")
 
@@ -46,13 +49,6 @@ def pauses(first: float = 0.02, longest: float = 1.0) -> Iterator[float]:
     while True:
         yield first
         first = min(longest, 2 * first)
-
-
-def address(url: str) -> tuple[str, int]:
-    parts = urlsplit(url if "//" in url else "http://" + url)
-    if parts.scheme != "http" or not parts.hostname:
-        raise ValueError(f"the URL of a replica must be like http://127.0.0.1:8181; got {url!r}")
-    return parts.hostname, parts.port or 8181
 
 
 class Replicas:
@@ -93,7 +89,8 @@ class Replicas:
             hosts = [each["host"] for each in self.request("GET", "replicas")["replicas"] if each["id"] != replica]
         except VantageError:
             return False
-        guessed = [f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}" for host in hosts]
+        scheme = "https" if here.startswith("https://") else "http"
+        guessed = [f"{scheme}://[{host}]:{port}" if ":" in host else f"{scheme}://{host}:{port}" for host in hosts]
         others = [each for each in dict.fromkeys([*self.urls, *guessed]) if each != here]
         self.urls = others or self.urls
         return bool(others)
@@ -130,7 +127,8 @@ class Replicas:
     def _ask(self, url: str, method: str, target: str, content: bytes | None) -> Any:
         connection = self._connection(url)
         try:
-            connection.request(method, target, content, {"Content-Type": "application/json"} if content else {})
+            headers = {"Authorization": f"Bearer {connection.token}", "Content-Type": "application/json"}
+            connection.request(method, target, content, headers)
             _await_answer(url, connection)
             response = connection.getresponse()
             text = response.read()
@@ -144,20 +142,25 @@ class Replicas:
         if not self._reached:
             self._reached = True
             threading.Thread(target=self.discover, name="vantage-members", daemon=True).start()
+        if response.status == 401:
+            raise VantageError(f"{url} needs a valid token in VANTAGE_TOKEN; see 'vantage token --help'", 401)
         if response.status >= 400:
             kind = {404: NotFound, 503: Unavailable, 504: Unavailable}.get(response.status, VantageError)
             raise kind(answer.get("detail", response.reason), response.status)
         return answer
 
-    def _connection(self, url: str) -> http.client.HTTPConnection:
+    def _connection(self, url: str) -> _Connection:
         """Returns this thread's connection to a replica; ConnectionRefusedError if there can be none."""
         mine: dict[str, _Connection] = vars(self._local)
         if url not in mine:
-            mine[url] = _Connection(*address(url), timeout=_CONNECT_SECONDS)
+            mine[url] = _Connection(url, _CONNECT_SECONDS)
         connection = mine[url]
         if not connection.sock:
             try:
+                connection.token = token(url)
                 connection.connect()
+            except ssl.SSLCertVerificationError as error:
+                raise VantageError(f"cannot trust {url}: {error.verify_message}; VANTAGE_CA must name ca.crt") from None
             except OSError as error:
                 raise ConnectionRefusedError(url) from error
             connection.sock.settimeout(_ANSWER_SECONDS)
@@ -172,13 +175,23 @@ def _await_answer(url: str, connection: http.client.HTTPConnection) -> None:
         while not selector.select(_SILENT_SECONDS):
             if time.monotonic() > end:
                 raise TimeoutError(f"no answer within {_ANSWER_SECONDS:.0f} s")
-            with contextlib.closing(_Connection(*address(url), timeout=2 * _SILENT_SECONDS)) as probe:
+            with contextlib.closing(_Connection(url, 2 * _SILENT_SECONDS)) as probe:
                 probe.request("GET", "/health")
                 probe.getresponse().close()
 
 
 class _Connection(http.client.HTTPConnection):
-    """Ends quietly with its thread."""
+    """With or without TLS. Ends quietly with its thread."""
+
+    def __init__(self, url: str, timeout: float) -> None:
+        super().__init__(*address(url), timeout=timeout)
+        self._tls = tls(url)
+        self.token = ""
+
+    def connect(self) -> None:
+        super().connect()
+        if self._tls:
+            self.sock = self._tls.wrap_socket(self.sock, server_hostname=self.host)
 
     def __del__(self) -> None:
         self.close()

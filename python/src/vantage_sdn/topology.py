@@ -53,10 +53,10 @@ class Topology:
             self.change(item, True, again)
 
 
-async def subscribe(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, host: str, kinds: list[str]) -> None:
+async def subscribe(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, headers: str, kinds: list[str]) -> None:
     """Asks for server-sent events, and returns when they have begun. HTTP/1.0 has no chunks to decode."""
     types = ",".join(f"{kind}-changed" for kind in kinds)
-    writer.write(f"GET {PREFIX}events?types={types} HTTP/1.0\r\nHost: {host}\r\n\r\n".encode())
+    writer.write(f"GET {PREFIX}events?types={types} HTTP/1.0\r\n{headers}\r\n".encode())
     status = (await reader.readuntil(b"\r\n\r\n")).partition(b"\r\n")[0].decode(errors="replace")
     if " 200" not in status:
         raise ConnectionError(f"it answers {status[:80]}")

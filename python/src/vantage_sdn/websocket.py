@@ -24,20 +24,19 @@ _MAX_HEADER_BYTES = 16 << 10
 _encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
+class Refused(VantageError):
+    """The replica does not want this app; no other one would."""
+
+
 class WebSocket(asyncio.BufferedProtocol):
     """One connection. `send` is thread-safe; all else belongs to the event loop."""
 
-    def __init__(self, host: str, path: str, receive: Callable[[Json], None]) -> None:
+    def __init__(self, receive: Callable[[Json], None]) -> None:
         self._loop = asyncio.get_running_loop()
         self.closed: asyncio.Future[bool] = self._loop.create_future()
         """Tells whether the replica has asked not to reconnect."""
         self.reads = 0
         self._thread = threading.get_ident()
-        key = base64.b64encode(os.urandom(16)).decode()
-        self._request = (
-            f"GET {path} HTTP/1.1\r\nHost: {host}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-            f"Sec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n"
-        )
         self._receive = receive
         self._open = False
         self._buffer = memoryview(bytearray(1 << 16))
@@ -48,7 +47,14 @@ class WebSocket(asyncio.BufferedProtocol):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
-        self._transport.write(self._request.encode())
+
+    def upgrade(self, path: str, headers: str) -> None:
+        """Sends the request that opens it; each line of `headers` ends with CR LF."""
+        key = base64.b64encode(os.urandom(16)).decode()
+        self._transport.write(
+            f"GET {path} HTTP/1.1\r\n{headers}Upgrade: websocket\r\nConnection: Upgrade\r\n"
+            f"Sec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n".encode()
+        )
 
     def connection_lost(self, error: Exception | None) -> None:
         self._end(False)
@@ -88,7 +94,10 @@ class WebSocket(asyncio.BufferedProtocol):
             self._open, self._unread = True, rest
         elif complete or len(header) > _MAX_HEADER_BYTES:
             status = header.partition(b"\r\n")[0][:80].decode(errors="replace")
-            self.closed.set_exception(ConnectionError(f"it answers {status}"))
+            if status[9:12] in ("401", "403"):
+                self.closed.set_exception(Refused(f"it answers {status}; an app needs an operator's VANTAGE_TOKEN"))
+            else:
+                self.closed.set_exception(ConnectionError(f"it answers {status}"))
             self._transport.abort()
         return self._open
 

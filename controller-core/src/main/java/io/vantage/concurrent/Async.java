@@ -5,8 +5,10 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -24,6 +26,23 @@ public final class Async {
   /** Returns an executor with one such thread. */
   public static ScheduledExecutorService thread(String name) {
     return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
+  }
+
+  /**
+   * Returns an executor whose threads end when they are idle. It rejects tasks while so many wait.
+   * Without an executor, futures would start a thread for each task on a machine with two cores.
+   */
+  public static Executor workers(String name, int threads, int maxWaiting) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(maxWaiting),
+            task -> daemon(name, task));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   /** Runs a task, unless the executor has stopped. */

@@ -7,6 +7,7 @@ import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.AtomixCluster;
+import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
@@ -35,6 +36,7 @@ import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.rest.RecentEvents;
+import io.vantage.server.security.Tokens;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -43,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,9 +66,9 @@ public final class Controller implements AutoCloseable {
    */
   public record Environment(
       Transport transport, Load.Probe load, Limits limits, Consumer<Throwable> diskFailed) {
-    static Environment real() {
+    static Environment real(PeerTls tls) {
       return new Environment(
-          new TcpTransport(), new MachineLoad(), Limits.defaults(), Environment::end);
+          new TcpTransport(tls), new MachineLoad(), Limits.defaults(), Environment::end);
     }
 
     /** Exits without another message or write; a restarted replica continues from its log. */
@@ -80,7 +83,10 @@ public final class Controller implements AutoCloseable {
   }
 
   /** Configuration keys that the API neither shows nor changes. */
-  static final Set<String> HIDDEN_KEYS = Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY);
+  static final Predicate<String> HIDDEN_KEYS =
+      key ->
+          Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY).contains(key)
+              || key.startsWith(Tokens.KEY_PREFIX);
 
   private final NodeSettings settings;
   private final Cluster cluster;
@@ -172,7 +178,7 @@ public final class Controller implements AutoCloseable {
             apps,
             settings.assignment(),
             BaseRules.OWNER::equals,
-            key -> HIDDEN_KEYS.contains(key) || key.startsWith(ManualTransfers.KEY));
+            HIDDEN_KEYS.or(key -> key.startsWith(ManualTransfers.KEY)));
   }
 
   private static Cluster openCluster(

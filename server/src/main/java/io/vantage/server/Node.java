@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.tls.PeerTls;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Topology;
@@ -22,18 +23,27 @@ import io.vantage.server.rest.ApiContext;
 import io.vantage.server.rest.Health;
 import io.vantage.server.rest.RestServer;
 import io.vantage.server.rest.SwitchConnectivity;
+import io.vantage.server.security.Identity;
+import io.vantage.server.security.Pem;
+import io.vantage.server.security.Reloading;
 import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchChannel;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.FileSystemException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +53,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final int REFRESH_SECONDS = 2;
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
 
   private final NodeSettings settings;
+  private final PlainPeers plainPeers;
+  private final Identity identity;
+  private final Optional<Reloading<SslContext>> switchTls;
+  private final ScheduledExecutorService files = Async.thread("credentials");
   private final Controller controller;
   private final OpenFlowServer switches;
   private final ApiContext backend;
@@ -60,8 +75,11 @@ public final class Node implements AutoCloseable {
    */
   public Node(NodeSettings settings) {
     this.settings = settings;
-    OpenFlowSettings listening = openflow(settings);
-    this.controller = new Controller(settings, Controller.Environment.real());
+    this.plainPeers = new PlainPeers(settings.dataDirectory());
+    this.identity = identity(settings, plainPeers.tls);
+    this.switchTls = settings.openflow().tls().map(Node::switchTls);
+    OpenFlowSettings listening = openflow();
+    this.controller = new Controller(settings, Controller.Environment.real(plainPeers.tls));
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
     this.switches = new OpenFlowServer(listening, southbound);
@@ -96,27 +114,63 @@ public final class Node implements AutoCloseable {
             Controller.HIDDEN_KEYS);
   }
 
-  private static OpenFlowSettings openflow(NodeSettings settings) {
+  private OpenFlowSettings openflow() {
     InetSocketAddress address =
         new InetSocketAddress(settings.openflow().bind(), settings.openflow().port());
     checkState(
         !address.isUnresolved(), "openflow.bind: unknown host %s", settings.openflow().bind());
     return OpenFlowSettings.of(
-        address,
-        settings.openflow().maxConnections(),
-        settings.openflow().tls().map(Node::context));
+        address, settings.openflow().maxConnections(), switchTls.map(tls -> tls::get));
   }
 
-  private static SslContext context(TlsSettings tls) {
+  /**
+   * Checks the files that the settings name, without starting anything.
+   *
+   * @throws IllegalStateException if one is missing or faulty
+   */
+  public static void check(NodeSettings settings) {
+    if (settings.credentials().isPresent()) {
+      identity(settings, new PeerTls(false));
+    }
+    settings.openflow().tls().ifPresent(Node::switchTls);
+  }
+
+  private static Identity identity(NodeSettings settings, PeerTls peers) {
     try {
-      SslContextBuilder builder =
-          SslContextBuilder.forServer(tls.certificate().toFile(), tls.key().toFile());
-      tls.trusted()
-          .ifPresent(file -> builder.trustManager(file.toFile()).clientAuth(ClientAuth.REQUIRE));
-      return builder.build();
-    } catch (SSLException | IllegalArgumentException e) {
-      throw new IllegalStateException(
-          "openflow.tls: %s, %s: %s".formatted(tls.certificate(), tls.key(), e.getMessage()), e);
+      return new Identity(settings, peers);
+    } catch (IOException e) {
+      String what = e instanceof FileSystemException ? "cannot write " : "";
+      throw new IllegalStateException("credentials: " + what + e.getMessage(), e);
+    }
+  }
+
+  private static Reloading<SslContext> switchTls(TlsSettings tls) {
+    try {
+      return new Reloading<>(
+          Stream.concat(Stream.of(tls.certificate(), tls.key()), tls.trusted().stream()).toList(),
+          () -> context(tls));
+    } catch (IOException e) {
+      throw new IllegalStateException("openflow.tls: " + e.getMessage(), e);
+    }
+  }
+
+  private static SslContext context(TlsSettings tls) throws IOException {
+    List<X509Certificate> chain = Pem.certificates(tls.certificate());
+    SslContextBuilder builder =
+        SslContextBuilder.forServer(Pem.key(tls.key(), chain.get(0)), chain);
+    if (tls.trusted().isPresent()) {
+      builder.trustManager(Pem.certificates(tls.trusted().get())).clientAuth(ClientAuth.REQUIRE);
+    }
+    return builder.build();
+  }
+
+  private void refreshCredentials() {
+    try {
+      identity.refresh();
+      switchTls.ifPresent(Reloading::refresh);
+      plainPeers.look(controller.cluster());
+    } catch (RuntimeException e) {
+      LOG.error("cannot refresh the credentials", e);
     }
   }
 
@@ -174,7 +228,10 @@ public final class Node implements AutoCloseable {
       controller.start().whenComplete(this::joined);
       openflowAddress = Optional.of(switches.start());
       rest =
-          Optional.of(new RestServer(backend, new BackupResource(backend, controller.backups())));
+          Optional.of(
+              new RestServer(backend, identity, new BackupResource(backend, controller.backups())));
+      files.scheduleWithFixedDelay(
+          this::refreshCredentials, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
     } catch (CompletionException | UncheckedIOException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IllegalStateException(String.valueOf(cause.getMessage()), e);
@@ -223,6 +280,7 @@ public final class Node implements AutoCloseable {
   /** Stops all parts, outermost first; takes a few seconds at most. */
   @Override
   public void close() {
+    files.shutdownNow();
     Controller.closing("remote apps", controller.remoteApps()::close);
     Controller.closing("the REST API", () -> rest.ifPresent(RestServer::close));
     // First, so that connections closed below do not count as lost switches.

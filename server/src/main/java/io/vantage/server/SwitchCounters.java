@@ -3,6 +3,7 @@ package io.vantage.server;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -64,22 +66,22 @@ final class SwitchCounters {
 
   private final ClusterMessaging messaging;
   private final Southbound southbound;
+  private final Executor coder = Async.workers("rule-counters", 1, 10_000);
 
   /** Immediately starts to serve requests of other replicas. */
   SwitchCounters(ClusterMessaging messaging, Southbound southbound) {
     this.messaging = messaging;
     this.southbound = southbound;
     serve(PORTS, device -> portsHere(device).thenApply(Ports::new).thenApply(CODEC::encode));
-    serve(RULES, device -> rulesHere(device).thenApplyAsync(CODEC::encode));
-    serve(
-        COMPLETE_RULES,
-        device -> rulesHere(device).thenApplyAsync(rules -> CODEC.encode(CompleteRules.of(rules))));
+    serve(RULES, device -> rulesHere(device, rules -> rules));
+    serve(COMPLETE_RULES, device -> rulesHere(device, CompleteRules::of));
   }
 
   /** Works away from the threads of the network, which carry Raft's messages too. */
-  private CompletableFuture<Rules> rulesHere(DatapathId device) {
+  private CompletableFuture<byte[]> rulesHere(DatapathId device, Function<Rules, Record> form) {
     return CompletableFuture.supplyAsync(
-        () -> Rules.fitting(southbound.rulesOn(device).orElse(List.of())));
+        () -> CODEC.encode(form.apply(Rules.fitting(southbound.rulesOn(device).orElse(List.of())))),
+        coder);
   }
 
   private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> answer) {
@@ -116,12 +118,15 @@ final class SwitchCounters {
     return here.isPresent() || leader.isEmpty()
         ? CompletableFuture.completedFuture(here.orElse(List.of()))
         : ask(leader.get(), RULES, device)
-            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all)
+            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all, coder)
             .exceptionallyCompose(
-                perhapsOlder ->
-                    ask(leader.get(), COMPLETE_RULES, device)
-                        .thenApplyAsync(
-                            answer -> CODEC.decode(answer, CompleteRules.class).counters()));
+                failure ->
+                    !String.valueOf(failure.getMessage()).contains("no handler") // as before 1.0
+                        ? CompletableFuture.failedFuture(failure)
+                        : ask(leader.get(), COMPLETE_RULES, device)
+                            .thenApplyAsync(
+                                answer -> CODEC.decode(answer, CompleteRules.class).counters(),
+                                coder));
   }
 
   private CompletableFuture<byte[]> ask(ReplicaId leader, String subject, DatapathId device) {

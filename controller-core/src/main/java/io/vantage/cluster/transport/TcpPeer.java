@@ -12,10 +12,13 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.tls.PeerTls;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -27,11 +30,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The connection to another replica, opened on demand and reopened after it breaks. All state
@@ -44,6 +51,7 @@ import java.util.function.Function;
  * }</pre>
  */
 final class TcpPeer {
+  private static final Logger LOG = LoggerFactory.getLogger(TcpPeer.class);
   private static final int OPEN_REQUESTS = 10_000;
   private static final int CONNECT_MILLIS = 1000;
   private static final int FLUSH_AT_ONCE = 256;
@@ -56,6 +64,7 @@ final class TcpPeer {
   private final ReplicaId local;
   final Replica remote;
   private final Function<Replica, InetSocketAddress> resolver;
+  private final PeerTls tls;
   private final EventLoop loop;
   private final Runnable ended;
 
@@ -69,6 +78,13 @@ final class TcpPeer {
   private boolean connecting;
   private boolean lost;
   private boolean closed;
+
+  /** Whether the last connection has ended during its handshake, as with a release without TLS. */
+  private boolean handshakeFailed;
+
+  /** The last failure of TLS that was logged. */
+  private String refusal = "";
+
   private long pauseNanos = SHORTEST_PAUSE_NANOS;
   private long notBefore = System.nanoTime();
   private long heard = System.nanoTime();
@@ -81,11 +97,13 @@ final class TcpPeer {
       ReplicaId local,
       Replica remote,
       Function<Replica, InetSocketAddress> resolver,
+      PeerTls tls,
       EventLoop loop,
       Runnable ended) {
     this.local = local;
     this.remote = remote;
     this.resolver = resolver;
+    this.tls = tls;
     this.loop = loop;
     this.ended = ended;
   }
@@ -181,13 +199,18 @@ final class TcpPeer {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel fresh) {
+                Optional<SslHandler> secure =
+                    handshakeFailed && tls.allowsPlain()
+                        ? Optional.empty()
+                        : tls.calling(remote.id(), fresh.alloc());
+                secure.ifPresent(fresh.pipeline()::addLast);
                 // Frames that are written one right after the other leave together.
                 fresh
                     .pipeline()
                     .addLast(
                         new FlushConsolidationHandler(FLUSH_AT_ONCE, true),
                         PeerFrame.splitter(),
-                        new Outbound());
+                        new Outbound(secure));
               }
             })
         .connect(address)
@@ -277,8 +300,21 @@ final class TcpPeer {
   }
 
   private final class Outbound extends SimpleChannelInboundHandler<ByteBuf> {
+    private final Optional<SslHandler> secure;
+    private boolean identified;
+
+    Outbound(Optional<SslHandler> secure) {
+      this.secure = secure;
+    }
+
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws IOException {
+      if (!identified) {
+        tls.identify(remote.id(), context.channel());
+        identified = true;
+        refusal = "";
+      }
+      tls.requireAllowed(secure.isPresent());
       heard = System.nanoTime();
       pauseNanos = SHORTEST_PAUSE_NANOS;
       PeerFrame frame = PeerFrame.decode(bytes);
@@ -297,6 +333,7 @@ final class TcpPeer {
     public void channelInactive(ChannelHandlerContext context) {
       if (channel == context.channel()) {
         channel = null;
+        handshakeFailed = secure.filter(it -> !it.handshakeFuture().isSuccess()).isPresent();
         long pause = pauseNanos;
         notBefore = System.nanoTime() + pause;
         pauseNanos = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
@@ -315,6 +352,11 @@ final class TcpPeer {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      boolean ofTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException;
+      if (ofTls && !PeerTls.reason(cause).equals(refusal)) {
+        refusal = PeerTls.reason(cause);
+        LOG.warn("{}: no TLS connection to {}: {}", local, remote.id(), refusal);
+      }
       context.close();
     }
   }

@@ -2,13 +2,10 @@ package io.vantage.cluster.transport;
 
 import com.google.common.net.InetAddresses;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -17,6 +14,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.tls.PeerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -25,22 +23,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A transport over TCP. Each replica opens one connection to every other replica for its requests.
- * The first frame names both ends and identifies the peer; its address is never looked up in DNS,
- * which would block the event loop.
+ * The first frame names both ends, which {@link PeerTls} proves; the caller's address is never
+ * looked up in DNS, which would block the event loop.
  */
 public final class TcpTransport implements Transport {
-  private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
   private static final int THREADS = 2;
-  private static final long HELLO_SECONDS = 5;
   private static final long CLOSE_SECONDS = 2;
+
+  private final PeerTls tls;
+
+  public TcpTransport(PeerTls tls) {
+    this.tls = tls;
+  }
+
+  /** Creates a transport without TLS, for tests and benchmarks. */
+  public TcpTransport() {
+    this(new PeerTls(true));
+  }
 
   @Override
   public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
@@ -69,7 +75,7 @@ public final class TcpTransport implements Transport {
         : own;
   }
 
-  private static final class Node implements Endpoint {
+  private final class Node implements Endpoint {
     private final ReplicaId local;
     private final Receiver receiver;
     private final EventLoopGroup loops;
@@ -101,11 +107,17 @@ public final class TcpTransport implements Transport {
           local,
           member,
           replica -> new InetSocketAddress(replica.host(), replica.port()),
+          tls,
           loops.next(),
           () -> receiver.ended(member.id()));
     }
 
+    private void callerLeft(ReplicaId caller) {
+      Optional.ofNullable(peers.get(caller)).ifPresent(TcpPeer::callerLeft);
+    }
+
     void listen(Replica self) {
+      PeerPort port = new PeerPort(local, tls, receiver, this::callerLeft);
       ServerBootstrap server =
           new ServerBootstrap()
               .group(loops)
@@ -119,7 +131,7 @@ public final class TcpTransport implements Transport {
                     @Override
                     protected void initChannel(Channel channel) {
                       open.add(channel);
-                      channel.pipeline().addLast(PeerFrame.splitter(), new Inbound());
+                      channel.pipeline().addLast(port);
                     }
                   });
       InetSocketAddress own = new InetSocketAddress(self.host(), self.port());
@@ -159,81 +171,6 @@ public final class TcpTransport implements Transport {
       loops
           .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
           .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** A connection that another replica has opened. */
-    private final class Inbound extends SimpleChannelInboundHandler<ByteBuf> {
-      private ReplicaId from;
-
-      @Override
-      public void channelActive(ChannelHandlerContext context) {
-        context
-            .executor()
-            .schedule(
-                () -> {
-                  if (from == null) {
-                    context.close();
-                  }
-                },
-                HELLO_SECONDS,
-                TimeUnit.SECONDS);
-      }
-
-      @Override
-      protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-        PeerFrame frame = PeerFrame.decode(bytes);
-        if (from == null) {
-          from = identify(frame);
-        } else if (frame instanceof PeerFrame.Request request) {
-          receiver
-              .receive(from, request.subject(), request.payload())
-              .whenComplete((answer, error) -> answer(context, request.id(), answer, error));
-        } else {
-          throw new IllegalStateException("unexpected " + frame.getClass().getSimpleName());
-        }
-      }
-
-      @Override
-      public void channelInactive(ChannelHandlerContext context) {
-        TcpPeer peer = from == null ? null : peers.get(from);
-        if (peer != null) {
-          peer.callerLeft();
-        }
-      }
-
-      private ReplicaId identify(PeerFrame frame) {
-        if (!(frame instanceof PeerFrame.Hello hello)) {
-          throw new IllegalStateException("first frame is no greeting");
-        }
-        ReplicaId caller = new ReplicaId(hello.from());
-        if (!hello.to().equals(local.name())) {
-          throw new IllegalStateException(
-              hello.from() + " calls " + hello.to() + ", this is " + local);
-        }
-        return caller;
-      }
-
-      private void answer(ChannelHandlerContext context, long id, byte[] answer, Throwable error) {
-        PeerFrame frame =
-            error == null
-                ? new PeerFrame.Answer(id, answer)
-                : new PeerFrame.Failure(id, String.valueOf(error.getMessage()));
-        context.writeAndFlush(PeerFrame.encode(frame, context.alloc()), context.voidPromise());
-      }
-
-      @Override
-      public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof IOException) {
-          LOG.debug("{}: connection of {} ended: {}", local, from, cause.getMessage());
-        } else {
-          LOG.warn(
-              "{}: refusing a connection from {}: {}",
-              local,
-              context.channel().remoteAddress(),
-              cause.getMessage());
-        }
-        context.close();
-      }
     }
   }
 }

@@ -9,20 +9,29 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.ReplicatedService;
+import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.transport.TcpTransport;
+import io.vantage.cluster.transport.Transport;
 import io.vantage.network.LocalView;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkTypes;
 import io.vantage.network.StateKey;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -96,7 +105,7 @@ public final class CommitBenchmark {
 
   /** The JVM of a checkout. */
   private record Contender(Process process, BufferedReader results, PrintStream orders) {
-    static Contender start(Path checkout, Path directory) throws IOException {
+    static Contender start(Path checkout, Path directory, String credentials) throws IOException {
       // Only the class Replicas is taken from this checkout.
       String classes =
           "%1$s/controller-core/target/test-classes:%1$s/controller-core/target/classes:%1$s/testbed/target/lib/*:%2$s"
@@ -113,7 +122,8 @@ public final class CommitBenchmark {
                   "-cp",
                   classes,
                   Replicas.class.getName(),
-                  directory.toString())
+                  directory.toString(),
+                  credentials)
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       return new Contender(
@@ -130,11 +140,15 @@ public final class CommitBenchmark {
 
   private CommitBenchmark() {}
 
-  /** Arguments: the old checkout, the new one, and the number of turns. */
+  /**
+   * Arguments: the old checkout, the new one, the number of turns, and credentials if the new one
+   * is to use TLS.
+   */
   public static void main(String[] args) throws Exception {
     Path directory = Files.createTempDirectory("commits");
-    Contender old = Contender.start(Path.of(args[0]), directory.resolve("old"));
-    Contender now = Contender.start(Path.of(args[1]), directory.resolve("new"));
+    Contender old = Contender.start(Path.of(args[0]), directory.resolve("old"), "");
+    Contender now =
+        Contender.start(Path.of(args[1]), directory.resolve("new"), args.length > 3 ? args[3] : "");
     try {
       for (int i = 0; i < 2 * Case.values().length; i++) { // warms up
         old.turn(Case.values()[i / 2]);
@@ -162,6 +176,35 @@ public final class CommitBenchmark {
     }
   }
 
+  /** TLS with the files of {@code vantage init}. */
+  private static final class Encrypted {
+    static Transport transport(Path files) {
+      return (local, members, receiver) -> {
+        try {
+          String key = Files.readString(files.resolve(local + ".key")).replaceAll("-.*-", "");
+          PeerTls tls = new PeerTls(false);
+          tls.use(
+              local,
+              KeyFactory.getInstance("EC")
+                  .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key))),
+              certificate(files.resolve(local + ".crt")),
+              certificate(files.resolve("ca.crt")));
+          return new TcpTransport(tls).open(local, members, receiver);
+        } catch (IOException | GeneralSecurityException e) {
+          throw new IllegalStateException(e);
+        }
+      };
+    }
+
+    private static List<X509Certificate> certificate(Path file)
+        throws IOException, GeneralSecurityException {
+      try (InputStream in = Files.newInputStream(file)) {
+        return List.of(
+            (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in));
+      }
+    }
+  }
+
   /** Runs a turn for each line of its input. May use only what both checkouts have. */
   static final class Replicas {
     private static final PartitionId P1 = PartitionId.data(1);
@@ -171,7 +214,11 @@ public final class CommitBenchmark {
 
     public static void main(String[] args) throws Exception {
       LocalCluster cluster =
-          new LocalCluster(3, Path.of(args[0]), new TcpTransport(), each -> each);
+          new LocalCluster(
+              3,
+              Path.of(args[0]),
+              args[1].isEmpty() ? new TcpTransport() : Encrypted.transport(Path.of(args[1])),
+              each -> each);
       cluster.services((id, onStop) -> new ReplicatedService(machine(id), true, onStop));
       cluster.start();
       BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, UTF_8));

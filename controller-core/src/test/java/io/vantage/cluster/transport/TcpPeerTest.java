@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.tls.PeerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -62,7 +63,13 @@ class TcpPeerTest {
       Iterator<InetSocketAddress> answers = List.of(address).iterator();
       Replica there = new Replica(new ReplicaId("r2"), "c2.example.org", address.getPort());
       TcpPeer peer =
-          new TcpPeer(new ReplicaId("r1"), there, replica -> answers.next(), loop, () -> {});
+          new TcpPeer(
+              new ReplicaId("r1"),
+              there,
+              replica -> answers.next(),
+              new PeerTls(true),
+              loop,
+              () -> {});
       for (int i = 0; i < 2; i++) {
         Awaitility.await()
             .atMost(SOON)
@@ -133,6 +140,7 @@ class TcpPeerTest {
         new ReplicaId("r1"),
         remote,
         replica -> new InetSocketAddress(replica.host(), replica.port()),
+        new PeerTls(true),
         loop,
         whenEnded);
   }

@@ -135,7 +135,7 @@ public final class OpenFlowServer implements AutoCloseable {
     }
     settings
         .tls()
-        .ifPresent(tls -> channel.pipeline().addLast("tls", tls.newHandler(channel.alloc())));
+        .ifPresent(tls -> channel.pipeline().addLast("tls", tls.get().newHandler(channel.alloc())));
     serve(channel, Optional.empty());
   }
 

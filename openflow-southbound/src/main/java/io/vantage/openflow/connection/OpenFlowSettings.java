@@ -4,6 +4,7 @@ import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The address, deadlines and limits of an {@link OpenFlowServer}.
@@ -20,7 +21,7 @@ public record OpenFlowSettings(
     int maxConnections,
     int queueBytes,
     int threads,
-    Optional<SslContext> tls) {
+    Optional<Supplier<SslContext>> tls) {
   /**
    * How long a switch may take.
    *
@@ -35,7 +36,7 @@ public record OpenFlowSettings(
 
   /** Returns settings with the usual deadlines, queues and threads. */
   public static OpenFlowSettings of(
-      InetSocketAddress address, int maxConnections, Optional<SslContext> tls) {
+      InetSocketAddress address, int maxConnections, Optional<Supplier<SslContext>> tls) {
     Duration patience = Duration.ofSeconds(5);
     return new OpenFlowSettings(
         address,

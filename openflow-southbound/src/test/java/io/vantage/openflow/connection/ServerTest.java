@@ -47,7 +47,8 @@ abstract class ServerTest {
   static OpenFlowSettings settings(
       Deadlines deadlines, int maxConnections, int queueBytes, Optional<SslContext> tls) {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    return new OpenFlowSettings(any, deadlines, maxConnections, queueBytes, 2, tls);
+    return new OpenFlowSettings(
+        any, deadlines, maxConnections, queueBytes, 2, tls.map(it -> () -> it));
   }
 
   static OpenFlowSettings handshakeWithin(Duration deadline) {

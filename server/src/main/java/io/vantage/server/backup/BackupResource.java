@@ -12,6 +12,8 @@ import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.rest.Api;
 import io.vantage.server.rest.ApiContext;
@@ -68,6 +70,7 @@ public record BackupResource(ApiContext backend, Backups backups, Semaphore turn
       @Description("The first changes, up to the limit.")
           List<Difference.ItemChangeAnswer> changes) {}
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "GET backup",
       answers = BACKUP_TYPE,
@@ -79,8 +82,10 @@ public record BackupResource(ApiContext backend, Backups backups, Semaphore turn
     context.contentType(BACKUP_TYPE).result(file);
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "POST restore",
+      maxBytes = BackupFile.MAX_BYTES,
       accepts = BACKUP_TYPE,
       notes = "Removes what the backup does not have." + REPEATABLE)
   @Description("Restores a backup of this or another cluster")
@@ -89,8 +94,7 @@ public record BackupResource(ApiContext backend, Backups backups, Semaphore turn
         () -> {
           BackupFile backup;
           try {
-            backup =
-                BackupFile.of(new Api.Request(context).body(BACKUP_TYPE, BackupFile.MAX_BYTES));
+            backup = BackupFile.of(new Api.Request(context).body(BACKUP_TYPE));
           } catch (IllegalArgumentException e) {
             throw Problem.badRequest("body", String.valueOf(e.getMessage()));
           }
@@ -112,8 +116,10 @@ public record BackupResource(ApiContext backend, Backups backups, Semaphore turn
     context.contentType(format.mediaType()).result(text);
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "POST import",
+      maxBytes = Notation.MAX_BYTES,
       accepts = YAML_TYPE,
       notes =
           "The body is an export, as application/yaml or application/json. Removes what its sections do not list, except apps."
@@ -122,9 +128,7 @@ public record BackupResource(ApiContext backend, Backups backups, Semaphore turn
   DifferenceAnswer importState(Applying how, Context context) {
     boolean isJson = String.valueOf(context.contentType()).startsWith(Notation.JSON.mediaType());
     String type = isJson ? Notation.JSON.mediaType() : YAML_TYPE;
-    return inTurn(
-        () ->
-            how.answer(apply(new Api.Request(context).body(type, Notation.MAX_BYTES), how.dryRun)));
+    return inTurn(() -> how.answer(apply(new Api.Request(context).body(type), how.dryRun)));
   }
 
   private Difference apply(byte[] text, boolean dryRun) {

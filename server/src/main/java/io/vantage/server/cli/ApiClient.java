@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 import io.vantage.server.openapi.FieldError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
 import picocli.CommandLine.Option;
 
 /**
@@ -70,7 +73,9 @@ public class ApiClient {
 
   /** Returns the URL that a user means, who may omit its scheme. */
   static String base(String url) {
-    return (url.matches("https?://.*") ? url : "http://" + url).replaceAll("/+$", "");
+    boolean local = url.matches("(localhost|127\\.[0-9.]+|\\[::1])([:/].*)?");
+    String whole = url.matches("https?://.*") ? url : (local ? "http://" : "https://") + url;
+    return whole.replaceAll("/+$", "");
   }
 
   /** Puts the first replica that is ready in front: one that has just started knows little yet. */
@@ -135,7 +140,7 @@ public class ApiClient {
       String method, String path, String type, byte[] content, Duration patience) {
     return first(
         url -> {
-          HttpURLConnection connection = connection(url + PREFIX + path, deadline.plus(patience));
+          HttpURLConnection connection = authorized(url, PREFIX + path, deadline.plus(patience));
           connection.setRequestMethod(method);
           connection.setRequestProperty("Accept", "application/json");
           if (content.length > 0) {
@@ -155,13 +160,11 @@ public class ApiClient {
       if (content.length > 0) {
         connection.getOutputStream().write(content);
       }
-      return success(connection);
+      return success(url, connection);
     } catch (JsonProcessingException e) {
       throw new CliException(ExitCode.FAILED, url + " did not respond like a Vantage replica", e);
     } catch (SocketTimeoutException e) {
-      int seconds = connection.getReadTimeout() / 1000;
-      throw new CliException(
-          ExitCode.TIMEOUT, url + " did not respond within " + seconds + " s", e);
+      throw late(url, connection.getReadTimeout() / 1000, e);
     } catch (IOException e) {
       throw new CliException(
           ExitCode.UNREACHABLE, url + " closed the connection: " + e.getMessage(), e);
@@ -177,15 +180,35 @@ public class ApiClient {
   public InputStream open(String path, Duration silence) {
     return first(
         url -> {
-          HttpURLConnection connection = connection(url + PREFIX + path, silence);
+          HttpURLConnection connection = authorized(url, PREFIX + path, silence);
           int status = connection.getResponseCode();
           if (status == HttpURLConnection.HTTP_UNAVAILABLE) {
             throw new IOException(body(connection).path("detail").asText("HTTP status " + status));
           } else if (status >= 400) {
-            success(connection);
+            success(url, connection);
           }
           return connection.getInputStream();
         });
+  }
+
+  /** Returns the token that requests are sent with. */
+  String token() {
+    return first(
+        url ->
+            ClientCredentials.token(url, deadline)
+                .orElseThrow(() -> ClientCredentials.refusedBy(url)));
+  }
+
+  /** Returns a link to a replica's web page that logs a browser in, or else a plain one. */
+  public static String pageOf(String url) {
+    try {
+      return new ApiClient(List.of(url), Duration.ofSeconds(10))
+          .request("POST", "logins", object())
+          .path("url")
+          .asText();
+    } catch (CliException e) {
+      return url + "/";
+    }
   }
 
   /** A request that fails with {@link IOException} only if another replica may get it. */
@@ -196,12 +219,25 @@ public class ApiClient {
 
   private <T> T first(Request<T> request) {
     List<String> failures = new ArrayList<>();
+    IOException last = null;
     for (String each : urls()) {
       try {
         return request.send(each);
+      } catch (SSLException e) {
+        throw new CliException(
+            ExitCode.REFUSED,
+            "cannot trust %s: %s; VANTAGE_CA must name the cluster's ca.crt, and the replica's certificate this host"
+                .formatted(each, Throwables.getRootCause(e).getMessage()),
+            e);
       } catch (IOException e) {
         failures.add(each + " (" + e.getMessage() + ")");
+        last = e;
       }
+    }
+    if (failures.size() == 1
+        && last instanceof SocketTimeoutException silent
+        && silent.getMessage().startsWith("Read")) {
+      throw late(urls().get(0), deadline.toSeconds(), silent);
     }
     String where =
         failures.size() == 1
@@ -211,8 +247,25 @@ public class ApiClient {
     throw new CliException(ExitCode.UNREACHABLE, "no replica answers at " + where);
   }
 
+  private static CliException late(String url, long seconds, SocketTimeoutException e) {
+    return new CliException(ExitCode.TIMEOUT, url + " did not respond within " + seconds + " s", e);
+  }
+
+  /** Returns a request with the token for a replica, if this user has one. */
+  static HttpURLConnection authorized(String url, String path, Duration silence)
+      throws IOException {
+    HttpURLConnection connection = connection(url + path, silence);
+    ClientCredentials.token(url, silence)
+        .ifPresent(token -> connection.setRequestProperty("Authorization", "Bearer " + token));
+    return connection;
+  }
+
   static HttpURLConnection connection(String url, Duration silence) throws IOException {
     HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+    if (connection instanceof HttpsURLConnection secure) {
+      ClientCredentials.trust(secure);
+    }
+    connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout(CONNECT_MILLIS);
     connection.setReadTimeout((int) silence.toMillis());
     // The replica may have restarted since the last request, and a POST is not repeated.
@@ -220,7 +273,7 @@ public class ApiClient {
     return connection;
   }
 
-  private static JsonNode body(HttpURLConnection connection) throws IOException {
+  static JsonNode body(HttpURLConnection connection) throws IOException {
     try (InputStream in =
         connection.getResponseCode() < 400
             ? connection.getInputStream()
@@ -230,15 +283,19 @@ public class ApiClient {
   }
 
   /** Returns the response; throws {@link CliException} if it is an error. */
-  private static JsonNode success(HttpURLConnection connection) throws IOException {
-    JsonNode body = body(connection);
+  private static JsonNode success(String url, HttpURLConnection connection) throws IOException {
     int status = connection.getResponseCode();
+    if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
+      throw ClientCredentials.refusedBy(url);
+    }
+    JsonNode body = body(connection);
     if (status < 400) {
       return body;
     }
     int code =
         switch (status) {
           case 400, 413, 415, 422 -> ExitCode.USAGE;
+          case 403 -> ExitCode.REFUSED;
           case 404 -> ExitCode.NOT_FOUND;
           case 503 -> ExitCode.UNREACHABLE;
           case 504 -> ExitCode.TIMEOUT;

@@ -95,6 +95,9 @@ final class ClusterStartCommand extends LocalCommand {
     } finally {
       started.forEach(LocalReplica::kill);
     }
+    cluster.running().stream()
+        .findFirst()
+        .ifPresent(first -> out().println("web page: " + ApiClient.pageOf(first.url())));
     return ExitCode.OK;
   }
 

@@ -19,5 +19,8 @@ public final class ExitCode {
   /** Not done by the deadline; the change may still happen. */
   public static final int TIMEOUT = 5;
 
+  /** The token is missing or does not allow it, or the replica cannot be trusted. */
+  public static final int REFUSED = 6;
+
   private ExitCode() {}
 }

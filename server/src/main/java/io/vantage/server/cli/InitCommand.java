@@ -11,6 +11,8 @@ import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
+import io.vantage.server.security.Authority;
+import io.vantage.server.security.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -23,15 +25,16 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the configuration files of a cluster on several machines. */
+/** Writes the configuration and the credentials of a cluster on several machines. */
 @Command(
     description = {
-      "Writes a configuration file for each replica of a cluster on several machines.",
-      "For example, r1=192.0.2.1 creates r1.conf. Prints what to do next. Never overwrites a file."
+      "Writes the files of a cluster on several machines: a certificate authority, the administrator's token, and for each replica its configuration, certificate and key.",
+      "For example, r1=192.0.2.1 creates r1.conf, r1.crt and r1.key. Prints what to do next. Never overwrites a file."
     })
 final class InitCommand extends LocalCommand {
   /** HOST or HOST:PORT, with an IPv6 address in brackets. */
@@ -60,11 +63,15 @@ final class InitCommand extends LocalCommand {
   @Option(
       names = "--remote-api",
       description = {
-        "Serves the REST API and the web page on the replica's address instead of on loopback"
-            + " only.",
-        "They have no login: restrict access with a firewall."
+        "Also serves the REST API and the web page to other machines, over HTTPS.",
+        "Commands with --url then find the token in this directory, through ~/.vantage/hosts."
       })
   private boolean remoteApi;
+
+  @Option(
+      names = "--insecure-switches",
+      description = "Accepts switches without TLS, and anything that pretends to be one.")
+  private boolean insecureSwitches;
 
   @Option(names = "--json", description = "Prints the replicas and their files as JSON.")
   private boolean json;
@@ -75,15 +82,25 @@ final class InitCommand extends LocalCommand {
     if (data.isBlank()) {
       throw new CliException(ExitCode.USAGE, "--data must not be empty");
     }
-    for (Replica member : members) {
-      if (Files.exists(file(member))) {
-        throw CliException.usage(
-            "%s already exists; move it away, or choose another --dir", file(member));
+    List<Path> planned = new ArrayList<>(members.stream().map(this::file).toList());
+    Stream.concat(
+            Stream.of(Credentials.AUTHORITY), members.stream().map(member -> member.id().name()))
+        .forEach(name -> planned.addAll(List.of(files().certificate(name), files().key(name))));
+    planned.add(files().tokenFile());
+    for (Path file : planned) {
+      if (Files.exists(file)) {
+        throw CliException.usage("%s already exists; move it away, or choose another --dir", file);
       }
     }
     Files.createDirectories(directory);
+    Authority authority = Authority.create(files());
+    files().createToken();
     for (Replica member : members) {
+      authority.issueToReplica(member.id().name(), List.of(member.host()), Authority.DAYS);
       Files.writeString(file(member), text(member, members), StandardOpenOption.CREATE_NEW);
+      if (remoteApi) {
+        remember(member.host());
+      }
     }
     if (json) {
       out().println(json(members));
@@ -92,14 +109,36 @@ final class InitCommand extends LocalCommand {
       out()
           .printf(
               """
-              next: copy each file to its machine as /etc/vantage/vantage.conf, and run there
+              next: copy to /etc/vantage on each machine: NAME.conf as vantage.conf, NAME.crt, NAME.key,
+                    ca.crt and admin.token, owned by the replica's user. Keep ca.key here. Then run there
                     vantage node --config /etc/vantage/vantage.conf
                     (or, with the Debian package: sudo systemctl enable --now vantage)
+              %s
               The cluster works as long as %d of %d replicas run. See docs/several-machines.md
               """,
-              members.size() / 2 + 1, members.size());
+              insecureSwitches
+                  ? "Switches connect without TLS."
+                  : "Each switch needs a certificate: vantage certificates switch NAME",
+              members.size() / 2 + 1,
+              members.size());
     }
     return ExitCode.OK;
+  }
+
+  private Credentials files() {
+    return new Credentials(directory);
+  }
+
+  /** Lets this user's commands find the authority and the token for a host. */
+  private void remember(String host) {
+    Path link = LocalCluster.credentialsFor(host);
+    try {
+      Files.createDirectories(link.getParent());
+      Files.deleteIfExists(link);
+      Files.createSymbolicLink(link, directory.toAbsolutePath().normalize());
+    } catch (IOException e) {
+      err().println("cannot write " + link + ": commands need VANTAGE_TOKEN and VANTAGE_CA");
+    }
   }
 
   private Path file(Replica member) {
@@ -127,10 +166,16 @@ final class InitCommand extends LocalCommand {
     return members;
   }
 
-  /**
-   * Reads NAME=HOST[:PORT]; throws {@link IllegalArgumentException} with the rule that it breaks.
-   */
-  static Replica member(String word) {
+  /** Reads NAME=HOST[:PORT]; throws {@link CliException} with the rule that it breaks. */
+  static Replica parse(String word) {
+    try {
+      return member(word);
+    } catch (IllegalArgumentException e) {
+      throw CliException.usage("%s: %s", word, e.getMessage());
+    }
+  }
+
+  private static Replica member(String word) {
     int equals = word.indexOf('=');
     checkArgument(equals >= 0, "must be NAME=HOST, for example r1=192.0.2.1");
     Matcher place = PLACE.matcher(word.substring(equals + 1));
@@ -139,6 +184,9 @@ final class InitCommand extends LocalCommand {
         InetAddresses.isInetAddress(host) || InternetDomainName.isValid(host),
         "HOST must be an IP address or a host name, for example 192.0.2.1, [2001:db8::1] or"
             + " c1.example.org");
+    checkArgument(
+        !word.startsWith(Credentials.AUTHORITY + "="),
+        "this name is that of the authority's files");
     int port = place.group(2) == null ? LocalReplica.RAFT_PORT : Integer.parseInt(place.group(2));
     return new Replica(new ReplicaId(word.substring(0, equals)), host, port);
   }
@@ -152,11 +200,10 @@ final class InitCommand extends LocalCommand {
   }
 
   private String text(Replica member, List<Replica> members) {
-    // Many machines take their own name for a loopback address.
-    String remote = InetAddresses.isInetAddress(member.host()) ? member.host() : "0.0.0.0";
     return """
         # Replica %s of %d, written by 'vantage init' and yours to edit. More: docs/vantage.conf
-        # `replica`%s must differ between replicas; everything else must be the same on all of them.
+        # `replica` and the names of its files differ between replicas; all else must be the same on all of them.
+        # Beside this file belong ca.crt, admin.token, and this replica's certificate and key.
         vantage {
           replica = %s
           members = [
@@ -166,8 +213,8 @@ final class InitCommand extends LocalCommand {
           # Used by this replica only. If it is lost, see docs/several-machines.md.
           data-directory = %s
 
-          # Accepts switches from other machines.
-          openflow { bind = 0.0.0.0, port = %d }
+          # %s
+          openflow { bind = 0.0.0.0, port = %d, %s }
 
           # %s
           http { bind = "%s", port = %d }
@@ -181,7 +228,6 @@ final class InitCommand extends LocalCommand {
         .formatted(
             member.id(),
             members.size(),
-            remoteApi ? " and `http.bind`" : "",
             member.id(),
             members.stream()
                 .map(
@@ -190,11 +236,18 @@ final class InitCommand extends LocalCommand {
                             .formatted(m.id(), m.host(), m.port()))
                 .collect(Collectors.joining("\n")),
             ConfigUtil.quoteString(data),
+            insecureSwitches
+                ? "Anything that reaches this port can act as a switch."
+                : "Switches need a certificate from 'vantage certificates switch'.",
             LocalReplica.OPENFLOW_PORT,
+            insecureSwitches
+                ? "insecure = true"
+                : "tls { certificate = %s.crt, key = %1$s.key, trusted = ca.crt }"
+                    .formatted(member.id()),
             remoteApi
-                ? "The API and the web page have no login: restrict access with a firewall."
-                : "The API and the web page have no login, so only this machine can reach them.",
-            remoteApi ? remote : "127.0.0.1",
+                ? "Other machines reach the API and the web page over HTTPS."
+                : "Only this machine reaches the API and the web page.",
+            remoteApi ? "0.0.0.0" : "127.0.0.1",
             LocalReplica.HTTP_PORT,
             LocalCluster.DEFAULT_APPS);
   }
@@ -205,6 +258,8 @@ final class InitCommand extends LocalCommand {
       ObjectNode node = array.addObject().put("replica", member.id().name());
       node.put("host", member.host()).put("port", member.port());
       node.put("file", file(member).toString());
+      node.put("certificate", files().certificate(member.id().name()).toString());
+      node.put("key", files().key(member.id().name()).toString());
     }
     return array.toPrettyString();
   }

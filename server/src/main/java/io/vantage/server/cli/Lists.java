@@ -6,6 +6,7 @@ import static io.vantage.server.cli.JsonText.text;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ascii;
 import java.io.PrintWriter;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
@@ -284,6 +285,43 @@ final class Lists {
       })
   static void apps(@Mixin ReadOptions read) {
     read.print("apps", AppCommand::print);
+  }
+
+  @Command(description = "Lists the valid tokens and logins.")
+  static void tokens(@Mixin ReadOptions read) {
+    read.list("tokens", new Columns("NAME=name, ROLE=role, KIND=kind, EXPIRES=expires"));
+  }
+
+  @Command(
+      description = {
+        "Lists who has changed what, and requests that were refused.",
+        "Each replica keeps its part as JSON lines, in audit.jsonl in its data directory."
+      })
+  static void audit(
+      @Mixin ReadOptions read,
+      @Option(
+              names = "--limit",
+              paramLabel = "N",
+              defaultValue = "100",
+              description = "Number of entries, the latest ones (default: 100).")
+          int limit,
+      @Option(names = "--user", paramLabel = "NAME", description = "Only requests with this token.")
+          Optional<String> user) {
+    Columns columns =
+        new Columns("TIME=time, REPLICA=replica, USER=user, FROM=from, STATUS=status")
+            .with("REQUEST", Lists::request);
+    read.print(
+        ApiClient.query("audit?limit=" + limit, Map.of("user", user)),
+        (answer, out) -> {
+          read.warn(answer);
+          columns.print(answer.path("entries"), out);
+        });
+  }
+
+  /** Returns a request on one line, without anything that would control the terminal. */
+  private static String request(JsonNode entry) {
+    String text = fill("{method} {path}[ {body}]", entry).replaceAll("[\\s\\p{C}]+", " ");
+    return Ascii.truncate(text, 200, "...");
   }
 
   private static boolean is(JsonNode item, String field) {

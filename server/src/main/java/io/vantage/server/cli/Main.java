@@ -1,5 +1,6 @@
 package io.vantage.server.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -15,9 +16,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -40,7 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
           + " another.",
       "",
       "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration, 3 no such switch,"
-          + " replica or partition, 4 no replica answers, 5 timeout.",
+          + " replica or partition, 4 no replica answers, 5 timeout, 6 not allowed.",
       "",
       "'vantage COMMAND --help' explains a command. 'vantage build' rebuilds what has changed, as"
           + " other commands do when necessary. 'vantage test' runs all tests of the project."
@@ -72,6 +76,9 @@ public final class Main implements Runnable {
           .put("counters", CountersCommand.class)
           .put("trace", TraceCommand.class)
           .put("events", EventsCommand.class)
+          .put("token", TokenCommand.class)
+          .put("login", Main.class)
+          .put("certificates", CertificatesCommand.class)
           .put("doctor", Main.class)
           .put("support", SupportCommand.class)
           .put("completion", Main.class)
@@ -116,7 +123,8 @@ public final class Main implements Runnable {
     CommandLine line = new CommandLine(new Main());
     for (String name : names) {
       CommandLine command = new CommandLine(command(name));
-      if (!Runnable.class.isAssignableFrom(COMMANDS.get(name))) { // else it is optional
+      if (Stream.of(Runnable.class, Callable.class)
+          .noneMatch(it -> it.isAssignableFrom(COMMANDS.get(name)))) { // else it is optional
         command.getCommandSpec().usageMessage().synopsisSubcommandLabel("COMMAND");
       }
       line.addSubcommand(name, command);
@@ -171,6 +179,13 @@ public final class Main implements Runnable {
       })
   void completion() {
     spec.commandLine().getOut().println(AutoComplete.bash("vantage", commandLine()));
+  }
+
+  @Command(
+      description = "Prints a link that logs a browser in to the web page, once, for 12 hours.")
+  void login(@Mixin RequestOptions api) {
+    JsonNode answer = api.request("POST", "logins", JsonText.object());
+    api.print(answer, answer.path("url").asText());
   }
 
   /** The checks are a script, so that the launcher can run them before Vantage is built. */

@@ -31,7 +31,7 @@ final class MemberCommand {
   private static final String PATH = "members/change";
   private static final String NEW_LABEL = "NAME=HOST[:PORT]";
   private static final String NEW =
-      "The new replica, which runs with an empty data directory and 'join = true' (default port: 5679)."
+      "The new replica, which runs with an empty data directory and 'join = true' (default port: 5679), and with a certificate from 'vantage certificates issue'."
           + " Leave it out in a cluster from 'vantage cluster start'.";
 
   @Command(description = "Adds a replica; it votes once it has caught up.")
@@ -94,7 +94,9 @@ final class MemberCommand {
         return;
       }
       Replica added =
-          word.isPresent() ? parse(word.get()) : local.get().exclusively(() -> start(local.get()));
+          word.isPresent()
+              ? InitCommand.parse(word.get())
+              : local.get().exclusively(() -> start(local.get()));
       String name = added.id().name();
       ObjectNode body = object();
       body.putObject("add").put("id", name).put("host", added.host()).put("port", added.port());
@@ -111,14 +113,6 @@ final class MemberCommand {
       finish(roster -> has(roster, "members", name) || has(roster, "removed", name));
       if (!has(get(PATH), "members", name)) {
         throw CliException.failed("adding %s was cancelled", name);
-      }
-    }
-
-    private Replica parse(String word) {
-      try {
-        return InitCommand.member(word);
-      } catch (IllegalArgumentException e) {
-        throw CliException.usage("%s: %s", word, e.getMessage());
       }
     }
 

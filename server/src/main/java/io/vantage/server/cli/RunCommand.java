@@ -55,9 +55,15 @@ final class RunCommand extends LocalCommand {
       names = "--bind",
       paramLabel = "ADDRESS",
       description =
-          "Address for switches (default: 127.0.0.1, for this machine only). 0.0.0.0 accepts"
-              + " switches from other machines, and anything that pretends to be one.")
+          "Address for switches (default: 127.0.0.1, for this machine only). Another one,"
+              + " such as 0.0.0.0, needs --insecure; for TLS, see 'vantage init'.")
   private String bind = THIS_MACHINE;
+
+  @Option(
+      names = "--insecure",
+      description =
+          "Accepts switches from other machines without TLS, and anything that pretends to be one.")
+  private boolean insecure;
 
   @Option(
       names = "--http",
@@ -75,6 +81,11 @@ final class RunCommand extends LocalCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!insecure && !NodeSettings.isLoopback(bind)) {
+      throw CliException.usage(
+          "anything that reaches --bind %s could act as a switch; add --insecure to accept that, or see 'vantage init' for TLS",
+          bind);
+    }
     PortUserFinder.requireFree(bind, port, "--port");
     PortUserFinder.requireFree(THIS_MACHINE, http, "--http");
     NodeSettings settings = settings(directory());
@@ -115,6 +126,8 @@ final class RunCommand extends LocalCommand {
         Map.of(
             "openflow.bind",
             bind,
+            "openflow.insecure",
+            insecure,
             "openflow.port",
             port,
             "http.bind",
@@ -143,7 +156,7 @@ final class RunCommand extends LocalCommand {
             ready after %.1f s; press Ctrl-C to stop. Switches connect to %s:%d%s.
             Next, in another terminal:
             %s
-            Map of the network: %s/
+            Map of the network: %s
 
             """,
             seconds,
@@ -151,7 +164,7 @@ final class RunCommand extends LocalCommand {
             node.openflowPort(),
             bind.equals(THIS_MACHINE) ? " (from this machine only, see --bind)" : "",
             next(node.openflowPort(), page).indent(2).stripTrailing(),
-            page);
+            ApiClient.pageOf(page));
   }
 
   /** Returns commands that connect a network. */
@@ -180,7 +193,9 @@ final class RunCommand extends LocalCommand {
               paramLabel = "FILE",
               description = "Configuration file (HOCON); docs/vantage.conf is an example.")
           Path config,
-      @Option(names = "--check", description = "Only checks the configuration file.")
+      @Option(
+              names = "--check",
+              description = "Only checks the configuration file and the certificates.")
           boolean checkOnly,
       @Option(
               names = "--until-end-of",
@@ -190,7 +205,14 @@ final class RunCommand extends LocalCommand {
       throws InterruptedException {
     NodeSettings settings = SettingsReader.read(config);
     if (checkOnly) {
-      System.out.println(config + ": no problem found");
+      Node.check(settings);
+      boolean lacking = settings.credentials().isEmpty() && !settings.isOnOneMachine();
+      System.out.println(
+          config
+              + ": no problem found"
+              + (lacking
+                  ? ", but its certificates from 'vantage init' are not beside it yet"
+                  : ""));
       return;
     }
     LoggingSetup.apply(settings.replica(), settings.logging(), false);

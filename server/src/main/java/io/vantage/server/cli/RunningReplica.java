@@ -1,9 +1,11 @@
 package io.vantage.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,16 +45,31 @@ public record RunningReplica(String id, String url, long process, Path data, Jso
     Map<Path, RunningReplica> found = new LinkedHashMap<>();
     for (String url : urls) {
       try {
-        JsonNode answer = new ApiClient(List.of(url), PATIENCE).get("cluster");
+        JsonNode answer = ask(url);
         Path data = Path.of(answer.path("data").asText());
         String id = answer.path("replica").asText();
         long process = answer.path("process").asLong();
         found.putIfAbsent(data, new RunningReplica(id, url, process, data, answer));
-      } catch (CliException e) {
+      } catch (CliException | IOException e) {
         continue; // no server, or another one
       }
     }
     return List.copyOf(found.values());
+  }
+
+  /** Of another user's replica, returns only what it tells everyone. */
+  private static JsonNode ask(String url) throws IOException {
+    try {
+      return new ApiClient(List.of(url), PATIENCE).get("cluster");
+    } catch (CliException e) {
+      if (e.exitCode() == ExitCode.REFUSED
+          && ClientCredentials.local(url, "", PATIENCE) instanceof ObjectNode local
+          && local.has("process")
+          && ApiClient.health(url) instanceof ObjectNode health) {
+        return local.setAll(health);
+      }
+      throw e;
+    }
   }
 
   /** Returns its cluster; empty if 'vantage cluster' did not set it up. */

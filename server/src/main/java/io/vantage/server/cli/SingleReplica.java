@@ -40,6 +40,7 @@ public final class SingleReplica implements AutoCloseable {
             Map.of(
                 "openflow.port", "0",
                 "http.port", "0",
+                "credentials", "credentials",
                 "apps", apps,
                 "logging.level", "error",
                 "logging.directory", "."));

@@ -96,7 +96,7 @@ final class SupportArchive {
         folder + "metrics.txt",
         () -> {
           try (InputStream in =
-              ApiClient.connection(replica.url() + "/metrics", PATIENCE).getInputStream()) {
+              ApiClient.authorized(replica.url(), "/metrics", PATIENCE).getInputStream()) {
             return new String(in.readAllBytes(), UTF_8);
           }
         });

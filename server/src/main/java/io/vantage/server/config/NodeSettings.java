@@ -1,5 +1,6 @@
 package io.vantage.server.config;
 
+import com.google.common.net.InetAddresses;
 import io.vantage.cluster.ClusterSettings.Timing;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
@@ -17,6 +18,7 @@ import org.slf4j.event.Level;
  *
  * @param members the founders, or where to find the members; including this replica
  * @param joins whether this replica waits until a cluster adds it
+ * @param credentials directory with certificates; empty for that of the user
  * @param partitions number of data partitions of a new cluster
  * @param timing timeouts of the consensus protocol
  * @param transferTimeout after which a leadership transfer is aborted
@@ -29,6 +31,7 @@ public record NodeSettings(
     List<Replica> members,
     boolean joins,
     Path dataDirectory,
+    Optional<Path> credentials,
     int partitions,
     Timing timing,
     Duration transferTimeout,
@@ -39,6 +42,18 @@ public record NodeSettings(
     Duration probeInterval,
     SeerSettings seer,
     LoggingSettings logging) {
+
+  /** Returns whether a host is this machine for certain, without asking DNS. */
+  public static boolean isLoopback(String host) {
+    return InetAddresses.isInetAddress(host)
+        ? InetAddresses.forString(host).isLoopbackAddress()
+        : host.equalsIgnoreCase("localhost");
+  }
+
+  public boolean isOnOneMachine() {
+    return members.stream().allMatch(member -> isLoopback(member.host()));
+  }
+
   /**
    * The OpenFlow server.
    *
@@ -62,9 +77,10 @@ public record NodeSettings(
   /**
    * The server of the REST API.
    *
+   * @param names host names of this server, besides those of the members
    * @param wan API of the emulated network that connects this replica, if there is one
    */
-  public record HttpSettings(String bind, int port, Optional<URI> wan) {}
+  public record HttpSettings(String bind, int port, List<String> names, Optional<URI> wan) {}
 
   /**
    * Logging.

@@ -51,6 +51,8 @@ public final class SettingsReader {
   private static final Duration TENTH = Duration.ofMillis(100);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
+  private static final Map<String, Boolean> FLAGS = ImmutableMap.of("false", false, "true", true);
+
   /** The policies for a switch that is not listed. */
   private static final Map<String, Assignment> POLICIES =
       ImmutableMap.of("regional", Assignment.REGIONAL, "hash", Assignment.HASH);
@@ -142,7 +144,7 @@ public final class SettingsReader {
     if (membersAreValid && !names.contains(replica)) {
       values.reject("replica", "must be one of the members: " + String.join(", ", names));
     }
-    boolean joins = values.choice("join", new TreeMap<>(Map.of("true", true, "false", false)));
+    boolean joins = values.choice("join", FLAGS);
     int partitions =
         values.text("partitions").equals("auto")
             ? Math.max(1, members.size())
@@ -153,6 +155,8 @@ public final class SettingsReader {
         members,
         joins,
         base.resolve(values.name("data-directory")).normalize(),
+        path(values, "credentials")
+            .or(() -> Optional.of(base).filter(here -> Files.exists(here.resolve("ca.crt")))),
         partitions,
         timing(values.section("cluster")),
         values.section("cluster").duration("transfer-timeout", TENTH, MINUTE.multipliedBy(5)),
@@ -161,6 +165,7 @@ public final class SettingsReader {
         new HttpSettings(
             http.name("bind"),
             http.integer("port", 0, 65535),
+            http.texts("names"),
             http.parse(
                 "wan",
                 "must be a URL, for example http://127.0.0.1:8190, or empty",
@@ -249,12 +254,20 @@ public final class SettingsReader {
   }
 
   private OpenFlowOptions openflow(ConfigValues values) {
+    String bind = values.name("bind");
+    Optional<TlsSettings> tls = tls(values.section("tls"));
+    values.require(
+        values.choice("insecure", FLAGS)
+            || NodeSettings.isLoopback(bind)
+            || tls.flatMap(TlsSettings::trusted).isPresent(),
+        "bind",
+        "must be a loopback address, unless switches need a certificate (openflow.tls.trusted) or openflow.insecure is true");
     return new OpenFlowOptions(
-        values.name("bind"),
+        bind,
         values.integer("port", 0, 65535),
         values.integer("max-connections", 1, 65535),
         values.duration("echo-interval", Duration.ofMillis(20), MINUTE),
-        tls(values.section("tls")));
+        tls);
   }
 
   private Optional<TlsSettings> tls(ConfigValues values) {

@@ -74,6 +74,23 @@ public record LocalCluster(Path directory) {
     return Optional.of(home().resolve("logs")).filter(LocalCluster::canWrite);
   }
 
+  /**
+   * Returns the directory for the certificates of a replica that runs on this machine alone: the
+   * user's, or without a home directory that of its cluster.
+   */
+  public static Path credentials(Path data) {
+    return Optional.of(home())
+        .filter(LocalCluster::canWrite)
+        .or(() -> containing(data).map(LocalCluster::directory))
+        .orElse(data)
+        .resolve("credentials");
+  }
+
+  /** Returns where commands find the authority and the token for a replica on another machine. */
+  public static Path credentialsFor(String host) {
+    return home().resolve("hosts").resolve(host);
+  }
+
   /** Returns whether a directory exists, perhaps from now on, and takes files. */
   public static boolean canWrite(Path directory) {
     try {

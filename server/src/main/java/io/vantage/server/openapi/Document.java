@@ -3,6 +3,7 @@ package io.vantage.server.openapi;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
@@ -26,6 +27,8 @@ public final class Document {
   private static final Map<Integer, String> REFUSALS =
       ImmutableMap.of(
           400, "The request is invalid; errors lists every invalid part.",
+          401, "The token is missing, unknown, revoked or expired.",
+          403, "The role of the token does not allow this.",
           404, "No such object; the detail lists the existing ones.",
           409, "Not possible in the current state; the detail says why.",
           412, "The object does not match If-Match; nothing was changed.",
@@ -94,6 +97,11 @@ public final class Document {
       paths.withObjectProperty(each.path).set(method, describe(each));
     }
     ObjectNode responses = document.putObject("components").putObject("responses");
+    ObjectNode token = document.withObject("/components/securitySchemes/token");
+    token
+        .put("type", "http")
+        .put("scheme", "bearer")
+        .put("description", "As 'vantage token' prints it.");
     ObjectNode refusal = shown.of(problem).schema();
     for (Map.Entry<Integer, String> each : REFUSALS.entrySet()) {
       ObjectNode response = responses.putObject("Problem" + each.getKey());
@@ -109,6 +117,10 @@ public final class Document {
     String summary = operation.code.getAnnotation(Description.class).value();
     described.put("operationId", operation.id).put("summary", summary);
     described.putArray("tags").add(operation.tag);
+    ArrayNode security = described.putArray("security");
+    if (operation.role != Role.ANYONE) {
+      security.addObject().putArray("token").add(operation.role.toString());
+    }
     if (!route.notes().isEmpty()) {
       described.put("description", route.notes());
     }

@@ -1,5 +1,7 @@
 package io.vantage.server.openapi;
 
+import org.apache.commons.lang3.StringUtils;
+
 /**
  * An invalid part of a request.
  *
@@ -8,4 +10,16 @@ package io.vantage.server.openapi;
 @Description("An invalid part of the request.")
 public record FieldError(
     @Description("Name of the field or parameter, for example [2].priority.") String field,
-    @Description("What is wrong with it.") String rule) {}
+    @Description("What is wrong with it.") String rule) {
+  private static final int LONGEST = 1000;
+
+  /** Shortens both, since they may quote the request. */
+  public FieldError {
+    field = shortened(field);
+    rule = shortened(rule);
+  }
+
+  private static String shortened(String text) {
+    return StringUtils.abbreviateMiddle(text, " ... ", LONGEST);
+  }
+}

@@ -40,6 +40,9 @@ public final class Operation {
   /** The path, with the names of its parameters in braces. */
   public final String path;
 
+  /** The least role that may call it. */
+  public final Role role;
+
   final String tag;
   final String id;
   final Method code;
@@ -118,6 +121,10 @@ public final class Operation {
     this.route = code.getAnnotation(Route.class);
     this.method = target.replaceFirst(" .*", "");
     this.path = target.replaceFirst(".* /?", target.contains(" /") ? "/" : PREFIX);
+    this.role =
+        Optional.ofNullable(code.getAnnotation(Needs.class))
+            .map(Needs::value)
+            .orElse(method.equals("GET") ? Role.VIEWER : Role.OPERATOR);
     boolean isFirst = target.equals(route.value()[0]);
     this.id = code.getName() + (isFirst ? "" : path.contains("{") ? "OfDevice" : "OfApi");
     code.setAccessible(true);
@@ -191,6 +198,10 @@ public final class Operation {
     return arguments.stream().map(each -> each.read(request, values, whole)).toArray();
   }
 
+  public boolean hasBody() {
+    return body.isPresent();
+  }
+
   /** Calls the method. Throws what it throws. */
   public Object call(Object resource, Object[] values) throws Exception {
     try {
@@ -221,7 +232,7 @@ public final class Operation {
   /** Returns the statuses of its error responses. */
   Set<Integer> refusals() {
     Set<Integer> all = new TreeSet<>(Ints.asList(route.refusals()));
-    all.add(400);
+    all.addAll(role == Role.ANYONE ? List.of(400) : List.of(400, 401, 403));
     if (body.isPresent()) {
       all.addAll(List.of(413, 415));
     }

@@ -28,6 +28,9 @@ record Place(String path, List<FieldError> errors, boolean isBody) {
 
   /** Adds an error. Returns null, which stands for the value. */
   Object refuse(String rule) {
+    if (errors.size() >= TooManyErrorsException.MOST) {
+      throw new TooManyErrorsException(errors);
+    }
     errors.add(new FieldError(path.isEmpty() ? "body" : path, rule));
     return null;
   }

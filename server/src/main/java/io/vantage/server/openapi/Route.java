@@ -32,6 +32,12 @@ public @interface Route {
   /** Media type of the request's body. */
   String accepts() default "application/json";
 
+  /** Largest body of the request, in bytes. */
+  int maxBytes() default 4 << 20;
+
+  /** Whether the work for the response grows with the rules, hosts or ports of the network. */
+  boolean large() default false;
+
   /** Media type of the response. */
   String answers() default "application/json";
 

@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.ContentType;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.javalin.security.RouteRole;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.regex.Matcher;
@@ -24,10 +25,10 @@ public final class WebPage {
 
   private WebPage() {}
 
-  /** Registers the handlers. */
-  public static void register(RoutesConfig routes) {
-    routes.get("/", context -> serve(context, "index.html"));
-    routes.get("/page/{file}", context -> serve(context, context.pathParam("file")));
+  /** Registers the handlers. The files are public: all that they show comes from the API. */
+  public static void register(RoutesConfig routes, RouteRole anyone) {
+    routes.get("/", context -> serve(context, "index.html"), anyone);
+    routes.get("/page/{file}", context -> serve(context, context.pathParam("file")), anyone);
   }
 
   private static void serve(Context context, String name) throws IOException {

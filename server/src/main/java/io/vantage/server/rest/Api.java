@@ -1,16 +1,19 @@
 package io.vantage.server.rest;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
+import io.vantage.model.DatapathId;
 import io.vantage.network.Receipt;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
@@ -18,6 +21,7 @@ import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Document;
 import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.Operation;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Tagged;
 import java.io.IOException;
@@ -30,6 +34,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +44,16 @@ import java.util.stream.Stream;
  * Used by one thread, before the server starts.
  */
 public final class Api {
-  static final int MAX_BODY_BYTES = 4 << 20;
+  /** Bodies above this size, and answers about more items than this, wait for their turn. */
+  private static final int LARGE_BODY_BYTES = 256 << 10;
+
+  private static final int LARGE_ITEMS = 10_000;
+
+  /** Estimated memory for each item of a list until it has been sent. */
+  private static final int ITEM_BYTES = 256;
+
+  /** Enough for 10,000 rules; a tree of JSON takes up to 50 bytes for each token. */
+  private static final int MAX_JSON_TOKENS = 1_000_000;
 
   /** A part of a list. */
   private record Page(
@@ -45,9 +61,11 @@ public final class Api {
           Optional<Integer> limit,
       @Description("Number of items to skip.") @Bounds(max = Integer.MAX_VALUE) @Default("0")
           int offset) {
-    Map<String, Object> of(String name, Collection<?> all) {
-      List<?> shown = all.stream().skip(offset).limit(limit.orElse(Integer.MAX_VALUE)).toList();
-      return ImmutableMap.of(name, shown, "total", all.size());
+    void send(String name, Collection<?> all, Context context) {
+      Iterable<?> shown =
+          Iterables.limit(Iterables.skip(all, offset), limit.orElse(Integer.MAX_VALUE));
+      context.contentType("application/json");
+      Transfers.stream(context, Json.list(name, shown, all.size()), (long) all.size() * ITEM_BYTES);
     }
   }
 
@@ -65,8 +83,13 @@ public final class Api {
 
   /** A request as the HTTP server has received it. */
   public record Request(Context context) implements Operation.Request {
+    private static final String BODY = Request.class.getName();
     static final JsonMapper JSON =
-        JsonMapper.builder()
+        JsonMapper.builder(
+                JsonFactory.builder()
+                    .streamReadConstraints(
+                        StreamReadConstraints.builder().maxTokenCount(MAX_JSON_TOKENS).build())
+                    .build())
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
@@ -87,7 +110,7 @@ public final class Api {
 
     @Override
     public JsonNode body() {
-      return parse(body("application/json", MAX_BODY_BYTES));
+      return parse(body("application/json"));
     }
 
     static JsonNode parse(byte[] bytes) {
@@ -106,19 +129,9 @@ public final class Api {
     }
 
     /** Returns the body; empty if there is none. */
-    public byte[] body(String mediaType, int max) {
-      byte[] bytes;
-      try {
-        bytes = context.bodyInputStream().readNBytes(max + 1);
-      } catch (IOException e) {
-        throw Problem.badRequest("body", "could not be read: " + e.getMessage());
-      }
-      String type = Optional.ofNullable(context.contentType()).orElse("");
-      if (bytes.length > max) {
-        throw new Problem(
-            413, "Too large", "the body may have at most " + max + " bytes", List.of());
-      } else if (bytes.length > 0 && !type.startsWith(mediaType)) {
-        // Prevents CSRF: a page of another origin cannot send this type without a CORS preflight.
+    public byte[] body(String mediaType) {
+      byte[] bytes = context.attribute(BODY);
+      if (bytes.length > 0 && !String.valueOf(context.contentType()).startsWith(mediaType)) {
         throw new Problem(
             415, "Unsupported media type", "Content-Type must be " + mediaType, List.of());
       }
@@ -144,11 +157,20 @@ public final class Api {
   private final RoutesConfig routes;
   private final Document document;
   private final Optional<ApiContext> backend;
+  private final Optional<AuditResource> audit;
+  private final Transfers transfers = new Transfers();
+  private final Turns largeBodies = new Turns("large bodies");
+  private final Turns largeAnswers = new Turns("large answers");
 
   /**
    * @param backend what operations on the replicated state need
    */
-  Api(RoutesConfig routes, Document document, Optional<ApiContext> backend) {
+  Api(
+      RoutesConfig routes,
+      Document document,
+      Optional<ApiContext> backend,
+      Optional<AuditResource> audit) {
+    this.audit = audit;
     this.routes = routes;
     this.document = document;
     this.backend = backend;
@@ -157,7 +179,7 @@ public final class Api {
   /** Serves the operations of an object that has nothing to do with a replicated state. */
   public static void serve(RoutesConfig routes, Object resource) {
     Document document = new Document("", "", Json.TYPES, Problem.ProblemAnswer.class);
-    new Api(routes, document, Optional.empty()).add("", "", resource);
+    new Api(routes, document, Optional.empty(), Optional.empty()).add("", "", resource);
   }
 
   /** Serves the operations of an object: its methods with a {@link Route}. */
@@ -172,12 +194,68 @@ public final class Api {
         operation.with(Freshness.class);
       }
       HandlerType method = HandlerType.findOrCreate(operation.method);
-      Handler handler = context -> admit(operation, resource, context);
-      routes.addHttpHandler(method, operation.path, handler);
+      Handler handler = context -> receive(operation, resource, context);
+      Guard.Least role = new Guard.Least(operation.role);
+      routes.addHttpHandler(method, operation.path, handler, role);
       if (reads && !operation.route.answers().equals("text/event-stream")) {
-        routes.head(operation.path, handler); // else it would be 200 whatever the answer
+        routes.head(operation.path, handler, role); // else it would be 200 whatever the answer
       }
     }
+  }
+
+  /** Answers a request once its body has arrived, and its turn has come if it is large. */
+  private void receive(Operation operation, Object resource, Context context) throws IOException {
+    Consumer<byte[]> answer = body -> answer(operation, resource, context, body);
+    Optional<byte[]> arrived =
+        operation.hasBody() ? Transfers.arrived(context) : Optional.of(new byte[0]);
+    boolean large = operation.route.large() && isLarge(context);
+    if (arrived.isPresent() && !large) {
+      answer.accept(arrived.get());
+      return;
+    }
+    Function<byte[], CompletableFuture<Void>> inTurn =
+        body ->
+            body.length > LARGE_BODY_BYTES
+                ? largeBodies.run(() -> answer.accept(body))
+                : CompletableFuture.runAsync(() -> answer.accept(body), Runnable::run);
+    context.future(
+        () ->
+            (large
+                    ? largeAnswers.run(() -> answer.accept(new byte[0]))
+                    : transfers.receive(context, operation.route.maxBytes()).thenCompose(inTurn))
+                .exceptionally(
+                    failure -> {
+                      HttpServer.refuse(context, HttpServer.problem(failure, context));
+                      return null;
+                    }));
+  }
+
+  private boolean isLarge(Context context) {
+    String device = context.pathParamMap().getOrDefault("device", context.queryParam("device"));
+    try {
+      return backend.orElseThrow().size(Optional.ofNullable(device).map(DatapathId::parse))
+          > LARGE_ITEMS;
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
+  }
+
+  /** Serves a request, and records it if it changes something or hands out the whole state. */
+  private void answer(Operation operation, Object resource, Context context, byte[] body) {
+    boolean recorded =
+        operation.method.equals("GET")
+            ? operation.path.endsWith("/backup")
+            : operation.role != Role.ANYONE;
+    Optional<IntConsumer> record =
+        audit.filter(log -> recorded).map(log -> log.begin(context, body));
+    context.attribute(Request.BODY, body);
+    try {
+      admit(operation, resource, context);
+    } catch (Exception e) {
+      HttpServer.refuse(context, HttpServer.problem(e, context));
+    }
+    context.attribute(Request.BODY, null);
+    record.ifPresent(entry -> entry.accept(context.statusCode()));
   }
 
   /** Serves a request, unless it would wait and too many others do. */
@@ -186,6 +264,7 @@ public final class Api {
     boolean instant =
         operation.method.equals("GET")
             && !operation.path.contains(CountersResource.PATH)
+            && !operation.path.endsWith("/audit")
             && !operation.path.endsWith(PortsResource.QUEUES);
     List<Semaphore> needed = instant ? List.of() : List.of(places);
     List<Semaphore> taken = new ArrayList<>();
@@ -217,7 +296,8 @@ public final class Api {
     }
     for (Object last : arguments) {
       if (last instanceof Page page) {
-        answer = page.of(operation.list().orElseThrow(), (Collection<?>) answer);
+        page.send(operation.list().orElseThrow(), (Collection<?>) answer, context);
+        return;
       }
     }
     if (answer != null) {

@@ -71,7 +71,7 @@ public record ApiContext(
     AppControl apps,
     RecentEvents events,
     Paths paths,
-    Set<String> hiddenKeys) {
+    Predicate<String> hiddenKeys) {
   /** Longer than the cluster's own deadlines, whose error messages are better. */
   private static final Duration WRITE_DEADLINE = Duration.ofSeconds(30);
 
@@ -103,6 +103,13 @@ public record ApiContext(
     Set<DatapathId> all = new TreeSet<>(view().assignments().keySet());
     all.addAll(view().topology().devices().keySet());
     return named.map(List::of).orElseGet(() -> List.copyOf(all));
+  }
+
+  /** Returns about how many rules, hosts and ports a switch has, or the whole network. */
+  long size(Optional<DatapathId> device) {
+    Topology topology = view().topology();
+    return devices(device).stream().mapToLong(view()::flowCount).sum()
+        + (device.isPresent() ? 0 : topology.hosts().size() + topology.ports().size());
   }
 
   boolean isKnown(DatapathId id) {

@@ -12,6 +12,8 @@ import io.vantage.server.apps.BadAppException;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.StoredSettings;
 import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import java.time.Duration;
@@ -101,14 +103,16 @@ record AppsResource(AppControl apps) {
             .values());
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "POST apps",
+      maxBytes = AppControl.MAX_JAR_BYTES,
       notes =
           "Takes the app's jar, at most 16 MiB. Responds once a majority of the replicas has it.",
       accepts = JAR_TYPE)
   @Description("Installs an app, or replaces the one with the same name")
   InstalledAnswer installApp(Context context) {
-    byte[] jar = new Api.Request(context).body(JAR_TYPE, AppControl.MAX_JAR_BYTES);
+    byte[] jar = new Api.Request(context).body(JAR_TYPE);
     try {
       AppControl.Installed done = ApiContext.await(apps.install(jar), COMMIT_DEADLINE, LATE);
       return new InstalledAnswer(
@@ -124,6 +128,7 @@ record AppsResource(AppControl apps) {
     return Problem.find("no app", app, listApps(), AppAnswer::name);
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "DELETE " + ONE,
       notes = "Also deletes its settings, its state, and its flow rules, groups and meters.")

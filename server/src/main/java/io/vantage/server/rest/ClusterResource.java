@@ -24,6 +24,8 @@ import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import io.vantage.server.openapi.Types;
@@ -168,6 +170,7 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
     backend.cluster().messaging().handle(MEMBER, (from, question) -> here());
   }
 
+  @Needs(Role.ANYONE)
   @Route(
       value = {"GET /health", "GET health"},
       statuses = {200, 503},
@@ -258,6 +261,7 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
     return backend.cluster().partitions().values().stream().map(this::shown).toList();
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "POST partitions",
       notes =

@@ -30,7 +30,7 @@ record ConfigurationResource(ApiContext backend) {
   @Description("Lists the configuration values that all replicas share")
   List<ConfigurationAnswer> listConfiguration() {
     return backend.view().configuration().entrySet().stream()
-        .filter(entry -> !backend.hiddenKeys().contains(entry.getKey()))
+        .filter(entry -> !backend.hiddenKeys().test(entry.getKey()))
         .map(entry -> new ConfigurationAnswer(entry.getKey(), entry.getValue()))
         .toList();
   }
@@ -65,7 +65,7 @@ record ConfigurationResource(ApiContext backend) {
 
   /** Fails if clients may not change a key. */
   private void requireOpen(String key) {
-    if (backend.hiddenKeys().contains(key)) {
+    if (backend.hiddenKeys().test(key)) {
       throw Problem.conflict(key + " is internal to the cluster");
     } else if (key.startsWith(Apps.KEY_PREFIX)) {
       throw Problem.conflict(key + " belongs to an app; change it through the apps API");

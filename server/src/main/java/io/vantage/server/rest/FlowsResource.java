@@ -198,6 +198,7 @@ public record FlowsResource(ApiContext backend) {
   private static final String DEVICE = "Switch of the rule. May be omitted if the path names it.";
 
   @Route(
+      large = true,
       value = {"GET flows", "GET devices/{device}/flows"},
       notes = "Sorted by switch, table and priority, highest priority first.")
   @Description("Lists the flow rules of all switches or one")

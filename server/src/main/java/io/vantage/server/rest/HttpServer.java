@@ -1,9 +1,10 @@
 package io.vantage.server.rest;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
+import com.google.common.net.InetAddresses;
 import io.javalin.Javalin;
-import io.javalin.config.JavalinConfig;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
@@ -12,14 +13,19 @@ import io.javalin.router.InternalRouter;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Nearest;
 import io.vantage.server.openapi.Operation;
+import io.vantage.server.openapi.TooManyErrorsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,12 +44,24 @@ public final class HttpServer implements AutoCloseable {
 
   private final Javalin server;
 
+  /** Starts a server for this machine only, which asks for no token. */
+  public HttpServer(String bind, int port, Consumer<RoutesConfig> routes) {
+    this(bind, port, name -> false, Optional.empty(), routes);
+  }
+
   /**
    * Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound.
    *
+   * @param isOwnName whether a host name, in lower case, is one of this server
+   * @param tls for other machines, which may ask only for {@code /health} without it
    * @param routes registers the handlers
    */
-  public HttpServer(String bind, int port, Consumer<RoutesConfig> routes) {
+  HttpServer(
+      String bind,
+      int port,
+      Predicate<String> isOwnName,
+      Optional<SslContextFactory.Server> tls,
+      Consumer<RoutesConfig> routes) {
     QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
     threads.setName("http");
     threads.setDaemon(true);
@@ -55,12 +73,19 @@ public final class HttpServer implements AutoCloseable {
               config.startup.showOldJavalinVersionWarning = false;
               config.jetty.threadPool = threads;
               config.jetty.addConnector(
-                  (jetty, http) -> new DirectConnector(jetty, http, bind, port));
-              config.http.maxRequestSize = Api.MAX_BODY_BYTES;
+                  (jetty, http) -> new DirectConnector(jetty, http, bind, port, tls));
               config.http.prefer405over404 = true;
               config.router.ignoreTrailingSlashes = true;
+              config.routes.before(context -> checkWay(context, isOwnName));
+              config.routes.wsBeforeUpgrade(context -> checkWay(context, isOwnName));
               routes.accept(config.routes);
-              failures(config);
+              config.routes.after(new Transfers()::send);
+              config.routes.exception(
+                  Exception.class, (e, context) -> refuse(context, problem(e, context)));
+              config.routes.exception(
+                  HttpResponseException.class,
+                  (e, context) ->
+                      refuse(context, problem(e, context, config.unsafe.internalRouter)));
             });
     try {
       server.start();
@@ -73,20 +98,40 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  private static void failures(JavalinConfig config) {
-    config.routes.exception(Problem.class, (problem, context) -> refuse(context, problem));
-    config.routes.exception(
-        InvalidFieldException.class,
-        (e, context) -> refuse(context, Problem.badRequest(e.field(), e.getMessage())));
-    config.routes.exception(
-        HttpResponseException.class,
-        (e, context) -> refuse(context, problem(e, context, config.unsafe.internalRouter)));
-    config.routes.exception(
-        Exception.class,
-        (e, context) -> {
-          LOG.error("{} {} failed", context.method(), context.path(), e);
-          refuse(context, new Problem(500, "Internal error", "see this replica's log", List.of()));
-        });
+  /**
+   * Refuses what has come unencrypted from another machine, or from a page of another site. Such a
+   * page may have pointed its own name to this address (DNS rebinding).
+   */
+  private static void checkWay(Context context, Predicate<String> isOwnName) {
+    if (context.path().equals("/health")) {
+      return;
+    }
+    String name = Ascii.toLowerCase(context.req().getServerName());
+    String origin = context.header("Origin");
+    if (!context.req().isSecure() && !DirectConnector.clientOf(context).isLoopback()) {
+      throw Problem.forbidden("other machines must use HTTPS");
+    } else if (!InetAddresses.isUriInetAddress(name)
+        && !name.equals("localhost")
+        && !isOwnName.test(name)) {
+      throw Problem.forbidden("the host name " + name + " is neither a member's nor in http.names");
+    } else if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {
+      throw Problem.forbidden("pages of other origins may not send requests");
+    }
+  }
+
+  /** Returns the answer to a request that has failed. */
+  static Problem problem(Throwable failure, Context context) {
+    if (failure instanceof Problem known) {
+      return known;
+    } else if (failure instanceof CompletionException) {
+      return problem(failure.getCause(), context);
+    } else if (failure instanceof InvalidFieldException invalid) {
+      return Problem.badRequest(invalid.field(), invalid.getMessage());
+    } else if (failure instanceof TooManyErrorsException many) {
+      return Problem.badRequest(many.errors);
+    }
+    LOG.error("{} {} failed", context.method(), context.path(), failure);
+    return new Problem(500, "Internal error", "see this replica's log", List.of());
   }
 
   /** Returns the answer to a request that no handler takes; it names what exists instead. */
@@ -134,7 +179,10 @@ public final class HttpServer implements AutoCloseable {
     return server.port();
   }
 
-  private static void refuse(Context context, Problem problem) {
+  static void refuse(Context context, Problem problem) {
+    if (problem.status == Problem.UNAUTHORIZED) {
+      context.header("WWW-Authenticate", "Bearer realm=\"vantage\"");
+    }
     context.status(problem.status);
     context.contentType("application/problem+json");
     context.result(Json.write(problem.at(context.path())));

@@ -1,12 +1,16 @@
 package io.vantage.server.rest;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
@@ -31,16 +35,23 @@ import io.vantage.model.PortNumbers;
 import io.vantage.network.Receipt;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Types;
 import io.vantage.server.rest.NetworkResource.Endpoint;
 import io.vantage.server.rest.SeerResource.Figure;
+import io.vantage.server.security.Token;
 import io.vantage.server.text.ActionText;
 import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,8 +131,10 @@ public final class Json {
           .text(HostName.class, HostName::parse, "MAC or IP address of a host", "10.0.0.1")
           .text(Endpoint.class, Endpoint::parse, "A host or a switch by its address or ID", "1")
           .text(Key.class, Key::new, "Up to 100 letters, digits, dots, - or _", "web")
+          .text(Role.class, Role::parse, "Role: viewer, operator or administrator", "viewer")
           .text(ETag.class, ETag::parse, "ETag that the object must have, * for any", "\"7\"")
           .names(FlowState.class)
+          .names(Token.Kind.class)
           .names(IntentStatus.State.class)
           .names(FlowsResource.Wait.class)
           .shown(OpenFlowVersion.class, String.class, OpenFlowVersion::toString)
@@ -145,6 +158,9 @@ public final class Json {
 
   private static final JsonMapper JSON = TYPES.mapper();
 
+  /** Number of items of a list that are written at once. */
+  private static final int LIST_PART = 32;
+
   private Json() {}
 
   /** Makes an invalid name what it is for clients: that of something that does not exist. */
@@ -164,6 +180,35 @@ public final class Json {
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns an object with a list and a total, whose items are written only as it is read. */
+  static InputStream list(String name, Iterable<?> items, int total) {
+    Iterator<?> left = items.iterator();
+    Iterator<byte[]> middle =
+        new AbstractIterator<>() {
+          private boolean first = true;
+
+          @Override
+          protected byte[] computeNext() {
+            if (!left.hasNext()) {
+              return endOfData();
+            }
+            byte[] part = write(Lists.newArrayList(Iterators.limit(left, LIST_PART)));
+            part[0] = (byte) (first ? '[' : ',');
+            first = false;
+            return Arrays.copyOf(part, part.length - 1);
+          }
+        };
+    String begin = "{\"" + name + "\":" + (left.hasNext() ? "" : "[");
+    String end = "],\"total\":" + total + "}";
+    Iterator<byte[]> parts =
+        Iterators.concat(
+            List.of(begin.getBytes(UTF_8)).iterator(),
+            middle,
+            List.of(end.getBytes(UTF_8)).iterator());
+    return new SequenceInputStream(
+        Iterators.asEnumeration(Iterators.transform(parts, ByteArrayInputStream::new)));
   }
 
   /** Reads JSON written by this release or another one; ignores unknown fields. */

@@ -8,6 +8,8 @@ import io.vantage.model.DatapathId;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import java.util.List;
@@ -49,6 +51,7 @@ record MembersResource(ApiContext backend) {
         roster.removed());
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "PUT " + CHANGE,
       notes =
@@ -78,6 +81,7 @@ record MembersResource(ApiContext backend) {
     }
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "DELETE " + CHANGE,
       notes =

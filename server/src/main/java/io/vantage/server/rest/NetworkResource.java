@@ -243,7 +243,7 @@ record NetworkResource(ApiContext backend) {
     return host.mac() + (host.vlan() == 0 ? "" : " on VLAN " + host.vlan());
   }
 
-  @Route("GET topology")
+  @Route(value = "GET topology", large = true)
   @Description("Returns all switches, links and hosts in one response")
   TopologyAnswer getTopology() {
     Topology all = topology();

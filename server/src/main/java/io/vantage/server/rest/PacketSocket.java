@@ -8,8 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.websocket.WsContext;
 import io.vantage.model.DatapathId;
@@ -17,6 +15,7 @@ import io.vantage.model.Nearest;
 import io.vantage.model.PacketIn;
 import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.Operation;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
@@ -98,9 +97,10 @@ final class PacketSocket implements Subscriber.Outlet {
         PATH,
         context -> {
           throw new Problem(426, "Upgrade required", "connect with a WebSocket", List.of());
-        });
+        },
+        new Guard.Least(Role.OPERATOR));
     AtomicInteger open = new AtomicInteger();
-    routes.wsBeforeUpgrade(PATH, context -> admit(context, open.get()));
+    routes.wsBeforeUpgrade(PATH, context -> admit(open.get()));
     routes.ws(
         PATH,
         socket -> {
@@ -120,11 +120,8 @@ final class PacketSocket implements Subscriber.Outlet {
         });
   }
 
-  private static void admit(Context context, int open) {
-    String origin = context.header("Origin"); // browsers let every page connect to every server
-    if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {
-      throw new ForbiddenResponse("pages of other origins may not connect");
-    } else if (open >= MAX_SOCKETS) {
+  private static void admit(int open) {
+    if (open >= MAX_SOCKETS) {
       throw new ServiceUnavailableResponse(MAX_SOCKETS + " WebSockets are open already");
     }
   }

@@ -11,6 +11,8 @@ import io.vantage.network.NetworkView;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.FieldError;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import java.time.Duration;
@@ -46,6 +48,7 @@ record PolicyResource(ApiContext backend) {
       @Description("In the order of the tests.") List<PolicyTestAnswer> results,
       @Description("Why the rules may differ from the settings.") List<String> warnings) {}
 
+  @Needs(Role.VIEWER)
   @Route(
       value = "POST policy/tests",
       notes =

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.commons.lang3.StringUtils;
 
 /** An error that ends a request with a problem document (RFC 9457). */
 public final class Problem extends RuntimeException {
@@ -23,7 +24,9 @@ public final class Problem extends RuntimeException {
           Optional<List<FieldError>> errors) {}
 
   private static final int LISTED = 20;
+  private static final int LONGEST_DETAIL = 4000;
 
+  static final int UNAUTHORIZED = 401;
   static final int STALE = 412;
   static final int TIMEOUT = 504;
 
@@ -32,7 +35,7 @@ public final class Problem extends RuntimeException {
   private final transient List<FieldError> errors;
 
   Problem(int status, String title, String detail, List<FieldError> errors) {
-    super(detail);
+    super(StringUtils.abbreviateMiddle(detail, " ... ", LONGEST_DETAIL));
     this.status = status;
     this.title = title;
     this.errors = List.copyOf(errors);
@@ -59,6 +62,16 @@ public final class Problem extends RuntimeException {
 
   public static Problem badRequest(String field, String rule) {
     return badRequest(List.of(new FieldError(field, rule)));
+  }
+
+  /** 401: no valid token. */
+  static Problem unauthorized(String detail) {
+    return new Problem(UNAUTHORIZED, "Unauthorized", detail, List.of());
+  }
+
+  /** 403: not allowed, whatever the state. */
+  static Problem forbidden(String detail) {
+    return new Problem(403, "Forbidden", detail, List.of());
   }
 
   /** 404: no such object; the detail lists the existing ones. */

@@ -3,22 +3,32 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
 import com.google.common.reflect.ClassPath;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.vantage.cluster.Replica;
+import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.HttpSettings;
 import io.vantage.server.openapi.Description;
 import io.vantage.server.openapi.Document;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import io.vantage.server.page.WebPage;
 import io.vantage.server.rest.Problem.ProblemAnswer;
+import io.vantage.server.security.Identity;
+import io.vantage.server.security.Tokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +36,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /** The REST API of a replica. */
 public final class RestServer implements AutoCloseable {
@@ -38,6 +50,7 @@ public final class RestServer implements AutoCloseable {
   /** The documentation of all operations. */
   @Description("Documentation of this API.")
   record DescriptionResource(Supplier<ObjectNode> document) {
+    @Needs(Role.ANYONE)
     @Route(value = "GET docs", answers = "text/html", replicated = false)
     @Description("Returns this documentation as an interactive page")
     void getDocs(Context context) throws IOException {
@@ -49,6 +62,7 @@ public final class RestServer implements AutoCloseable {
       context.result(Resources.toByteArray(DescriptionResource.class.getResource("docs.html")));
     }
 
+    @Needs(Role.ANYONE)
     @Route(value = "GET openapi.json", replicated = false)
     @Description("Returns this documentation as OpenAPI")
     ObjectNode getOpenApi() {
@@ -65,15 +79,58 @@ public final class RestServer implements AutoCloseable {
    *
    * @param more resources of other packages
    */
-  public RestServer(ApiContext backend, Record... more) {
-    this(backend, new EventsResource(backend, EventsResource.Limits.DEFAULTS), more);
+  public RestServer(ApiContext backend, Identity identity, Record... more) {
+    this(backend, identity, new EventsResource(backend, EventsResource.Limits.DEFAULTS), more);
   }
 
-  RestServer(ApiContext backend, EventsResource events, Record... more) {
+  RestServer(ApiContext backend, Identity identity, EventsResource events, Record... more) {
     this.events = events;
     HttpSettings http = backend.settings().http();
-    server = new HttpServer(http.bind(), http.port(), routes -> register(routes, backend, more));
-    url.complete("http://" + HostAndPort.fromParts(host(backend), server.port()));
+    boolean local = NodeSettings.isLoopback(http.bind());
+    server =
+        new HttpServer(
+            http.bind(),
+            http.port(),
+            name -> names(backend).anyMatch(name::equalsIgnoreCase),
+            local ? Optional.empty() : Optional.of(tls(identity)),
+            routes -> register(routes, backend, identity, more));
+    url.complete(
+        (local ? "http://" : "https://") + HostAndPort.fromParts(host(backend), server.port()));
+  }
+
+  private static Stream<String> names(ApiContext backend) {
+    HttpSettings http = backend.settings().http();
+    return Streams.concat(
+        Stream.of(http.bind()),
+        http.names().stream(),
+        backend.cluster().members().stream().map(Replica::host));
+  }
+
+  private static SslContextFactory.Server tls(Identity identity) {
+    SslContextFactory.Server factory = new SslContextFactory.Server();
+    use(identity.keys(), factory);
+    identity.onChange(
+        keys -> {
+          try {
+            factory.reload(same -> use(keys, same));
+          } catch (Exception e) {
+            throw new IllegalStateException("HTTPS cannot use the new certificate", e);
+          }
+        });
+    return factory;
+  }
+
+  private static void use(Identity.Keys keys, SslContextFactory factory) {
+    try {
+      KeyStore store = KeyStore.getInstance("JKS"); // in memory only
+      store.load(null, null);
+      store.setKeyEntry(
+          "replica", keys.key(), new char[0], keys.chain().toArray(X509Certificate[]::new));
+      factory.setKeyStore(store);
+      factory.setKeyStorePassword("");
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("HTTPS cannot use the certificate", e);
+    }
   }
 
   /** Returns the host for browsers; if bound to all addresses, the one that other replicas use. */
@@ -88,13 +145,19 @@ public final class RestServer implements AutoCloseable {
         : bind;
   }
 
-  private void register(RoutesConfig routes, ApiContext backend, Record... more) {
-    WebPage.register(routes);
+  private void register(
+      RoutesConfig routes, ApiContext backend, Identity identity, Record... more) {
+    AuditResource audit = new AuditResource(backend.cluster(), backend.settings().dataDirectory());
+    Tokens tokens = new Tokens(backend.network(), identity::token, Clock.systemUTC());
+    Guard guard = new Guard(tokens, audit, backend.cluster()::isUpToDate);
+    guard.register(routes);
+    WebPage.register(routes, new Guard.Least(Role.ANYONE));
     PacketSocket.register(routes, backend);
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
-    Api api = new Api(routes, document, Optional.of(backend));
+    Api api = new Api(routes, document, Optional.of(backend), Optional.of(audit));
     List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));
     resources.add(new DescriptionResource(Suppliers.memoize(document::toJson)));
+    resources.addAll(List.of(audit, new AccessResource(backend, identity, guard)));
     resources.addAll(plainResources(backend));
     resources.addAll(List.of(more));
     resources.sort(Comparator.comparing(RestServer::tag));

@@ -10,6 +10,8 @@ import io.vantage.network.Receipt;
 import io.vantage.network.Upgrade;
 import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
+import io.vantage.server.openapi.Needs;
+import io.vantage.server.openapi.Role;
 import io.vantage.server.openapi.Route;
 import java.time.Duration;
 import java.util.List;
@@ -65,12 +67,14 @@ record UpgradeResource(ApiContext backend) {
             .toList());
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route("PUT upgrade/hold")
   @Description("Keeps the level from rising by itself")
   Receipt holdUpgrade() {
     return ApiContext.committed(Upgrade.hold(backend.cluster(), backend.network()));
   }
 
+  @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "POST upgrade/finish",
       notes = "After this, no replica can go back to an older release.")

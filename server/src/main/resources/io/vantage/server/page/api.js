@@ -1,6 +1,6 @@
 // Requests to the replica that served the page.
 
-export const API = "/api/v1/";
+const API = "/api/v1/";
 
 /** An error response, with the message of its problem document. */
 export class Refusal extends Error {
@@ -11,8 +11,19 @@ export class Refusal extends Error {
   }
 }
 
-async function request(path, options, deadlineMillis) {
-  const answer = await fetch(API + path, { ...options, cache: "no-store", signal: AbortSignal.timeout(deadlineMillis) });
+/** Not a cookie, which browsers would also send to other ports of this host, and for other sites' pages. */
+const TOKEN = "vantage-token";
+
+export const token = () => localStorage.getItem(TOKEN) ?? "";
+export const setToken = value => localStorage.setItem(TOKEN, value);
+
+/** Returns the response. Dispatches "unauthorized" at the window if the page's token is not valid. */
+export async function request(path, options, deadlineMillis) {
+  const sent = token();
+  const headers = { Authorization: `Bearer ${sent}`, ...options.headers };
+  const signal = options.signal ?? AbortSignal.timeout(deadlineMillis);
+  const answer = await fetch(API + path, { ...options, headers, signal, cache: "no-store" });
+  if (answer.status === 401 && sent === token()) dispatchEvent(new Event("unauthorized"));
   if (!answer.ok) {
     throw new Refusal(answer.status, await answer.json().catch(() => ({})));
   }
@@ -26,6 +37,17 @@ export async function read(path, deadlineMillis = 4000) {
 /** Returns the unparsed text, so that callers can first check whether it has changed. */
 export async function readText(path, deadlineMillis = 8000) {
   return (await request(path, {}, deadlineMillis)).text();
+}
+
+/** Passes the type of each server-sent event on until the stream ends. EventSource cannot send a token. */
+export async function follow(path, signal, onEvent) {
+  const reader = (await request(path, { signal })).body.pipeThrough(new TextDecoderStream()).getReader();
+  onEvent("open");
+  for (let rest = "", part; !(part = await reader.read()).done;) {
+    const lines = (rest + part.value).split("\n");
+    rest = lines.pop();
+    lines.filter(line => line.startsWith("event: ")).forEach(line => onEvent(line.slice("event: ".length)));
+  }
 }
 
 export async function change(method, path, body) {

@@ -1,6 +1,7 @@
 // The page: connects its parts, and keeps the selection in the URL so that another replica's page can restore it.
 
 import { say } from "./actions.js";
+import { request, token } from "./api.js";
 import { isInUse, showAlarms, showApps, showPartitions, showReplicas } from "./cluster.js";
 import { loadLegend } from "./counters.js";
 import { Details } from "./details.js";
@@ -8,6 +9,7 @@ import { byId, element, fill } from "./dom.js";
 import { readOutlines } from "./earth.js";
 import { findAnother } from "./failover.js";
 import { Layout } from "./layout.js";
+import { logIn } from "./login.js";
 import { NetworkMap } from "./map.js";
 import { Network } from "./network.js";
 import { looks as looksOf, sign } from "./palette.js";
@@ -118,6 +120,7 @@ function startMapControls() {
   byId("levels").replaceChildren(...loadLegend());
   byId("zoom-in").addEventListener("click", () => map.zoom(1.25));
   byId("zoom-out").addEventListener("click", () => map.zoom(0.8));
+  byId("export").addEventListener("click", exportCounters);
   byId("fit").addEventListener("click", () => map.fit());
   byId("spread").addEventListener("click", () => {
     layout.reset(network);
@@ -125,6 +128,18 @@ function startMapControls() {
   });
   for (const name of ["hosts", "names", "channels"]) {
     byId(`show-${name}`).addEventListener("change", event => map.set({ [name]: event.currentTarget.checked }));
+  }
+}
+
+/** A plain link would be sent without the token. */
+async function exportCounters(event) {
+  event.preventDefault();
+  try {
+    const href = URL.createObjectURL(await (await request("counters.csv?seconds=1", {}, 30000)).blob());
+    element("a", { href, download: "counters.csv" }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60000);
+  } catch (failure) {
+    say(`the counters could not be exported: ${failure.message}`, true);
   }
 }
 
@@ -177,13 +192,12 @@ function onLost() {
   say(`${network.self} does not answer; looking for another replica`, true);
   findAnother(network, url => {
     address.set("left", network.self);
-    location.replace(`${url}/#${address}`);
+    location.replace(`${url}/#${address}&token=${encodeURIComponent(token())}`);
   }, others => say(others === 0 ? "no other replicas are known" : "no other replica answers either; retrying", true));
 }
 
 function start() {
   startTabs();
-  startTheme();
   startMapControls();
   new Search(network, select);
   new Rates(network);
@@ -217,4 +231,5 @@ function greet() {
   }
 }
 
-start();
+startTheme();
+if (await logIn(address)) start();

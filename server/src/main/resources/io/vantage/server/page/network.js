@@ -1,6 +1,6 @@
 // The page's data: read from the replica, and again when its events report a change.
 
-import { API, Refusal, read, readText } from "./api.js";
+import { Refusal, follow, read, readText } from "./api.js";
 import { changes, lostLinks, point } from "./changes.js";
 import { Counters } from "./counters.js";
 import { readPlaces } from "./places.js";
@@ -81,18 +81,17 @@ export class Network extends EventTarget {
     addEventListener("pageshow", event => event.persisted && this.#followEvents());
   }
 
-  #followEvents() {
-    const events = new EventSource(`${API}events?types=${EVENTS.join(",")}`);
+  async #followEvents() {
     // A page that the browser keeps for its back button would hold one of the six connections to the replica.
-    addEventListener("pagehide", () => events.close());
-    STRUCTURE.forEach(type => events.addEventListener(type, () => this.#readStructureSoon()));
-    ["open", "gap", "configuration-changed"].forEach(type => events.addEventListener(type, () => this.#readStructureSoon()));
-    events.addEventListener("leadership-changed", () => this.readCluster());
-    events.addEventListener("error", () => {
+    const hidden = new AbortController();
+    addEventListener("pagehide", () => hidden.abort(), { signal: hidden.signal });
+    const failure = await follow(`events?types=${EVENTS.join(",")}`, hidden.signal,
+      type => (type === "leadership-changed" ? this.readCluster() : this.#readStructureSoon())).catch(caught => caught);
+    if (!hidden.signal.aborted) {
+      hidden.abort();
       this.readCluster();
-      // Browsers give up if the replica refuses, for example because it now belongs to another cluster.
-      if (events.readyState === EventSource.CLOSED) setTimeout(() => this.#followEvents(), 5000);
-    });
+      setTimeout(() => this.#followEvents(), failure instanceof Refusal ? 5000 : 1000);
+    }
   }
 
   /** Runs a task periodically until it returns false; errors do not stop it. */

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.server.Node;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
+import io.vantage.server.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,22 +47,26 @@ class InitCommandTest {
               new Replica(new ReplicaId("r3"), "2001:db8::3", 5679));
       assertThat(settings.dataDirectory()).isEqualTo(Path.of("/var/lib/vantage"));
       assertThat(settings.http().bind()).isEqualTo("127.0.0.1");
+      assertThat(settings.credentials()).contains(directory);
+      assertThat(settings.openflow().tls().orElseThrow().trusted())
+          .contains(directory.resolve("ca.crt"));
+      Node.check(settings);
     }
   }
 
   @Test
   void shouldOpenTheApiToOtherMachinesOnlyWhenToldSo() throws JsonProcessingException {
-    Run run = init("c1=192.0.2.1", "--remote-api", "--data", "my data", "--json");
+    Run run =
+        init("c1=192.0.2.1", "--remote-api", "--data", "my data", "--json", "--insecure-switches");
 
     JsonNode replica = new JsonMapper().readTree(run.out()).get(0);
     NodeSettings settings = SettingsReader.read(Path.of(replica.path("file").asText()));
-    assertThat(settings.http().bind()).isEqualTo("192.0.2.1");
+    assertThat(settings.http().bind()).isEqualTo("0.0.0.0");
+    assertThat(LocalCluster.credentialsFor("192.0.2.1").resolve("ca.crt"))
+        .hasSameTextualContentAs(directory.resolve("ca.crt"));
     assertThat(settings.dataDirectory()).isEqualTo(directory.resolve("my data"));
 
-    // On its own machine, its name may stand for a loopback address.
-    init("c2=c2.example.org", "--remote-api");
-    assertThat(SettingsReader.read(directory.resolve("c2.conf")).http().bind())
-        .isEqualTo("0.0.0.0");
+    assertThat(settings.openflow().tls()).isEmpty();
   }
 
   @Test

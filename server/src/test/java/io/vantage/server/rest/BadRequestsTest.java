@@ -212,7 +212,7 @@ class BadRequestsTest {
 
   @Test
   void shouldRefuseBodiesThatAreTooLarge() {
-    String large = "{\"owner\":\"" + "x".repeat(Api.MAX_BODY_BYTES) + "\"}";
+    String large = "{\"owner\":\"" + "x".repeat(4 << 20) + "\"}";
 
     assertThat(api.send("POST", "/api/v1/devices/1/flows", large).status()).isEqualTo(413);
   }

@@ -76,6 +76,7 @@ class CountersApiTest {
     URI uri = URI.create(API.url() + "/api/v1/counters/stream");
     HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
     connection.setReadTimeout(20_000);
+    connection.setRequestProperty("Authorization", API.authorization());
     return connection;
   }
 }

@@ -74,7 +74,10 @@ class EventLimitsTest {
       lazy.setSoTimeout((int) LIMIT.toMillis());
       URI url = URI.create(api.url());
       lazy.connect(new InetSocketAddress(url.getHost(), url.getPort()));
-      String request = "GET /api/v1/events?partition=p1 HTTP/1.0\r\n\r\n";
+      String request =
+          "GET /api/v1/events?partition=p1 HTTP/1.0\r\nAuthorization: "
+              + api.authorization()
+              + "\r\n\r\n";
       lazy.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       await().atMost(LIMIT).until(() -> api.subscribers() == 2);
 

@@ -2,6 +2,7 @@ package io.vantage.server.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.vantage.server.cli.ClientCredentials;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,6 +70,8 @@ final class EventTap implements AutoCloseable {
       request.header("Last-Event-ID", lastId);
     }
     try {
+      request.header(
+          "Authorization", "Bearer " + ClientCredentials.token(url, LIMIT).orElseThrow());
       HttpResponse<InputStream> response = HTTP.send(request.build(), BodyHandlers.ofInputStream());
       if (response.statusCode() != 200) {
         String body = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);

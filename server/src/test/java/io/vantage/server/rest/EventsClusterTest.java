@@ -124,7 +124,9 @@ class EventsClusterTest {
     events.follow(cluster);
     ReplicatedNetwork network = new ReplicatedNetwork(cluster, view);
     NodeSettings served =
-        SettingsReader.read(Map.of("seer.strategy", "native", "http.port", 0), Path.of(""));
+        SettingsReader.read(
+            Map.of("seer.strategy", "native", "http.port", 0, "credentials", "credentials"),
+            directory);
     Seer seer =
         new Seer(
             cluster,
@@ -152,8 +154,8 @@ class EventsClusterTest {
             apps(cluster, network),
             events,
             new Paths(view::topology),
-            Set.of());
-    return new Node(cluster, network, seer, new RestServer(backend));
+            key -> false);
+    return new Node(cluster, network, seer, new RestServer(backend, TestApi.identity(served)));
   }
 
   private AppControl apps(AtomixCluster cluster, ReplicatedNetwork network) {

@@ -200,6 +200,20 @@ class OpenApiTest {
       exportState          | 200 | GET    /api/v1/export
       importState          | 200 | POST   /api/v1/import | {"format":1,"configuration":{"a":"b"}}
       importState          | 400 | POST   /api/v1/import | {"format":2}
+      createToken          | 200 | POST   /api/v1/tokens | {"name":"ann","role":"viewer","validSeconds":60}
+      createToken          | 409 | POST   /api/v1/tokens | {"name":"ann","role":"operator"}
+      createToken          | 400 | POST   /api/v1/tokens | {"name":"bob","role":"anyone"}
+      createLogin          | 200 | POST   /api/v1/logins
+      listTokens           | 200 | GET    /api/v1/tokens
+      revokeToken          | 200 | DELETE /api/v1/tokens/ann
+      revokeToken          | 404 | DELETE /api/v1/tokens/ann
+      createSession        | 200 | POST   /api/v1/session | @link
+      createSession        | 401 | POST   /api/v1/session
+      getSession           | 200 | GET    /api/v1/session
+      endSession           | 200 | DELETE /api/v1/session
+      getLocal             | 200 | GET    /api/v1/local?challenge=x
+      listCertificates     | 200 | GET    /api/v1/certificates
+      getAudit             | 200 | GET    /api/v1/audit?limit=500
       getDocs              | 200 | GET    /api/v1/docs
       getOpenApi           | 200 | GET    /api/v1/openapi.json
       """
@@ -309,6 +323,13 @@ class OpenApiTest {
   private Answer send(Example example) {
     if (!example.body.startsWith("@")) {
       return api.send(example.method, example.path, example.body, example.headers);
+    } else if (example.body.equals("@link")) {
+      String link = api.send("POST", "/api/v1/logins", "").body().path("url").asText();
+      return api.send(
+          example.method,
+          example.path,
+          "",
+          Map.of("Authorization", link.replaceFirst(".*=", "Bearer ")));
     } else if (example.body.equals("@backup")) {
       DesiredState state = api.view.desired(api.view.dataPartitions()).orElseThrow();
       state.configuration().clear();

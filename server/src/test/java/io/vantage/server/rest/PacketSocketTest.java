@@ -40,7 +40,7 @@ class PacketSocketTest {
     Client(String origin) {
       URI uri = URI.create(API.url().replace("http", "ws") + "/api/v1/packets");
       var builder = HttpClient.newHttpClient().newWebSocketBuilder().header("Origin", origin);
-      socket = builder.buildAsync(uri, this).join();
+      socket = builder.header("Authorization", API.authorization()).buildAsync(uri, this).join();
     }
 
     @Override

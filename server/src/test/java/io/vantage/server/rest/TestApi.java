@@ -11,6 +11,7 @@ import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.tls.PeerTls;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Device;
@@ -61,6 +62,8 @@ import io.vantage.server.rest.WideArea.WideAreaEndSent;
 import io.vantage.server.rest.WideArea.WideAreaPathSent;
 import io.vantage.server.rest.WideArea.WideAreaReplicaAnswer;
 import io.vantage.server.rest.WideArea.WideAreaSwitchAnswer;
+import io.vantage.server.security.Identity;
+import io.vantage.server.security.Tokens;
 import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchChannel;
@@ -96,6 +99,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The API of one replica over the real state machine: two switches, a link, a host. */
 public final class TestApi implements AutoCloseable {
@@ -104,6 +108,8 @@ public final class TestApi implements AutoCloseable {
 
   public static final String HIDDEN_KEY = "cluster.secret";
 
+  private static final Predicate<String> HIDDEN =
+      key -> key.equals(HIDDEN_KEY) || key.startsWith(Tokens.KEY_PREFIX);
   private static final JsonMapper JSON = new JsonMapper();
 
   public final SingleReplicaCluster cluster;
@@ -113,6 +119,7 @@ public final class TestApi implements AutoCloseable {
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
   private final MoveDriver moves;
   private final EventsResource subscriptions;
+  private final Identity identity;
   private final RestServer server;
   private final Dispatcher dispatcher;
   private final AppControl apps;
@@ -182,6 +189,8 @@ public final class TestApi implements AutoCloseable {
             Map.of(
                 "seer.strategy", "native",
                 "data-directory", jars.toString(),
+                "credentials", "credentials",
+                "http.names", List.of("vantage.example.org"),
                 "cluster.transfer-timeout", "2s",
                 "openflow.port", "6600",
                 "http.port", "0",
@@ -234,18 +243,26 @@ public final class TestApi implements AutoCloseable {
             apps,
             events,
             paths,
-            Set.of(HIDDEN_KEY));
+            HIDDEN);
     subscriptions = new EventsResource(backend, eventLimits);
     Backups backups =
         new Backups(
-            cluster,
-            backend.network(),
-            view,
-            apps,
-            Assignment.REGIONAL,
-            "core"::equals,
-            HIDDEN_KEY::equals);
-    server = new RestServer(backend, subscriptions, new BackupResource(backend, backups));
+            cluster, backend.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
+    identity = identity(settings);
+    server = new RestServer(backend, identity, subscriptions, new BackupResource(backend, backups));
+  }
+
+  static Identity identity(NodeSettings settings) {
+    try {
+      return new Identity(settings, new PeerTls(false));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the header Authorization of the administrator, which requests have by default. */
+  public String authorization() {
+    return "Bearer " + identity.token();
   }
 
   private AppControl apps() {
@@ -461,7 +478,8 @@ public final class TestApi implements AutoCloseable {
             .method(
                 method,
                 body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
-    headers.forEach(request::header);
+    request.header("Authorization", authorization());
+    headers.forEach(request::setHeader);
     try {
       HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
       String type = response.headers().firstValue("Content-Type").orElse("");

@@ -3,6 +3,7 @@ package io.vantage.testbed.demo;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.server.cli.ApiClient;
 import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -125,7 +126,7 @@ public final class DemoCommand extends LocalCommand {
         new ClusterProcesses(
             directory, new LocalClusterPlan(replicas, replicas, List.of("forwarding"), "text"));
     say("replicas ready after " + (System.nanoTime() - start) / 1_000_000 + " ms");
-    say("web page, while this runs: " + cluster.replicas().get(0).url() + "/");
+    say("web page, while this runs: " + ApiClient.pageOf(cluster.replicas().get(0).url()));
     return cluster;
   }
 

@@ -2,7 +2,9 @@ package io.vantage.testbed.lab;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.server.cli.ClientCredentials;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -12,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +31,9 @@ public record RestClient(List<String> urls, Duration timeout) {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(2))
           .build();
+
+  /** By the URL of their replica. */
+  private static final Map<String, String> TOKENS = new ConcurrentHashMap<>();
 
   public int replicas() {
     return urls.size();
@@ -67,19 +73,32 @@ public record RestClient(List<String> urls, Duration timeout) {
     return JSON.readTree(text(replica, method, path, body));
   }
 
+  private HttpResponse<String> send(HttpRequest.Builder request, String url)
+      throws IOException, InterruptedException {
+    if (!TOKENS.containsKey(url)) {
+      ClientCredentials.token(url, timeout).ifPresent(token -> TOKENS.put(url, token));
+    }
+    request.setHeader("Authorization", "Bearer " + TOKENS.getOrDefault(url, "none"));
+    return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
   private String text(int replica, String method, String path, BodyPublisher body)
       throws IOException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(urls.get(replica) + path))
+    String url = urls.get(replica);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(url + path))
             .timeout(timeout)
             .headers("Accept", "application/json, text/plain", "Content-Type", "application/json")
-            .method(method, body)
-            .build();
+            .method(method, body);
     try {
-      HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> response = send(request, url);
+      if (response.statusCode() == HttpURLConnection.HTTP_UNAUTHORIZED) { // a new cluster
+        TOKENS.remove(url);
+        response = send(request, url);
+      }
       if (response.statusCode() / 100 != 2) {
         throw new IOException(
-            request.uri() + " answered " + response.statusCode() + ": " + response.body());
+            url + path + " answered " + response.statusCode() + ": " + response.body());
       }
       return response.body();
     } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.vantage.testbed.e2e;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.vantage.server.cli.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -59,7 +60,7 @@ class PagePictures {
 
   private static void take(ClusterProcesses cluster, Browser browser) throws IOException {
     Files.createDirectories(PICTURES);
-    browser.open(cluster.replicas().get(0).url() + "/#tab=seer&theme=light");
+    browser.open(ApiClient.pageOf(cluster.replicas().get(0).url()) + "&tab=seer&theme=light");
     pass(Duration.ofSeconds(40));
     browser.screenshot(PICTURES.resolve("before.png"));
     int leader = cluster.leaderOf("p1", 0);

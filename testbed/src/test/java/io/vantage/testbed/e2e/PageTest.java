@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.seer.elector.ManualTransfers;
+import io.vantage.server.cli.ApiClient;
+import io.vantage.server.cli.ClientCredentials;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -126,10 +128,33 @@ class PageTest {
     assertThat(browser.requests()).allMatch(url -> url.startsWith("http://127.0.0."));
   }
 
+  @Test
+  void shouldShowNothingUntilALinkOrATokenLogsItIn() throws IOException {
+    String url = cluster.replicas().get(0).url();
+    String link = ApiClient.pageOf(url);
+    browser.open("about:blank");
+    browser.open(link);
+    awaitPageOf(0);
+    assertThat(browser.evaluate("location.href").asText()).doesNotContain("login");
+
+    browser.click("#log-out");
+    browser.await("the form", SOON, "document.getElementById('login')?.open");
+    browser.open("about:blank");
+    browser.open(link);
+    awaitText("login-problem", "this link has been used");
+    browser.type("wrong" + Keys.ENTER);
+    awaitText("login-problem", "the token is unknown");
+    browser.evaluate("document.getElementById('login-token').value = ''");
+    browser.type(ClientCredentials.token(url, SOON).orElseThrow() + Keys.ENTER);
+
+    awaitPageOf(0);
+  }
+
   /** Opens the page of a replica and waits until the network is drawn. */
   private static void openPage(int replica, String address) {
     browser.open("about:blank");
-    browser.open(cluster.replicas().get(replica).url() + "/" + address);
+    browser.open(
+        ApiClient.pageOf(cluster.replicas().get(replica).url()) + address.replace('#', '&'));
     awaitPageOf(replica);
   }
 

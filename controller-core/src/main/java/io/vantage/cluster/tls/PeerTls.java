@@ -1,0 +1,236 @@
+package io.vantage.cluster.tls;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProtocols;
+import io.vantage.cluster.ReplicaId;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Mutual TLS 1.3 between replicas. The common name in a certificate is the name of its replica;
+ * addresses play no part. Thread-safe.
+ */
+public final class PeerTls {
+  /** The first byte of a TLS handshake; no frame is long enough to begin with it. */
+  public static final int HANDSHAKE = 22;
+
+  private static final int LONGEST_REASON = 200;
+
+  private record Contexts(SslContext server, SslContext client) {}
+
+  private final Map<ReplicaId, X509Certificate> seen = new ConcurrentHashMap<>();
+  private volatile Optional<Contexts> contexts = Optional.empty();
+  private volatile boolean allowsPlain;
+
+  /**
+   * @param allowsPlain whether plain TCP is used with replicas that speak no TLS, and with all
+   *     until {@link #use} is called
+   */
+  public PeerTls(boolean allowsPlain) {
+    this.allowsPlain = allowsPlain;
+  }
+
+  /**
+   * Sets the identity for new connections; open ones continue.
+   *
+   * @param chain this replica's certificate first
+   * @param authorities those whose certificates are trusted
+   * @throws GeneralSecurityException if the other replicas would refuse this identity
+   */
+  public void use(
+      ReplicaId local,
+      PrivateKey key,
+      List<X509Certificate> chain,
+      List<X509Certificate> authorities)
+      throws GeneralSecurityException, IOException {
+    NameCheck trust = new NameCheck(trusting(authorities));
+    trust.requireReplica(local, chain.toArray(X509Certificate[]::new));
+    SslContextBuilder server =
+        SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE);
+    SslContextBuilder client = SslContextBuilder.forClient().keyManager(key, chain);
+    contexts =
+        Optional.of(
+            new Contexts(
+                server.trustManager(trust).protocols(SslProtocols.TLS_v1_3).build(),
+                client.trustManager(trust).protocols(SslProtocols.TLS_v1_3).build()));
+  }
+
+  /** Returns what checks that certificates are valid, and signed by one of these authorities. */
+  public static X509TrustManager trusting(List<X509Certificate> authorities)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    for (X509Certificate each : authorities) {
+      store.setCertificateEntry(Integer.toString(store.size()), each);
+    }
+    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init(store);
+    return (X509TrustManager) factory.getTrustManagers()[0];
+  }
+
+  public boolean allowsPlain() {
+    return allowsPlain;
+  }
+
+  /** Refuses plain TCP from now on, also on open connections. */
+  public void forbidPlain() {
+    allowsPlain = false;
+  }
+
+  /** Returns the certificates of those replicas whose latest connection has used TLS. */
+  public Map<ReplicaId, X509Certificate> seen() {
+    return Map.copyOf(seen);
+  }
+
+  /** Returns the common name in a certificate; an empty text unless it has exactly one. */
+  public static String nameIn(X509Certificate certificate) {
+    try {
+      List<Rdn> names =
+          new LdapName(certificate.getSubjectX500Principal().getName())
+              .getRdns().stream().filter(part -> part.getType().equalsIgnoreCase("CN")).toList();
+      return names.size() == 1 ? names.get(0).getValue().toString() : "";
+    } catch (InvalidNameException e) {
+      return "";
+    }
+  }
+
+  /** Returns the handler for a call, whose handshake fails unless this replica answers. */
+  public Optional<SslHandler> calling(ReplicaId replica, ByteBufAllocator allocator) {
+    return contexts.map(each -> each.client.newHandler(allocator, replica.name(), -1));
+  }
+
+  public Optional<SslHandler> answering(ByteBufAllocator allocator) {
+    return contexts.map(each -> each.server.newHandler(allocator));
+  }
+
+  /**
+   * Checks that the other end of a connection, whose handshake is over, is this replica.
+   *
+   * @throws SSLPeerUnverifiedException if it is not
+   */
+  public void identify(ReplicaId replica, Channel channel) throws SSLPeerUnverifiedException {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      requireAllowed(false);
+      seen.remove(replica);
+      return;
+    }
+    X509Certificate certificate =
+        (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+    if (!nameIn(certificate).equals(replica.name())) {
+      throw new SSLPeerUnverifiedException(wrongName(certificate, replica.name()));
+    }
+    seen.put(replica, certificate);
+  }
+
+  /** Throws if a connection is not encrypted but must be. */
+  public void requireAllowed(boolean encrypted) throws SSLPeerUnverifiedException {
+    if (!encrypted && !allowsPlain) {
+      throw new SSLPeerUnverifiedException("it does not use TLS");
+    }
+  }
+
+  /** Returns why a connection has failed, for the log; it may quote the other end. */
+  public static String reason(Throwable failure) {
+    String text = String.valueOf(Throwables.getRootCause(failure).getMessage());
+    return Ascii.truncate(text, LONGEST_REASON, "...").replaceAll("\\p{Cntrl}", " ");
+  }
+
+  private static String wrongName(X509Certificate certificate, String expected) {
+    return "the certificate is that of '%s', not of %s".formatted(nameIn(certificate), expected);
+  }
+
+  /** Checks the name of a called replica during the handshake, before anything is sent to it. */
+  private static final class NameCheck extends X509ExtendedTrustManager {
+    private final X509TrustManager signatures;
+
+    NameCheck(X509TrustManager signatures) {
+      this.signatures = signatures;
+    }
+
+    /** A replica both calls and answers. */
+    void requireReplica(ReplicaId replica, X509Certificate[] chain) throws CertificateException {
+      if (!nameIn(chain[0]).equals(replica.name())) {
+        throw new CertificateException(wrongName(chain[0], replica.name()));
+      }
+      try {
+        chain[0].checkValidity();
+        signatures.checkClientTrusted(chain, "UNKNOWN");
+        signatures.checkServerTrusted(chain, "UNKNOWN");
+      } catch (CertificateException e) {
+        throw new CertificateException(
+            "it must be valid now, for TLS clients and servers, and signed by a trusted authority: "
+                + reason(e),
+            e);
+      }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      signatures.checkServerTrusted(chain, type);
+      if (!nameIn(chain[0]).equals(engine.getPeerHost())) {
+        throw new CertificateException(wrongName(chain[0], engine.getPeerHost()));
+      }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      checkServerTrusted(chain, type);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      throw new CertificateException("the name of the called replica is unknown");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      signatures.checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return signatures.getAcceptedIssuers();
+    }
+  }
+}

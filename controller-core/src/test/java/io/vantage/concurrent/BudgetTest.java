@@ -1,0 +1,65 @@
+package io.vantage.concurrent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class BudgetTest {
+  private final AtomicLong now = new AtomicLong();
+  private final Budget budget = new Budget(100, Duration.ofNanos(10), now::get);
+  private final List<String> evicted = new ArrayList<>();
+
+  private Budget.Share holding(String name, long amount) {
+    Budget.Share share = budget.open(() -> evicted.add(name));
+    assertThat(share.hold(amount)).isTrue();
+    return share;
+  }
+
+  @Test
+  void shouldEvictWhoeverHasStalledLongestAndNoMoreThanNeeded() {
+    Budget.Share busy = holding("busy", 50);
+    Budget.Share first = holding("first", 20);
+    now.set(1);
+    holding("second", 20);
+    now.set(20);
+    busy.progress();
+
+    holding("new", 25);
+
+    assertThat(evicted).containsExactly("first");
+    assertThat(first.hold(1)).isFalse();
+  }
+
+  @Test
+  void shouldEvictTheLargestIfNobodyHasStalled() {
+    holding("small", 10);
+    holding("large", 85);
+
+    holding("new", 10);
+
+    assertThat(evicted).containsExactly("large");
+  }
+
+  @Test
+  void shouldRefuseANewcomerThatIsAsLargeAsThoseThatMakeProgress() {
+    holding("first", 40);
+    Budget.Share second = holding("second", 40);
+
+    assertThat(budget.open(() -> evicted.add("third")).hold(40)).isFalse();
+    second.close();
+    holding("fourth", 60);
+
+    assertThat(evicted).isEmpty();
+  }
+
+  @Test
+  void shouldLetASingleHolderExceedTheLimit() {
+    holding("alone", 500);
+
+    assertThat(evicted).isEmpty();
+  }
+}

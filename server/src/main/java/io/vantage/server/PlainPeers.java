@@ -1,0 +1,56 @@
+package io.vantage.server;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Level;
+import io.vantage.cluster.tls.PeerTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one exception to TLS between replicas: a data directory from a release without it continues
+ * to use plain TCP with such releases, until the upgrade is finished. A file records that this is
+ * over, so that it cannot begin again. Used by one thread at a time.
+ */
+final class PlainPeers {
+  private static final Logger LOG = LoggerFactory.getLogger(PlainPeers.class);
+
+  final PeerTls tls;
+  private final Path marker;
+
+  /** Must be called before the replica uses its directory. */
+  PlainPeers(Path data) {
+    marker = data.resolve("tls-only");
+    tls = new PeerTls(Files.exists(data.resolve("lock")) && !Files.exists(marker));
+    if (tls.allowsPlain()) {
+      LOG.warn(
+          "replicas without TLS are admitted until all are upgraded and 'vantage upgrade finish' has run");
+    } else if (!Files.exists(marker)) {
+      mark();
+    }
+  }
+
+  /** Ends the exception if no member can go back to an old release any more. */
+  void look(Cluster cluster) {
+    if (tls.allowsPlain()
+        && !cluster.level().isBelow(Level.V1)
+        && tls.seen().keySet().containsAll(cluster.others())) {
+      tls.forbidPlain();
+      LOG.info("all replicas use TLS; others are refused from now on");
+      mark();
+    }
+  }
+
+  private void mark() {
+    try {
+      Files.createDirectories(marker.getParent());
+      Files.write(marker, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+    } catch (IOException e) {
+      throw new IllegalStateException(
+          "data directory " + marker.getParent() + " cannot be used: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.vantage.server.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.vantage.cluster.Replica;
+import io.vantage.server.security.Authority;
+import io.vantage.server.security.Credentials;
+import io.vantage.server.security.Pem;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows, issues and renews certificates. */
+@Command(
+    description = {
+      "Lists the certificates that a replica uses, and when they end; fails if one ends within 30 days.",
+      "The commands below work in the directory of 'vantage init', which has ca.key. Replicas take up"
+          + " new files within seconds, without a restart."
+    })
+final class CertificatesCommand extends LocalCommand {
+  @Mixin private RequestOptions api;
+
+  @Override
+  public Integer call() {
+    JsonNode answer = api.get("certificates");
+    JsonNode all = answer.path("certificates");
+    if (api.json) {
+      out().println(answer.toPrettyString());
+    } else {
+      new Columns("NAME=name, USE=use, ENDS={ends}{endsSoon? (soon)}").print(all, out());
+    }
+    return all.valueStream().anyMatch(each -> each.path("endsSoon").asBoolean())
+        ? ExitCode.FAILED
+        : ExitCode.OK;
+  }
+
+  /** Where certificates are issued, and for how long. */
+  static final class Issuing {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+        names = "--dir",
+        paramLabel = "DIR",
+        description = "Directory with ca.key (default: the current one).")
+    private Path directory = Path.of(".");
+
+    @Option(
+        names = "--days",
+        paramLabel = "N",
+        description = "How long the certificates are valid (default: ${DEFAULT-VALUE}).")
+    private int days = Authority.DAYS;
+
+    @Option(names = "--json", description = "Prints the certificates as JSON.")
+    private boolean json;
+
+    Credentials files() {
+      return new Credentials(directory);
+    }
+
+    Authority authority() throws IOException {
+      if (days < 1 || days > 3650) {
+        throw CliException.usage("--days must be from 1 to 3650, got %d", days);
+      } else if (!files().canIssue()) {
+        throw CliException.usage(
+            "there is no %s; name the directory of 'vantage init' with --dir",
+            files().key(Credentials.AUTHORITY));
+      }
+      return new Authority(files());
+    }
+
+    void print(List<String> names) throws IOException {
+      ArrayNode all = JsonText.object().arrayNode();
+      for (String name : names) {
+        Path file = files().certificate(name);
+        all.addObject()
+            .put("certificate", file.toString())
+            .put("key", files().key(name).toString())
+            .put("ends", Pem.certificates(file).get(0).getNotAfter().toInstant().toString());
+      }
+      PrintWriter out = spec.commandLine().getOut();
+      if (json) {
+        out.println(all.toPrettyString());
+      } else {
+        new Columns("CERTIFICATE=certificate, KEY=key, ENDS=ends").print(all, out);
+      }
+    }
+  }
+
+  @Command(description = "Issues certificates for new replicas, or adds a host name to one.")
+  static void issue(
+      @Mixin Issuing at,
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "NAME=HOST",
+              description =
+                  "Name of a replica, and an address or host name at which clients reach it.")
+          List<String> words)
+      throws IOException {
+    List<Replica> replicas = words.stream().map(InitCommand::parse).toList();
+    Authority authority = at.authority();
+    for (Replica each : replicas) {
+      authority.issueToReplica(each.id().name(), List.of(each.host()), at.days);
+    }
+    at.print(replicas.stream().map(each -> each.id().name()).distinct().toList());
+  }
+
+  @Command(
+      name = "switch",
+      description = {
+        "Issues certificates for switches.",
+        "For Open vSwitch, one for each machine: ovs-vsctl set-ssl NAME.key NAME.crt ca.crt"
+      })
+  static void issueToSwitch(
+      @Mixin Issuing at,
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "NAME",
+              description = "Name of a switch, or of its machine.")
+          List<String> names)
+      throws IOException {
+    for (String name : names) {
+      if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,49}")) {
+        throw CliException.usage("%s: NAME must be up to 50 letters, digits, dots, - or _", name);
+      }
+    }
+    Authority authority = at.authority();
+    for (String name : names) {
+      authority.issueToSwitch(name, at.days);
+    }
+    at.print(names);
+  }
+
+  @Command(
+      description = "Renews certificates for the same keys; copy each new NAME.crt to its machine.")
+  static void renew(
+      @Mixin Issuing at,
+      @Parameters(
+              arity = "0..*",
+              paramLabel = "NAME",
+              description = "Name of a replica or switch (default: all).")
+          List<String> names)
+      throws IOException {
+    Authority authority = at.authority();
+    List<String> renewed = new ArrayList<>();
+    for (String name : names == null ? at.files().names() : names) {
+      if (authority.renew(name, at.days)) {
+        renewed.add(name);
+      } else if (names != null) {
+        throw new CliException(
+            ExitCode.NOT_FOUND, "this authority has not issued " + at.files().certificate(name));
+      }
+    }
+    at.print(renewed);
+  }
+}

@@ -1,0 +1,121 @@
+package io.vantage.server.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.vantage.cluster.tls.PeerTls;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.security.Credentials;
+import io.vantage.server.security.Pem;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/**
+ * How a client finds the token for a replica, and the authority for its HTTPS. The variables {@code
+ * VANTAGE_TOKEN} and {@code VANTAGE_CA} come first. Otherwise, a replica on this machine tells
+ * where its token is, and others have a directory in {@code ~/.vantage/hosts}.
+ */
+public final class ClientCredentials {
+  private ClientCredentials() {}
+
+  /**
+   * Returns the token for a replica; empty if this user has none, or others could read it on its
+   * way.
+   *
+   * @param patience for the replica's answer
+   * @throws IOException if a replica on this machine does not answer
+   */
+  public static Optional<String> token(String url, Duration patience) throws IOException {
+    URI uri = URI.create(url);
+    Optional<String> given = variable("VANTAGE_TOKEN");
+    if (uri.getScheme().equals("https")) {
+      return given.or(() -> readable(ofHost(uri).tokenFile()));
+    }
+    InetAddress address = InetAddress.getByName(uri.getHost());
+    if (!address.isLoopbackAddress()) {
+      return Optional.empty();
+    } else if (given.isPresent()) {
+      return given;
+    }
+    String challenge = UUID.randomUUID().toString();
+    JsonNode local = local(url, challenge, patience);
+    InetSocketAddress replica =
+        new InetSocketAddress(address, uri.getPort() < 0 ? 80 : uri.getPort());
+    return local
+        .path("tokenFiles")
+        .valueStream()
+        .flatMap(file -> readable(Path.of(file.asText())).stream())
+        .filter(
+            token ->
+                Credentials.proof(token, challenge, replica).equals(local.path("proof").asText()))
+        .findFirst();
+  }
+
+  /** Returns what a replica tells every user of its machine; a missing node from other servers. */
+  static JsonNode local(String url, String challenge, Duration patience) throws IOException {
+    try {
+      return ApiClient.body(
+          ApiClient.connection(url + "/api/v1/local?challenge=" + challenge, patience));
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name))
+        .map(String::strip)
+        .filter(text -> !text.isEmpty());
+  }
+
+  private static Optional<String> readable(Path file) {
+    try {
+      boolean plausible = Files.isRegularFile(file) && Files.size(file) <= 1024;
+      return plausible ? Optional.of(Credentials.tokenIn(file)) : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Credentials ofHost(URI uri) {
+    return new Credentials(LocalCluster.credentialsFor(uri.getHost().replaceAll("[\\[\\]]", "")));
+  }
+
+  /** Makes a connection trust the cluster's authority, if one is known, and else the system's. */
+  static void trust(HttpsURLConnection connection) throws IOException {
+    Path known =
+        ofHost(URI.create(connection.getURL().toString())).certificate(Credentials.AUTHORITY);
+    Optional<Path> file =
+        variable("VANTAGE_CA").map(Path::of).or(() -> Optional.of(known).filter(Files::exists));
+    if (file.isPresent()) {
+      try {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, new TrustManager[] {PeerTls.trusting(Pem.certificates(file.get()))}, null);
+        connection.setSSLSocketFactory(tls.getSocketFactory());
+      } catch (GeneralSecurityException e) {
+        throw new IOException(file.get() + " cannot be used: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Returns the error for a replica that has refused a request for its token. */
+  static CliException refusedBy(String url) {
+    String how = url.startsWith("https") ? "set" : "use sudo, or set";
+    return new CliException(
+        ExitCode.REFUSED,
+        variable("VANTAGE_TOKEN").isPresent()
+            ? url + " refuses the token in VANTAGE_TOKEN: it is unknown, revoked or expired"
+            : "this user has no valid token for %s; %s VANTAGE_TOKEN (see 'vantage token --help')"
+                .formatted(url, how));
+  }
+}

@@ -1,0 +1,76 @@
+package io.vantage.server.security;
+
+import com.google.common.collect.Lists;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lines in a file that only its owner can read. When it is full, it becomes {@code NAME.1}, and so
+ * on; the oldest one is deleted. Thread-safe; blocks for the disk.
+ */
+public final class AuditFile {
+  private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+  private static final int FILES = 8;
+
+  private final Path file;
+  private final long maxBytes;
+
+  /**
+   * @param maxBytes of one file
+   */
+  public AuditFile(Path file, long maxBytes) {
+    this.file = file;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Appends a line; if that fails, it goes to the replica's log. */
+  public synchronized void append(String line) {
+    try {
+      if (file.toFile().length() >= maxBytes) {
+        for (int age = FILES - 2; age >= 0; age--) {
+          if (Files.exists(file(age))) {
+            Files.move(file(age), file(age + 1), StandardCopyOption.REPLACE_EXISTING);
+          }
+        }
+      }
+      if (!Files.exists(file)) {
+        Pem.replace(file, "");
+      }
+      Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      LOG.error("cannot write to {} ({}): {}", file, e, line);
+    }
+  }
+
+  private Path file(int age) {
+    return age == 0 ? file : file.resolveSibling(file.getFileName() + "." + age);
+  }
+
+  /** Returns the last entries, oldest first, that a reader makes of the lines. */
+  public <T> List<T> last(int count, Function<String, Optional<T>> reader) throws IOException {
+    List<T> found = new ArrayList<>();
+    for (int age = 0; age < FILES && found.size() < count; age++) {
+      Lists.reverse(lines(age)).stream()
+          .flatMap(line -> reader.apply(line).stream())
+          .limit(count - found.size())
+          .forEach(found::add);
+    }
+    return Lists.reverse(found);
+  }
+
+  private synchronized List<String> lines(int age) throws IOException {
+    return Files.exists(file(age))
+        ? new String(Files.readAllBytes(file(age)), StandardCharsets.UTF_8).lines().toList()
+        : List.of();
+  }
+}

@@ -1,0 +1,230 @@
+package io.vantage.server.security;
+
+import com.google.common.collect.Streams;
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.tls.PeerTls;
+import io.vantage.server.config.NodeSettings;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.southbound.WarningLimiter;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The certificate, the key and the administrator's token of a running replica, as their files have
+ * them now. Where the authority's key is at hand, the replica issues and renews its certificate
+ * itself. One thread refreshes; any reads.
+ */
+public final class Identity {
+  private static final Logger LOG = LoggerFactory.getLogger(Identity.class);
+  private static final Path SUDO_COPIES = Path.of("/run/vantage");
+
+  /**
+   * What TLS needs.
+   *
+   * @param chain the certificate of the key first
+   * @param authorities those whose certificates are trusted
+   */
+  public record Keys(
+      PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {}
+
+  /** For the connections between replicas. */
+  public final PeerTls peers;
+
+  private final NodeSettings settings;
+  private final Credentials files;
+  private final Reloading<Keys> keys;
+  private final Reloading<String> token;
+  private final List<Consumer<Keys>> listeners = new CopyOnWriteArrayList<>();
+  private final WarningLimiter daily = new WarningLimiter(LOG, 1, Duration.ofDays(1));
+  private volatile Optional<Path> sudoCopy = Optional.empty();
+
+  /**
+   * Reads the files. Creates them first for a cluster that runs on this machine alone.
+   *
+   * @param peers gets the keys, now and whenever they change
+   * @throws IOException if files are missing or faulty; its message names them
+   */
+  public Identity(NodeSettings settings, PeerTls peers) throws IOException {
+    this.settings = settings;
+    this.peers = peers;
+    this.files = credentialsOf(settings);
+    if (needsIssuing()) {
+      issue();
+    }
+    String name = settings.replica().name();
+    keys =
+        new Reloading<>(
+            List.of(
+                files.certificate(name), files.key(name), files.certificate(Credentials.AUTHORITY)),
+            this::load);
+    token = new Reloading<>(List.of(files.tokenFile()), files::token);
+    for (Path secret : List.of(files.key(name), files.tokenFile())) {
+      if (Files.getPosixFilePermissions(secret).contains(PosixFilePermission.OTHERS_READ)) {
+        LOG.warn("every user may read {}; protect it with 'chmod o-r {}'", secret, secret);
+      }
+    }
+    copyForSudoUser();
+  }
+
+  private static Credentials credentialsOf(NodeSettings settings) throws IOException {
+    if (settings.credentials().isEmpty() && !settings.isOnOneMachine()) {
+      throw new IOException(
+          "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage init' beside the configuration file"
+              .formatted(settings.replica()));
+    }
+    return new Credentials(
+        settings.credentials().orElseGet(() -> LocalCluster.credentials(settings.dataDirectory())));
+  }
+
+  private Keys load() throws IOException {
+    String name = settings.replica().name();
+    Path file = files.certificate(name);
+    List<X509Certificate> chain = Pem.certificates(file);
+    Keys read =
+        new Keys(
+            Pem.key(files.key(name), chain.get(0)),
+            chain,
+            Pem.certificates(files.certificate(Credentials.AUTHORITY)));
+    try {
+      peers.use(settings.replica(), read.key, read.chain, read.authorities);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(file + " cannot be used: " + e.getMessage(), e);
+    }
+    return read;
+  }
+
+  private boolean needsIssuing() throws IOException {
+    if (!Files.exists(files.certificate(Credentials.AUTHORITY))) {
+      return settings.isOnOneMachine();
+    }
+    return files.canIssue()
+        && (!Files.exists(files.tokenFile()) || isLacking(settings.replica().name(), hosts()));
+  }
+
+  private boolean isLacking(String name, Set<String> hosts) throws IOException {
+    if (!Files.exists(files.certificate(name)) || !Files.exists(files.key(name))) {
+      return true;
+    }
+    X509Certificate now = Pem.certificates(files.certificate(name)).get(0);
+    return Credentials.endsSoon(now) || !Credentials.hostsIn(now).containsAll(hosts);
+  }
+
+  /** Returns the names at which other machines reach this replica by HTTPS. */
+  private Set<String> hosts() {
+    Stream<String> own =
+        settings.members().stream()
+            .filter(member -> member.id().equals(settings.replica()))
+            .map(Replica::host);
+    return Streams.concat(own, Stream.of(settings.http().bind()), settings.http().names().stream())
+        .map(Credentials::normal)
+        .filter(host -> !NodeSettings.isLoopback(host) && !Set.of("0.0.0.0", "::").contains(host))
+        .collect(Collectors.toSet());
+  }
+
+  /** Creates what is lacking. Replicas that start together take turns, and the first serves all. */
+  private void issue() throws IOException {
+    Files.createDirectories(files.directory());
+    synchronized (Identity.class) {
+      try (FileChannel lock =
+          FileChannel.open(
+              files.directory().resolve(".lock"),
+              Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        lock.lock();
+        if (!needsIssuing()) {
+          return;
+        }
+        Authority authority =
+            Files.exists(files.certificate(Credentials.AUTHORITY))
+                ? new Authority(files)
+                : Authority.create(files);
+        files.createToken();
+        for (Replica member : settings.members()) {
+          String name = member.id().name();
+          Set<String> hosts = member.id().equals(settings.replica()) ? hosts() : Set.of();
+          if (isLacking(name, hosts)) {
+            authority.issueToReplica(name, hosts, Authority.DAYS);
+          }
+        }
+      }
+    }
+  }
+
+  /** Lets whoever has started this replica with sudo, as for Mininet, use it without. */
+  private void copyForSudoUser() {
+    String user = System.getenv("SUDO_USER");
+    if (user == null || !System.getProperty("user.name").equals("root")) {
+      return;
+    }
+    Path copy = SUDO_COPIES.resolve(user + "-" + Tokens.hash(token()).substring(0, 8) + ".token");
+    try {
+      Files.createDirectories(SUDO_COPIES);
+      Files.setPosixFilePermissions(SUDO_COPIES, PosixFilePermissions.fromString("rwxr-xr-x"));
+      Pem.replace(copy, token() + "\n");
+      var users = copy.getFileSystem().getUserPrincipalLookupService();
+      Files.setOwner(copy, users.lookupPrincipalByName(user));
+      sudoCopy = Optional.of(copy);
+    } catch (IOException e) {
+      LOG.warn("commands need sudo, since {} cannot be written: {}", copy, e.toString());
+    }
+  }
+
+  /** Takes up changed files, and renews or warns of a certificate that ends soon. May block. */
+  public void refresh() {
+    X509Certificate own = keys().chain.get(0);
+    try {
+      if (Credentials.endsSoon(own) && needsIssuing()) {
+        issue();
+      }
+    } catch (IOException e) {
+      daily.warn("cannot renew the certificate: {}", e.toString());
+    }
+    if (keys.refresh()) {
+      listeners.forEach(listener -> listener.accept(keys()));
+    } else if (Credentials.endsSoon(own)) {
+      daily.warn(
+          "this replica's certificate ends at {}; see 'vantage certificates --help'",
+          own.getNotAfter().toInstant());
+    }
+    if (token.refresh()) {
+      copyForSudoUser();
+    }
+  }
+
+  public Keys keys() {
+    return keys.get();
+  }
+
+  /** Calls a listener, on the refreshing thread, whenever there are new keys. */
+  public void onChange(Consumer<Keys> listener) {
+    listeners.add(listener);
+  }
+
+  /** Returns the administrator's token. */
+  public String token() {
+    return token.get();
+  }
+
+  /** Returns the files in which users of this machine find that token, if they may read them. */
+  public List<Path> tokenFiles() {
+    return Stream.concat(Stream.of(files.tokenFile()), sudoCopy.stream()).toList();
+  }
+}

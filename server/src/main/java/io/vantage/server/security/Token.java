@@ -1,0 +1,54 @@
+package io.vantage.server.security;
+
+import com.google.common.base.Splitter;
+import io.vantage.server.openapi.Role;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the cluster stores about a secret that admits its holder.
+ *
+ * @param hash SHA-256 of the secret, in hexadecimal
+ * @param name who holds it; logins have the name of the token that they were made with
+ */
+public record Token(String hash, String name, Role role, Kind kind, Optional<Instant> expires) {
+  /** How a token has come about. */
+  public enum Kind {
+    /** The administrator's, from a replica's file. */
+    FILE,
+    /** Created by an administrator. */
+    ISSUED,
+    /** Part of a link; admits nobody, but can be exchanged for a session once. */
+    LINK,
+    /** That of a browser. */
+    SESSION
+  }
+
+  private static final String NEVER = "never";
+
+  boolean isValidAt(Instant now) {
+    return expires.filter(end -> !now.isBefore(end)).isEmpty();
+  }
+
+  /** Returns the stored form. */
+  String text() {
+    return String.join(
+        " ", name, role.name(), kind.name(), expires.map(Instant::toString).orElse(NEVER));
+  }
+
+  /** Reads the stored form; empty if this release cannot. */
+  static Optional<Token> parse(String hash, String text) {
+    List<String> words = Splitter.on(' ').splitToList(text);
+    try {
+      Optional<Instant> expires =
+          Optional.of(words.get(3)).filter(end -> !end.equals(NEVER)).map(Instant::parse);
+      return Optional.of(
+          new Token(
+              hash, words.get(0), Role.valueOf(words.get(1)), Kind.valueOf(words.get(2)), expires));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+}

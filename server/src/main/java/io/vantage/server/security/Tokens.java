@@ -1,0 +1,151 @@
+package io.vantage.server.security;
+
+import com.google.common.hash.Hashing;
+import io.vantage.concurrent.Async;
+import io.vantage.network.CommandRejectedException;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.RemoveConfiguration;
+import io.vantage.network.NetworkCommand.ReplaceConfiguration;
+import io.vantage.network.NetworkCommand.SetConfiguration;
+import io.vantage.network.StaleVersionException;
+import io.vantage.server.openapi.Role;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The tokens of a cluster. Their hashes are internal configuration values, so every replica admits
+ * the same holders. The administrator's token is valid even without a majority. Thread-safe; never
+ * blocks. Changes complete once this replica shows them.
+ *
+ * @param administrator returns the administrator's token
+ */
+public record Tokens(Network network, Supplier<String> administrator, Clock clock) {
+  /** Begins the configuration key of each token; its hash follows. */
+  public static final String KEY_PREFIX = "vantage.token.";
+
+  /** The name of the administrator's token. */
+  public static final String ADMIN = "admin";
+
+  private static final Duration LOGIN = Duration.ofHours(12);
+  private static final Duration VISIBLE = Duration.ofSeconds(5);
+  private static final int MAX_ISSUED = 200;
+
+  /** For each name; further ones replace the oldest. */
+  private static final int MAX_LOGINS = 16;
+
+  /** A new token, and the only copy of its secret. */
+  public record Created(Token token, String secret) {}
+
+  /**
+   * Returns the SHA-256 of a secret, which is random enough to need neither salt nor stretching.
+   */
+  public static String hash(String secret) {
+    return Hashing.sha256().hashString(secret, StandardCharsets.UTF_8).toString();
+  }
+
+  /** Returns the token with this hash, if it is valid now. */
+  public Optional<Token> find(String hash) {
+    return Optional.of(ofAdministrator())
+        .filter(token -> token.hash().equals(hash))
+        .or(
+            () ->
+                Optional.ofNullable(network.view().configuration().get(KEY_PREFIX + hash))
+                    .flatMap(text -> Token.parse(hash, text)))
+        .filter(token -> token.isValidAt(clock.instant()));
+  }
+
+  private Token ofAdministrator() {
+    return new Token(
+        hash(administrator.get()), ADMIN, Role.ADMINISTRATOR, Token.Kind.FILE, Optional.empty());
+  }
+
+  /** Returns all valid tokens, by name. */
+  public List<Token> list() {
+    return Stream.concat(Stream.of(ofAdministrator()), stored())
+        .filter(token -> token.isValidAt(clock.instant()))
+        .sorted(Comparator.comparing(Token::name).thenComparing(Token::kind))
+        .toList();
+  }
+
+  private Stream<Token> stored() {
+    return network.view().configuration().entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith(KEY_PREFIX))
+        .flatMap(
+            entry ->
+                Token.parse(entry.getKey().substring(KEY_PREFIX.length()), entry.getValue())
+                    .stream());
+  }
+
+  /** Creates a token; fails with {@link CommandRejectedException} if its name is taken. */
+  public CompletableFuture<Created> issue(String name, Role role, Optional<Duration> life) {
+    List<Token> all = list();
+    if (all.stream().anyMatch(token -> token.name().equals(name))) {
+      return refused("there is a token named " + name + "; revoke it first");
+    } else if (all.stream().filter(token -> token.kind() == Token.Kind.ISSUED).count()
+        >= MAX_ISSUED) {
+      return refused("there are " + MAX_ISSUED + " tokens; revoke one first");
+    }
+    return create(name, role, Token.Kind.ISSUED, life.map(now()::plus));
+  }
+
+  private Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static <T> CompletableFuture<T> refused(String why) {
+    return CompletableFuture.failedFuture(new CommandRejectedException(why));
+  }
+
+  /**
+   * Creates the token of a login link, which neither may do more nor lasts longer than its maker.
+   */
+  public CompletableFuture<Created> link(Token maker) {
+    Instant end = now().plus(LOGIN);
+    List<Token> oldest =
+        stored()
+            .filter(token -> token.name().equals(maker.name()) && token.kind() != Token.Kind.ISSUED)
+            .sorted(Comparator.comparing((Token token) -> token.expires().orElse(end)).reversed())
+            .skip(MAX_LOGINS - 1)
+            .toList();
+    Optional<Instant> expires = Optional.of(maker.expires().filter(end::isAfter).orElse(end));
+    return revoke(oldest)
+        .thenCompose(room -> create(maker.name(), maker.role(), Token.Kind.LINK, expires));
+  }
+
+  /** Exchanges a link; of several attempts, all but one fail with {@link StaleVersionException}. */
+  public CompletableFuture<Created> session(Token link) {
+    return commit(new ReplaceConfiguration(KEY_PREFIX + link.hash(), link.text(), Optional.empty()))
+        .thenCompose(used -> create(link.name(), link.role(), Token.Kind.SESSION, link.expires()));
+  }
+
+  private CompletableFuture<Created> create(
+      String name, Role role, Token.Kind kind, Optional<Instant> expires) {
+    String secret = Credentials.newToken();
+    Token token = new Token(hash(secret), name, role, kind, expires);
+    return revoke(stored().filter(old -> !old.isValidAt(clock.instant())).toList())
+        .thenCompose(tidy -> commit(new SetConfiguration(KEY_PREFIX + token.hash(), token.text())))
+        .thenApply(done -> new Created(token, secret));
+  }
+
+  /** Removes stored tokens. */
+  public CompletableFuture<Void> revoke(List<Token> tokens) {
+    return Async.allOf(
+        tokens.stream()
+            .map(token -> commit(new RemoveConfiguration(KEY_PREFIX + token.hash())))
+            .toList());
+  }
+
+  private CompletableFuture<Void> commit(NetworkCommand command) {
+    return network.submit(command).thenCompose(receipt -> network.await(receipt, VISIBLE));
+  }
+}

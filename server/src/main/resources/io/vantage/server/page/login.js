@@ -1,0 +1,54 @@
+// Logging in: by a link from the command line, with the token of another replica's page, or by a form.
+
+import { Refusal, change, read, request, setToken, token } from "./api.js";
+import { byId } from "./dom.js";
+
+function ask(problem = "") {
+  byId("login-problem").textContent = problem;
+  if (!byId("login").open) byId("login").showModal();
+}
+
+async function open(link) {
+  const answer = await request("session", { method: "POST", headers: { Authorization: `Bearer ${link}` } }, 30000);
+  setToken((await answer.json()).token);
+}
+
+async function submit(event) {
+  event.preventDefault();
+  const typed = byId("login-token").value.trim();
+  try {
+    await request("session", { headers: { Authorization: `Bearer ${typed}` } }, 4000);
+    setToken(typed);
+    location.reload();
+  } catch (failure) {
+    ask(failure instanceof Refusal ? failure.message : "this is no token, or the replica does not answer");
+  }
+}
+
+async function logOut() {
+  await change("DELETE", "session").catch(() => null);
+  setToken("");
+  location.reload();
+}
+
+/** Takes a link or a token out of the page's address. Returns whether the page is logged in. */
+export async function logIn(address) {
+  const [link, given] = [address.get("login"), address.get("token")];
+  ["login", "token"].forEach(key => address.delete(key));
+  history.replaceState(null, "", `#${address}`);
+  // Opening a link in the same tab changes only the address.
+  addEventListener("hashchange", () => /[#&](login|token)=/.test(location.hash) && location.reload());
+  byId("login-form").addEventListener("submit", submit);
+  byId("login").addEventListener("cancel", event => event.preventDefault());
+  byId("log-out").addEventListener("click", logOut);
+  if (given) setToken(given);
+  const failure = link && (await open(link).catch(caught => caught));
+  const session = token() && (await read("session").catch(caught => (caught.status === 401 ? null : {})));
+  if (!session) {
+    ask(failure ? (failure.status === 401 ? "this link has been used, or has expired" : failure.message) : "");
+    return false;
+  }
+  byId("log-out").title = session.name ? `${session.name}, ${session.role}` : "";
+  addEventListener("unauthorized", () => byId("login").open || ask("the login has ended"));
+  return true;
+}
