@@ -8,7 +8,10 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.pool.KryoPool;
 import com.esotericsoftware.kryo.serializers.CollectionSerializer;
+import com.esotericsoftware.kryo.serializers.FieldSerializer;
 import com.esotericsoftware.kryo.serializers.MapSerializer;
+import com.esotericsoftware.kryo.util.IntArray;
+import com.esotericsoftware.kryo.util.MapReferenceResolver;
 import io.atomix.primitive.service.ServiceConfig;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendRequest;
@@ -30,8 +33,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The engine's encoding of its messages, with a decoder that does not trust them. It allocates no
- * more than the bytes can hold, and refuses absurd terms and requests that no replica sends.
- * Thread-safe.
+ * more than the bytes can hold, and refuses cycles, absurd terms and requests that no replica
+ * sends. Thread-safe.
  */
 final class EngineMessages implements Serializer {
   /**
@@ -100,8 +103,12 @@ final class EngineMessages implements Serializer {
   private static Kryo decoder() {
     Kryo kryo = RaftNamespaces.RAFT_PROTOCOL.create();
     kryo.setMaxDepth(DEPTH);
+    kryo.setReferenceResolver(new SmallReferences(kryo));
     for (int id = 0; id < TYPE_IDS; id++) {
       Registration type = kryo.getRegistration(id);
+      if (type != null && type.getSerializer() instanceof FieldSerializer<?> fields) {
+        fields.setUseAsm(true); // instead of Unsafe, which stores any object in any field
+      }
       if (type != null && !(type.getSerializer() instanceof Sized) && hasLength(type)) {
         type.setSerializer(new Sized(type));
       }
@@ -145,6 +152,55 @@ final class EngineMessages implements Serializer {
     @Override
     public void write(Kryo kryo, Output out, Object value) {
       throw new UnsupportedOperationException();
+    }
+  }
+
+  /**
+   * Lets a message refer only to earlier objects that are complete and small. Hashing or printing a
+   * cycle would never end, and references to references can double the work at each step.
+   */
+  private static final class SmallReferences extends MapReferenceResolver {
+    private static final int MOST_OBJECTS = 256;
+
+    /** By depth, the IDs of the objects that are being read. */
+    private final int[] open = new int[DEPTH + 1];
+
+    /** By ID, the number of objects in an object, including those that it refers to. */
+    private final IntArray sizes = new IntArray();
+
+    SmallReferences(Kryo kryo) {
+      setKryo(kryo);
+    }
+
+    @Override
+    @SuppressWarnings("rawtypes")
+    public int nextReadId(Class type) {
+      int id = super.nextReadId(type);
+      open[kryo.getDepth()] = id;
+      sizes.add(1);
+      addToOuter(id);
+      return id;
+    }
+
+    @Override
+    @SuppressWarnings("rawtypes")
+    public Object getReadObject(Class type, int id) {
+      checkArgument(sizes.get(id) <= MOST_OBJECTS, "a reference to %s objects", sizes.get(id));
+      addToOuter(id);
+      return super.getReadObject(type, id);
+    }
+
+    private void addToOuter(int id) {
+      for (int depth = 1; depth < kryo.getDepth(); depth++) {
+        checkArgument(open[depth] != id, "an object contains itself");
+        sizes.set(open[depth], sizes.get(open[depth]) + sizes.get(id));
+      }
+    }
+
+    @Override
+    public void reset() {
+      super.reset();
+      sizes.clear();
     }
   }
 

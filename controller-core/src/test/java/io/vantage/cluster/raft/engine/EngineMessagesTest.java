@@ -2,6 +2,7 @@ package io.vantage.cluster.raft.engine;
 
 import static io.atomix.primitive.operation.PrimitiveOperation.operation;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.esotericsoftware.kryo.io.Output;
@@ -12,7 +13,9 @@ import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
 import io.atomix.protocols.raft.storage.log.entry.KeepAliveEntry;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,45 @@ class EngineMessagesTest {
   @Test
   void shouldReadWhatTheEngineWrites() {
     assertThat(codec.encode(codec.decode(append))).isEqualTo(append);
+  }
+
+  @Test
+  void shouldReadAnObjectThatOccursTwice() {
+    var shared = operation(ReplicatedService.BATCH, new byte[9]);
+    List<CommandEntry> entries =
+        Lists.newArrayList(
+            new CommandEntry(1, 2, 3, 4, shared), new CommandEntry(1, 2, 3, 5, shared));
+    byte[] message = codec.encode(entries);
+
+    assertThat(codec.encode(codec.decode(message))).isEqualTo(message);
+  }
+
+  @Test
+  void shouldRefuseACycle() {
+    List<Object> list = new ArrayList<>();
+    list.add(Lists.newArrayList(1, list));
+
+    assertThatThrownBy(() -> codec.decode(codec.encode(list))).hasMessageContaining("itself");
+  }
+
+  @Test
+  void shouldRefuseReferencesThatDoubleAtEachStep() {
+    List<Object> steps = Lists.newArrayList("first");
+    for (int i = 0; i < 64; i++) {
+      steps.add(Lists.newArrayList(steps.get(i), steps.get(i)));
+    }
+
+    assertThatThrownBy(() -> codec.decode(codec.encode(steps))).hasMessageContaining("reference");
+  }
+
+  @Test
+  void shouldRefuseAFieldOfTheWrongType() {
+    byte[] list = codec.encode(new ArrayList<>());
+    byte[] message = codec.encode(new AppendRequest(1, "r", 2, 1, new ArrayList<>(), 2));
+    int at = Bytes.indexOf(message, list);
+    System.arraycopy(codec.encode(new HashSet<>()), 0, message, at, list.length);
+
+    assertThatThrownBy(() -> codec.decode(message)).hasMessageContaining("HashSet");
   }
 
   @Test
