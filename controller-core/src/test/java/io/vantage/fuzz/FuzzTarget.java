@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
  * left: a resource named after the subclass, with one input in hexadecimal on each line.
  */
 public abstract class FuzzTarget {
-  /** What an input may allocate, garbage included: this, and so much for each of its bytes. */
-  private static final int BASE_BYTES = 2 << 20;
+  /** What an input may allocate, with garbage and Jazzer's own: this, and so much for each byte. */
+  private static final int BASE_BYTES = 16 << 20;
 
   private static final int BYTES_PER_BYTE = 2_000;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

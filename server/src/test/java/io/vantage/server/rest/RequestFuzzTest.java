@@ -11,6 +11,7 @@ import io.vantage.fuzz.FuzzTarget;
 import io.vantage.server.openapi.Document;
 import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.Operation;
+import io.vantage.server.openapi.TooManyErrorsException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,7 +69,7 @@ class RequestFuzzTest extends FuzzTarget {
       var unused =
           readers.get(request.name()).apply(new Request(request.name(), parameters, body), errors);
       return errors.isEmpty();
-    } catch (Problem e) {
+    } catch (Problem | TooManyErrorsException e) {
       return false;
     }
   }
