@@ -86,7 +86,8 @@ final class Senders {
   }
 
   private boolean hasRoom(ConnectPoint port, long owedNanos) {
-    if (owedNanos > MAX_OWED_NANOS) {
+    // A new master takes each link for a shared one at first, and all its senders for new.
+    if (owedNanos > MAX_OWED_NANOS && dispatcher.edges.paths().isEdge(port)) {
       budget.warn(port, "time for new source addresses");
       return false;
     }
