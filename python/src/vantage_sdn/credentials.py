@@ -20,7 +20,9 @@ def address(url: str) -> tuple[str, int]:
     parts = urlsplit(url if "//" in url else "http://" + url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
         raise ValueError(f"the URL of a replica must be like http://127.0.0.1:8181; got {url!r}")
-    return parts.hostname, parts.port or 8181
+    # One address, not two: another program may listen at the other.
+    is_local = parts.hostname == "localhost"
+    return "127.0.0.1" if is_local else parts.hostname, parts.port or 8181
 
 
 def tls(url: str) -> ssl.SSLContext | None:

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,27 +21,39 @@ final class PlainPeers {
 
   final PeerTls tls;
   private final Path marker;
+  private boolean hasSeenOldLevel;
+  private long nextWarningNanos = System.nanoTime();
 
   /** Must be called before the replica uses its directory. */
   PlainPeers(Path data) {
     marker = data.resolve("tls-only");
     tls = new PeerTls(Files.exists(data.resolve("lock")) && !Files.exists(marker));
-    if (tls.allowsPlain()) {
-      LOG.warn(
-          "replicas without TLS are admitted until all are upgraded and 'vantage upgrade finish' has run");
-    } else if (!Files.exists(marker)) {
+    if (!tls.allowsPlain() && !Files.exists(marker)) {
       mark();
     }
   }
 
-  /** Ends the exception if no member can go back to an old release any more. */
+  /**
+   * Ends the exception when the level rises, after which no member can go back. A replica that has
+   * missed this ends it once all others have used TLS.
+   */
   void look(Cluster cluster) {
-    if (tls.allowsPlain()
-        && !cluster.level().isBelow(Level.V1)
-        && tls.seen().keySet().containsAll(cluster.others())) {
+    if (!tls.allowsPlain()) {
+      return;
+    }
+    boolean upToDate = cluster.isUpToDate();
+    if (cluster.level().isBelow(Level.V1)) {
+      hasSeenOldLevel |= upToDate;
+    } else if (hasSeenOldLevel || tls.seen().keySet().containsAll(cluster.others())) {
       tls.forbidPlain();
-      LOG.info("all replicas use TLS; others are refused from now on");
+      LOG.info("replicas without TLS are refused from now on");
       mark();
+      return;
+    }
+    if (System.nanoTime() - nextWarningNanos >= 0) {
+      nextWarningNanos = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+      LOG.warn(
+          "anyone may pose as a replica, without TLS, until all are upgraded and 'vantage upgrade finish' has run");
     }
   }
 

@@ -3,6 +3,7 @@ package io.vantage.server;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
@@ -121,7 +122,7 @@ final class SwitchCounters {
             .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all, coder)
             .exceptionallyCompose(
                 failure ->
-                    !String.valueOf(failure.getMessage()).contains("no handler") // as before 1.0
+                    !ReplicaMessaging.isOfOlderRelease(failure)
                         ? CompletableFuture.failedFuture(failure)
                         : ask(leader.get(), COMPLETE_RULES, device)
                             .thenApplyAsync(

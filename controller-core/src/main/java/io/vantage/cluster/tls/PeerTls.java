@@ -101,7 +101,7 @@ public final class PeerTls {
     allowsPlain = false;
   }
 
-  /** Returns the certificates of those replicas whose latest connection has used TLS. */
+  /** Returns the latest certificate of each replica that has used TLS with this one. */
   public Map<ReplicaId, X509Certificate> seen() {
     return Map.copyOf(seen);
   }
@@ -136,7 +136,6 @@ public final class PeerTls {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
       requireAllowed(false);
-      seen.remove(replica);
       return;
     }
     X509Certificate certificate =

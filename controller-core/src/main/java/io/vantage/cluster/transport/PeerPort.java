@@ -37,6 +37,8 @@ final class PeerPort extends ChannelInitializer<Channel> {
   /** For the handshake and the greeting. */
   private static final long HELLO_SECONDS = 10;
 
+  private static final int MAX_HELLO_BYTES = 1024;
+
   private static final int MAX_CONNECTIONS = 256;
 
   /** Of one connection, each request counted with {@link #REQUEST_OVERHEAD}. */
@@ -104,7 +106,9 @@ final class PeerPort extends ChannelInitializer<Channel> {
       this.unread = memory.open(this::evict);
       this.place = strangers.open(this::evict);
       hold(place, 1);
-      channel.eventLoop().schedule(this::requireGreeting, HELLO_SECONDS, TimeUnit.SECONDS);
+      var deadline =
+          channel.eventLoop().schedule(this::requireGreeting, HELLO_SECONDS, TimeUnit.SECONDS);
+      channel.closeFuture().addListener(closed -> deadline.cancel(false));
     }
 
     private void requireGreeting() {
@@ -142,7 +146,11 @@ final class PeerPort extends ChannelInitializer<Channel> {
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
       super.channelRead(context, bytes);
-      hold(unfinished, actualReadableBytes());
+      if (from == null && actualReadableBytes() > MAX_HELLO_BYTES) {
+        refuse("it has not greeted");
+      } else {
+        hold(unfinished, actualReadableBytes());
+      }
     }
 
     /** Handles a frame; passes nothing on. */

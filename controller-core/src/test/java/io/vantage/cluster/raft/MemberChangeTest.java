@@ -11,6 +11,7 @@ import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.ForgedGreeting;
 import io.vantage.cluster.raft.engine.Voters;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Disk;
@@ -234,6 +235,9 @@ class MemberChangeTest {
     sleepUninterruptibly(Duration.ofSeconds(5));
 
     assertThat(cluster.at(3).exclusion().orElseThrow()).contains("r3 was removed");
+    await(() -> cluster.at(1).roster().removed().contains(id(3)));
+    ForgedGreeting.send(cluster.address(id(3)), cluster.at(1).messaging);
+    assertThat(cluster.at(1).roster().ids()).containsExactly(id(1), id(2));
     assertThat(cluster.log(id(1), P1).leadership().term()).isEqualTo(term);
   }
 

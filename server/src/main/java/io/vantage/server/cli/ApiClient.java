@@ -16,6 +16,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLException;
 import picocli.CommandLine.Option;
 
 /**
@@ -223,13 +223,14 @@ public class ApiClient {
     for (String each : urls()) {
       try {
         return request.send(each);
-      } catch (SSLException e) {
-        throw new CliException(
-            ExitCode.REFUSED,
-            "cannot trust %s: %s; VANTAGE_CA must name the cluster's ca.crt, and the replica's certificate this host"
-                .formatted(each, Throwables.getRootCause(e).getMessage()),
-            e);
       } catch (IOException e) {
+        if (e.getCause() instanceof CertificateException) {
+          throw new CliException(
+              ExitCode.REFUSED,
+              "cannot trust %s: %s; VANTAGE_CA must name the cluster's ca.crt, and the replica's certificate this host"
+                  .formatted(each, Throwables.getRootCause(e).getMessage()),
+              e);
+        }
         failures.add(each + " (" + e.getMessage() + ")");
         last = e;
       }
@@ -252,7 +253,7 @@ public class ApiClient {
   }
 
   /** Returns a request with the token for a replica, if this user has one. */
-  static HttpURLConnection authorized(String url, String path, Duration silence)
+  public static HttpURLConnection authorized(String url, String path, Duration silence)
       throws IOException {
     HttpURLConnection connection = connection(url + path, silence);
     ClientCredentials.token(url, silence)

@@ -34,9 +34,7 @@ import picocli.CommandLine.Option;
 final class SupportCommand extends LocalCommand {
   private static final Path SERVICE = Path.of("/etc/vantage/vantage.conf");
   private static final Pattern CONFIG = Pattern.compile(" node .*--config[ =](/\\S+)");
-  private static final Optional<String> SUDO_USER =
-      Optional.ofNullable(System.getenv("SUDO_USER"))
-          .filter(user -> System.getProperty("user.name").equals("root"));
+  private static final Optional<String> SUDO_USER = LocalCluster.sudoUser();
 
   @Option(
       names = "--out",

@@ -54,6 +54,12 @@ public record LocalCluster(Path directory) {
         .orElseGet(() -> Path.of(System.getProperty("user.home"), ".vantage"));
   }
 
+  /** Returns who has become root with sudo, if anybody has. */
+  public static Optional<String> sudoUser() {
+    return Optional.ofNullable(System.getenv("SUDO_USER"))
+        .filter(user -> System.getProperty("user.name").equals("root"));
+  }
+
   /** Returns the name of a file's owner; empty if there is no such file. */
   public static Optional<String> owner(Path file) {
     try {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 
 @Description("Tokens, logins and certificates.")
 record AccessResource(ApiContext backend, Identity identity, Guard guard) {
@@ -146,12 +147,19 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
       refusals = 401)
   @Description("Exchanges a login link for a session")
   SecretAnswer createSession(Context context) {
-    Token link = guard.identify(context);
-    if (link.kind() != Token.Kind.LINK) {
-      throw Problem.unauthorized("the token is not that of a login link");
+    try {
+      Token link = guard.identify(context);
+      if (link.kind() != Token.Kind.LINK) {
+        throw Problem.unauthorized("the token is not that of a login link");
+      }
+      IntConsumer record = guard.audit.begin(context, new byte[0]);
+      SecretAnswer session = SecretAnswer.of(guard.tokens.session(link));
+      record.accept(HttpStatus.OK.getCode());
+      return session;
+    } catch (Problem refusal) {
+      guard.audit.refused(context, refusal.status);
+      throw refusal;
     }
-    guard.audit.begin(context, new byte[0]).accept(HttpStatus.OK.getCode());
-    return SecretAnswer.of(guard.tokens.session(link));
   }
 
   @Route(value = "GET session", replicated = false)

@@ -147,13 +147,13 @@ public final class Api {
   static final int MAX_WAITING = 48;
 
   /**
-   * The same, of requests with {@code wait} or {@code minIndex}: those that ask to wait, perhaps
-   * for minutes, leave places to the others.
+   * The same, of requests with {@code wait} or {@code minIndex}, and of all that viewers may send:
+   * they leave places to changes.
    */
   static final int MAX_PATIENT = 32;
 
   private final Semaphore places = new Semaphore(MAX_WAITING);
-  private final Semaphore patientPlaces = new Semaphore(MAX_PATIENT);
+  private final Quota patientPlaces = new Quota(MAX_PATIENT, "requests are already waiting");
   private final RoutesConfig routes;
   private final Document document;
   private final Optional<ApiContext> backend;
@@ -245,7 +245,7 @@ public final class Api {
     boolean recorded =
         operation.method.equals("GET")
             ? operation.path.endsWith("/backup")
-            : operation.role != Role.ANYONE;
+            : operation.role.includes(Role.OPERATOR);
     Optional<IntConsumer> record =
         audit.filter(log -> recorded).map(log -> log.begin(context, body));
     context.attribute(Request.BODY, body);
@@ -260,25 +260,28 @@ public final class Api {
 
   /** Serves a request, unless it would wait and too many others do. */
   private void admit(Operation operation, Object resource, Context context) throws Exception {
-    boolean patient = context.queryParam("minIndex") != null || context.queryParam("wait") != null;
-    boolean instant =
-        operation.method.equals("GET")
-            && !operation.path.contains(CountersResource.PATH)
-            && !operation.path.endsWith("/audit")
-            && !operation.path.endsWith(PortsResource.QUEUES);
-    List<Semaphore> needed = instant ? List.of() : List.of(places);
-    List<Semaphore> taken = new ArrayList<>();
+    boolean asks =
+        Stream.of(CountersResource.PATH, PortsResource.QUEUES, "/audit", "/members", "/log")
+            .anyMatch(operation.path::contains);
+    boolean changes = !operation.method.equals("GET");
+    boolean patient =
+        context.queryParam("minIndex") != null
+            || context.queryParam("wait") != null
+            || (changes ? operation.role == Role.VIEWER : asks);
+    List<Runnable> taken = new ArrayList<>();
     try {
-      for (Semaphore each : patient ? List.of(patientPlaces, places) : needed) {
-        if (!each.tryAcquire()) {
-          int most = each == places ? MAX_WAITING : MAX_PATIENT;
-          throw Problem.unavailable(most + " requests are already waiting at this replica");
+      if (patient) {
+        taken.add(patientPlaces.take(context));
+      }
+      if (patient || changes) {
+        if (!places.tryAcquire()) {
+          throw Problem.unavailable(MAX_WAITING + " requests are already waiting at this replica");
         }
-        taken.add(each);
+        taken.add(places::release);
       }
       serve(operation, resource, context);
     } finally {
-      taken.forEach(Semaphore::release);
+      taken.forEach(Runnable::run);
     }
   }
 

@@ -59,7 +59,7 @@ final class AuditResource {
       @Description("Address of the client.") String from,
       @Description("HTTP method.") String method,
       @Description("Path and query.") String path,
-      @Description("The first 1,000 bytes of a text, or the SHA-256 of other bodies.")
+      @Description("The first 1,000 bytes of a text; the SHA-256 of the body unless that is all.")
           Optional<String> body,
       @Description("HTTP status of the response.") int status) {}
 
@@ -118,11 +118,22 @@ final class AuditResource {
   private static Optional<String> quote(String type, byte[] body) {
     if (body.length == 0) {
       return Optional.empty();
-    } else if (!type.contains("json") && !type.contains("yaml")) {
-      return Optional.of("sha256:" + Hashing.sha256().hashBytes(body));
     }
-    String text = new String(body, 0, Math.min(body.length, QUOTED_BYTES), StandardCharsets.UTF_8);
-    return Optional.of(body.length > QUOTED_BYTES ? text + "..." : text);
+    StringBuilder text = new StringBuilder();
+    int read = 0;
+    boolean isText = type.contains("json") || type.contains("yaml");
+    while (isText && read < body.length && text.length() < QUOTED_BYTES) {
+      int next = body[read++];
+      if (next < 0 || next > ' ') {
+        text.append((char) (next & 0xff));
+      } else if (text.length() > 0 && text.charAt(text.length() - 1) != ' ') {
+        text.append(' '); // one for many, or they could hide the rest
+      }
+    }
+    String quoted =
+        new String(text.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    return Optional.of(
+        read == body.length ? quoted : quoted + "... sha256:" + Hashing.sha256().hashBytes(body));
   }
 
   /** Records a refusal, up to ten a minute; but no mere read without a token. */

@@ -60,6 +60,7 @@ final class EventsResource implements AutoCloseable {
   private final RecentEvents recent;
   private final Cluster cluster;
   private final Limits limits;
+  private final Quota places;
   private volatile PartitionCount partitions = PartitionCount.of(0);
   final List<EventStream> streams = new CopyOnWriteArrayList<>();
   private final AtomicBoolean called = new AtomicBoolean();
@@ -72,6 +73,7 @@ final class EventsResource implements AutoCloseable {
     this.recent = backend.events();
     this.cluster = backend.cluster();
     this.limits = limits;
+    this.places = new Quota(limits.subscribers(), "subscribers already follow the events");
     cluster.onPartitionCount(count -> partitions = count);
     long check = limits.heartbeat().toMillis() / 8;
     thread.scheduleWithFixedDelay(this::call, check, check, TimeUnit.MILLISECONDS);
@@ -146,7 +148,7 @@ final class EventsResource implements AutoCloseable {
   private CompletableFuture<Void> open(
       Context context, ServletOutputStream out, EventCursor cursor) {
     EventStream stream = new EventStream(cursor, cluster, limits.heartbeat(), out, this::call);
-    add(stream);
+    add(stream, context);
     context.contentType("text/event-stream");
     context.header("Cache-Control", "no-store");
     context.header("X-Accel-Buffering", "no");
@@ -154,15 +156,17 @@ final class EventsResource implements AutoCloseable {
     return stream.end;
   }
 
-  private synchronized void add(EventStream stream) {
+  private synchronized void add(EventStream stream, Context context) {
     if (thread.isShutdown()) {
       throw Problem.unavailable("the replica is stopping");
-    } else if (streams.size() >= limits.subscribers()) {
-      throw Problem.unavailable(
-          limits.subscribers() + " subscribers already follow the events of this replica");
     }
+    Runnable free = places.take(context);
     streams.add(stream);
-    stream.end.whenComplete((end, failure) -> streams.remove(stream));
+    stream.end.whenComplete(
+        (end, failure) -> {
+          free.run();
+          streams.remove(stream);
+        });
   }
 
   /** Has the thread serve the streams soon; many calls in a row do so once. */

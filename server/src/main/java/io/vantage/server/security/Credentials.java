@@ -27,8 +27,10 @@ import java.util.stream.Stream;
  * A directory with the files of a cluster's identity: {@code ca.crt}, {@code admin.token}, and
  * {@code NAME.crt} with {@code NAME.key} for replicas and switches. Only where certificates are
  * issued, it also has {@code ca.key}.
+ *
+ * @param tokenName that of the token's file, without its extension
  */
-public record Credentials(Path directory) {
+public record Credentials(Path directory, String tokenName) {
   /** The name of the certificate authority's files. */
   public static final String AUTHORITY = "ca";
 
@@ -36,6 +38,10 @@ public record Credentials(Path directory) {
   public static final Duration NOTICE = Duration.ofDays(30);
 
   private static final Pattern TOKEN = Pattern.compile("[\\w.~+/=-]{32,200}");
+
+  public Credentials(Path directory) {
+    this(directory, "admin");
+  }
 
   public Path certificate(String name) {
     return directory.resolve(name + ".crt");
@@ -46,7 +52,7 @@ public record Credentials(Path directory) {
   }
 
   public Path tokenFile() {
-    return directory.resolve("admin.token");
+    return directory.resolve(tokenName + ".token");
   }
 
   /** Returns whether certificates can be issued here. */

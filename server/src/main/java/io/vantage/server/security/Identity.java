@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Identity {
   private static final Logger LOG = LoggerFactory.getLogger(Identity.class);
+  private static final Optional<String> SUDO_USER = LocalCluster.sudoUser();
   private static final Path SUDO_COPIES = Path.of("/run/vantage");
 
   /**
@@ -90,8 +91,15 @@ public final class Identity {
           "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage init' beside the configuration file"
               .formatted(settings.replica()));
     }
-    return new Credentials(
-        settings.credentials().orElseGet(() -> LocalCluster.credentials(settings.dataDirectory())));
+    // Each user of sudo has a token of their own, since they keep it for good.
+    return settings
+        .credentials()
+        .map(Credentials::new)
+        .orElseGet(
+            () ->
+                new Credentials(
+                    LocalCluster.credentials(settings.dataDirectory()),
+                    SUDO_USER.map("sudo-"::concat).orElse("admin")));
   }
 
   private Keys load() throws IOException {
@@ -168,12 +176,12 @@ public final class Identity {
     }
   }
 
-  /** Lets whoever has started this replica with sudo, as for Mininet, use it without. */
+  /** Lets whoever has started a local replica with sudo, as for Mininet, use it without. */
   private void copyForSudoUser() {
-    String user = System.getenv("SUDO_USER");
-    if (user == null || !System.getProperty("user.name").equals("root")) {
+    if (SUDO_USER.isEmpty() || settings.credentials().isPresent()) {
       return;
     }
+    String user = SUDO_USER.get();
     Path copy = SUDO_COPIES.resolve(user + "-" + Tokens.hash(token()).substring(0, 8) + ".token");
     try {
       Files.createDirectories(SUDO_COPIES);

@@ -12,8 +12,15 @@ import java.util.Optional;
  *
  * @param hash SHA-256 of the secret, in hexadecimal
  * @param name who holds it; logins have the name of the token that they were made with
+ * @param maker hash of that token, with which a login ends
  */
-public record Token(String hash, String name, Role role, Kind kind, Optional<Instant> expires) {
+public record Token(
+    String hash,
+    String name,
+    Role role,
+    Kind kind,
+    Optional<Instant> expires,
+    Optional<String> maker) {
   /** How a token has come about. */
   public enum Kind {
     /** The administrator's, from a replica's file. */
@@ -26,7 +33,7 @@ public record Token(String hash, String name, Role role, Kind kind, Optional<Ins
     SESSION
   }
 
-  private static final String NEVER = "never";
+  private static final String NONE = "-";
 
   boolean isValidAt(Instant now) {
     return expires.filter(end -> !now.isBefore(end)).isEmpty();
@@ -35,7 +42,12 @@ public record Token(String hash, String name, Role role, Kind kind, Optional<Ins
   /** Returns the stored form. */
   String text() {
     return String.join(
-        " ", name, role.name(), kind.name(), expires.map(Instant::toString).orElse(NEVER));
+        " ",
+        name,
+        role.name(),
+        kind.name(),
+        expires.map(Instant::toString).orElse(NONE),
+        maker.orElse(NONE));
   }
 
   /** Reads the stored form; empty if this release cannot. */
@@ -43,10 +55,15 @@ public record Token(String hash, String name, Role role, Kind kind, Optional<Ins
     List<String> words = Splitter.on(' ').splitToList(text);
     try {
       Optional<Instant> expires =
-          Optional.of(words.get(3)).filter(end -> !end.equals(NEVER)).map(Instant::parse);
+          Optional.of(words.get(3)).filter(end -> !end.equals(NONE)).map(Instant::parse);
       return Optional.of(
           new Token(
-              hash, words.get(0), Role.valueOf(words.get(1)), Kind.valueOf(words.get(2)), expires));
+              hash,
+              words.get(0),
+              Role.valueOf(words.get(1)),
+              Kind.valueOf(words.get(2)),
+              expires,
+              Optional.of(words.get(4)).filter(maker -> !maker.equals(NONE))));
     } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
       return Optional.empty();
     }

@@ -61,18 +61,28 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
             () ->
                 Optional.ofNullable(network.view().configuration().get(KEY_PREFIX + hash))
                     .flatMap(text -> Token.parse(hash, text)))
-        .filter(token -> token.isValidAt(clock.instant()));
+        .filter(this::isValid);
+  }
+
+  private boolean isValid(Token token) {
+    return token.isValidAt(clock.instant())
+        && token.maker().map(hash -> find(hash).isPresent()).orElse(true);
   }
 
   private Token ofAdministrator() {
     return new Token(
-        hash(administrator.get()), ADMIN, Role.ADMINISTRATOR, Token.Kind.FILE, Optional.empty());
+        hash(administrator.get()),
+        ADMIN,
+        Role.ADMINISTRATOR,
+        Token.Kind.FILE,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Returns all valid tokens, by name. */
   public List<Token> list() {
     return Stream.concat(Stream.of(ofAdministrator()), stored())
-        .filter(token -> token.isValidAt(clock.instant()))
+        .filter(this::isValid)
         .sorted(Comparator.comparing(Token::name).thenComparing(Token::kind))
         .toList();
   }
@@ -95,7 +105,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
         >= MAX_ISSUED) {
       return refused("there are " + MAX_ISSUED + " tokens; revoke one first");
     }
-    return create(name, role, Token.Kind.ISSUED, life.map(now()::plus));
+    return create(name, role, Token.Kind.ISSUED, life.map(now()::plus), Optional.empty());
   }
 
   private Instant now() {
@@ -110,6 +120,9 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
    * Creates the token of a login link, which neither may do more nor lasts longer than its maker.
    */
   public CompletableFuture<Created> link(Token maker) {
+    if (maker.maker().isPresent()) {
+      return refused("a login cannot create another one; use a token");
+    }
     Instant end = now().plus(LOGIN);
     List<Token> oldest =
         stored()
@@ -119,19 +132,28 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
             .toList();
     Optional<Instant> expires = Optional.of(maker.expires().filter(end::isAfter).orElse(end));
     return revoke(oldest)
-        .thenCompose(room -> create(maker.name(), maker.role(), Token.Kind.LINK, expires));
+        .thenCompose(
+            room ->
+                create(
+                    maker.name(),
+                    maker.role(),
+                    Token.Kind.LINK,
+                    expires,
+                    Optional.of(maker.hash())));
   }
 
   /** Exchanges a link; of several attempts, all but one fail with {@link StaleVersionException}. */
   public CompletableFuture<Created> session(Token link) {
     return commit(new ReplaceConfiguration(KEY_PREFIX + link.hash(), link.text(), Optional.empty()))
-        .thenCompose(used -> create(link.name(), link.role(), Token.Kind.SESSION, link.expires()));
+        .thenCompose(
+            used ->
+                create(link.name(), link.role(), Token.Kind.SESSION, link.expires(), link.maker()));
   }
 
   private CompletableFuture<Created> create(
-      String name, Role role, Token.Kind kind, Optional<Instant> expires) {
+      String name, Role role, Token.Kind kind, Optional<Instant> expires, Optional<String> maker) {
     String secret = Credentials.newToken();
-    Token token = new Token(hash(secret), name, role, kind, expires);
+    Token token = new Token(hash(secret), name, role, kind, expires, maker);
     return revoke(stored().filter(old -> !old.isValidAt(clock.instant())).toList())
         .thenCompose(tidy -> commit(new SetConfiguration(KEY_PREFIX + token.hash(), token.text())))
         .thenApply(done -> new Created(token, secret));

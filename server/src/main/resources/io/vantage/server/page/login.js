@@ -13,12 +13,16 @@ async function open(link) {
   setToken((await answer.json()).token);
 }
 
+async function adopt(other) {
+  await request("session", { headers: { Authorization: `Bearer ${other}` } }, 4000);
+  setToken(other);
+}
+
 async function submit(event) {
   event.preventDefault();
   const typed = byId("login-token").value.trim();
   try {
-    await request("session", { headers: { Authorization: `Bearer ${typed}` } }, 4000);
-    setToken(typed);
+    await adopt(typed);
     location.reload();
   } catch (failure) {
     ask(failure instanceof Refusal ? failure.message : "this is no token, or the replica does not answer");
@@ -41,7 +45,7 @@ export async function logIn(address) {
   byId("login-form").addEventListener("submit", submit);
   byId("login").addEventListener("cancel", event => event.preventDefault());
   byId("log-out").addEventListener("click", logOut);
-  if (given) setToken(given);
+  if (given) await adopt(given).catch(failure => failure.status === 503 && setToken(given)); // not ready to tell
   const failure = link && (await open(link).catch(caught => caught));
   const session = token() && (await read("session").catch(caught => (caught.status === 401 ? null : {})));
   if (!session) {

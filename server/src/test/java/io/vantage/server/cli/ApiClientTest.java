@@ -1,10 +1,13 @@
 package io.vantage.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.server.rest.TestApi;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -64,12 +67,17 @@ class ApiClientTest {
     assertThat(NodeProcess.options(" -Xmx2g  -ea ")).containsExactly("-Xmx2g", "-ea");
   }
 
-  /** Reads the beginning of each request and closes its connection without a response. */
+  /** Reads the beginning of each change and closes its connection without a response. */
   private static void breakConnections(ServerSocket server, AtomicInteger requests) {
     while (true) {
       try (Socket client = server.accept()) {
-        client.getInputStream().readNBytes(10);
-        requests.incrementAndGet();
+        BufferedReader head =
+            new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+        if (head.lines().takeWhile(line -> !line.isEmpty()).toList().get(0).startsWith("POST")) {
+          requests.incrementAndGet();
+        } else { // the search for the token
+          client.getOutputStream().write("HTTP/1.0 404 Not Found\r\n\r\n".getBytes(UTF_8));
+        }
       } catch (IOException e) {
         return;
       }

@@ -383,7 +383,8 @@ class CommandLineTest {
   /** 192.0.2.0/24 is reserved for documentation (RFC 5737). */
   @Test
   void shouldSayThatAnAddressIsOfAnotherMachine() {
-    assertThat(Run.execute("run", "--bind", "192.0.2.1").err())
+    assertThat(Run.execute("run", "--bind", "192.0.2.1").err()).contains("add --insecure");
+    assertThat(Run.execute("run", "--bind", "192.0.2.1", "--insecure").err())
         .contains("192.0.2.1 is not an address of this machine")
         .doesNotContain("--port");
   }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.io.Closer;
+import io.vantage.network.NetworkCommand;
 import io.vantage.server.cli.ClientCredentials;
 import io.vantage.server.cli.JsonText;
 import io.vantage.server.openapi.Role;
@@ -285,9 +287,39 @@ class AccessTest {
   }
 
   @Test
+  void shouldEndALoginThatARevocationHasMissed() {
+    String secret = token("ann", "viewer", "");
+    String session = send(link(secret), "POST", "/api/v1/session").body().path("token").asText();
+    assertThat(send(session, "POST", "/api/v1/logins").status()).isEqualTo(409);
+
+    api.submit(new NetworkCommand.RemoveConfiguration(Tokens.KEY_PREFIX + Tokens.hash(secret)));
+
+    assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(401);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"events, 16", "counters/stream, 8"})
+  void shouldLeaveMostPlacesToOthersThanOneViewer(String path, int quota) throws IOException {
+    String viewer =
+        "Host: localhost\r\nAuthorization: Bearer " + token("ann", "viewer", "") + "\r\n";
+    try (Closer streams = Closer.create()) {
+      for (int i = 0; i < quota; i++) {
+        assertThat(status(streams.register(connect("/api/v1/" + path, viewer)))).isEqualTo(200);
+      }
+
+      assertThat(status("/api/v1/" + path, viewer)).isEqualTo(503);
+      assertThat(
+              status(
+                  "/api/v1/" + path,
+                  "Host: localhost\r\nAuthorization: " + api.authorization() + "\r\n"))
+          .isEqualTo(200);
+    }
+  }
+
+  @Test
   void shouldRecordChangesAndRefusalsButNoReads() {
     Map<String, String> ann = Map.of("Authorization", "Bearer " + token("ann", "operator", ""));
-    api.send("PUT", "/api/v1/configuration/a", "{\"value\": \"1\"}", ann);
+    api.send("PUT", "/api/v1/configuration/a", " ".repeat(2000) + "{\"value\": \"1\"}", ann);
     api.send("GET", "/api/v1/configuration/a", "", ann);
     api.send("DELETE", "/api/v1/configuration/b", "", ann);
     api.send("GET", "/api/v1/tokens", "", ann);

@@ -1,11 +1,8 @@
 package io.vantage.server.rest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.io.Resources;
 import java.io.IOException;
-import java.net.URI;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
@@ -23,7 +20,7 @@ class MetricsTest {
     }
   }
 
-  private static String scrape(TestApi api) throws IOException {
-    return Resources.toString(URI.create(api.url() + "/metrics").toURL(), UTF_8);
+  private static String scrape(TestApi api) {
+    return api.get("/metrics").asText();
   }
 }

@@ -2,12 +2,13 @@ package io.vantage.testbed.docs;
 
 import com.google.common.html.HtmlEscapers;
 import com.google.common.io.BaseEncoding;
+import io.vantage.server.cli.ApiClient;
 import io.vantage.server.cli.SingleReplica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,9 +40,9 @@ final class Reference {
           String url = "http://127.0.0.1:" + replica.httpPort();
           return List.of(
               page("configuration", configuration()),
-              page("rest", rest(read(url + "/api/v1/docs"), read(url + DOCUMENT))),
+              page("rest", rest(read(url, "/api/v1/docs"), read(url, DOCUMENT))),
               page("java", JAVA),
-              page("metrics", metrics(read(url + "/metrics"))));
+              page("metrics", metrics(read(url, "/metrics"))));
         });
   }
 
@@ -77,7 +78,7 @@ final class Reference {
     unknown keys are rejected with their position. `vantage node --check --config FILE` only checks a file.
     ```hocon
     """
-        + read(Reference.class.getResource("/reference.conf").toString())
+        + read(() -> Reference.class.getResourceAsStream("/reference.conf"))
         + "```\n";
   }
 
@@ -113,8 +114,16 @@ final class Reference {
         .formatted(HtmlEscapers.htmlEscaper().escape(whole).replace("\n", "&#10;"));
   }
 
-  private static String read(String url) {
-    try (InputStream in = URI.create(url).toURL().openStream()) {
+  private static String read(String url, String path) {
+    return read(() -> ApiClient.authorized(url, path, Duration.ofSeconds(30)).getInputStream());
+  }
+
+  private interface Source {
+    InputStream open() throws IOException;
+  }
+
+  private static String read(Source source) {
+    try (InputStream in = source.open()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -14,6 +14,7 @@ import io.vantage.testbed.lab.RestClient;
 import io.vantage.testbed.topology.Topologies;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,9 +64,14 @@ class UpgradeTest {
         replace(2, CURRENT, load);
         replace(0, CURRENT, load);
         assertThat(rest.get(0, "/api/v1/upgrade").path("level").asInt()).isZero();
+        assertThat(replicas.get(1).data().resolve("tls-only")).doesNotExist();
         assertThat(rest.post(1, "/api/v1/upgrade/finish", Map.of()).path("level").asInt()).isOne();
         JsonNode compared = rest.post(2, "/api/v1/comparisons", Map.of());
         report("level raised", load);
+        for (LocalReplica replica : replicas) {
+          ClusterProcesses.await(
+              "TLS only", SOON, () -> Files.exists(replica.data().resolve("tls-only")));
+        }
         load.close();
         assertThat(compared.findValues("hash")).hasSize(9).allMatch(JsonNode::isTextual);
         assertThat(compared.findValuesAsText("equal")).containsOnly("true");

@@ -196,6 +196,9 @@ public final class Voters {
   /** Returns whether the sender is of this cluster. */
   private boolean heard(ReplicaId other, byte[] bytes) {
     checkState(!replica.isClosed(), "%s is closed", local);
+    if (peers.roster().removed().contains(other)) {
+      return true; // its certificate is still valid, but what it says no longer counts
+    }
     Greeting greeting = CODEC.decode(bytes, Greeting.class);
     VoterList theirs = greeting.membership;
     boolean foreign = now.isOfAnotherCluster(theirs);
