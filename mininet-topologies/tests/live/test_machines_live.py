@@ -135,7 +135,7 @@ class SeveralMachinesTest(unittest.TestCase):
             vsctl("set-controller", "secure", "ssl:127.0.0.1:6653")
 
         connect(foreign)
-        eventually(lambda: "certification path" in log.read_text(), "the refusal")
+        eventually(lambda: "fails at TLS" in log.read_text(), "the refusal")
         self.assertIn('"total" : 0', run(f"{LAUNCHER} devices --json"))
         connect(ours)
         eventually(lambda: '"connected" : true' in run(f"{LAUNCHER} devices --json"), "the switch")

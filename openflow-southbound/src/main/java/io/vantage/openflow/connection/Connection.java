@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.tls.PeerTls;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
@@ -29,6 +30,7 @@ import io.vantage.openflow.reach.Twins;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
@@ -44,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -282,6 +285,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       close("connection failed: " + cause.getMessage());
     } else if (cause instanceof CorruptedFrameException) {
       reject("sends " + cause.getMessage());
+    } else if (cause.getCause() instanceof SSLException) {
+      reject("fails at TLS: " + PeerTls.reason(cause));
     } else {
       reject("caused " + cause);
     }
