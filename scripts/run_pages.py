@@ -86,7 +86,7 @@ def turn(page: Path) -> int:
 
 def without_sudo(text: str) -> str:
     """We are root already, and sudo may be missing."""
-    return re.sub(r"^sudo ", "", text, flags=re.MULTILINE)
+    return re.sub(r"^(until )?sudo ", r"\1", text, flags=re.MULTILINE)
 
 
 def until_it_moves(text: str) -> str:

@@ -73,7 +73,7 @@ class AwaitNetworkTest(unittest.TestCase):
     """The conditions for which mn waits before its first ping."""
 
     def wait(self, port: int, switches: int, links: int, deadline: float = 30) -> str | None:
-        with mock.patch.object(cluster, "API_PORT", port):
+        with mock.patch.object(cluster, "API_PORT", port), mock.patch.object(cluster, "_token", return_value="t"):
             with mock.patch.object(cluster, "NETWORK_DEADLINE_SECONDS", deadline):
                 return cluster.await_network("127.0.0.1", switches, links)
 
@@ -129,9 +129,9 @@ class PlacesTest(unittest.TestCase):
             {"key": "place.0000000000000002", "value": '{"name": "Mine"}'},
             {"key": "place.0000000000000003", "value": '{"name": "Old", "by": "mininet"}'},
         ]
-        with mock.patch.object(cluster, "_list", return_value=stored), mock.patch.object(cluster, "_DIRECTLY") as api:
+        with mock.patch.object(cluster, "_list", return_value=stored), mock.patch.object(cluster, "request") as api:
             cluster.store_places("127.0.0.1", switches)
-        sent = {(call.args[0].method, call.args[0].full_url[-1]): call.args[0].data for call in api.open.call_args_list}
+        sent = {(method, path[-1]): body for (_, path, method, body), _ in api.call_args_list}
         self.assertEqual(sorted(sent), [("DELETE", "3"), ("PUT", "1")])
         place = json.loads(json.loads(sent["PUT", "1"])["value"])
         self.assertEqual(place, {"name": "Denver", "latitude": 39.7, "longitude": 0, "by": "mininet"})

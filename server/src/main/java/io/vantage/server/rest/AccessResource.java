@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.server.config.NodeSettings.TlsSettings;
@@ -83,10 +84,14 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
       ReplicaId replica,
       @Description("Process ID of the replica.") long process,
       @Description("Its data directory.") String data,
+      @Description("The members of its cluster.") List<LocalMemberAnswer> replicas,
       @Description("Files with the administrator's token.") List<String> tokenFiles,
       @Description(
               "HMAC-SHA256, with that token as the key, of 'CHALLENGE ADDRESS PORT'. The replica's address, and the result, are in hexadecimal.")
           String proof) {}
+
+  @Description("A replica and its address.")
+  private record LocalMemberAnswer(@JsonUnwrapped Replica replica) {}
 
   @Description("A certificate.")
   private record CertificateAnswer(
@@ -192,6 +197,7 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
         backend.cluster().local(),
         ProcessHandle.current().pid(),
         backend.settings().dataDirectory().toString(),
+        backend.cluster().members().stream().map(LocalMemberAnswer::new).toList(),
         identity.tokenFiles().stream().map(Path::toString).toList(),
         Credentials.proof(identity.token(), challenge, client.local()));
   }

@@ -226,7 +226,7 @@ class AccessTest {
       assertThat(send(secret, "GET", "/api/v1/devices").status()).isEqualTo(401);
       assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(401);
       InputStream rest = events.getInputStream();
-      assertThat(CompletableFuture.runAsync(() -> catchThrowable(rest::readAllBytes)))
+      assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(rest::readAllBytes)))
           .succeedsWithin(Duration.ofSeconds(20));
     }
   }

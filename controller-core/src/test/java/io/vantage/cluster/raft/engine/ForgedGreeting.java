@@ -28,6 +28,6 @@ public final class ForgedGreeting {
     List<ReplicaId> alone = List.of(forger.id());
     Roster roster = Roster.of(List.of(forger));
     VoterList known = exchange.apply(VoterList.configured(alone, roster));
-    exchange.apply(known.next(known.term() + 1, alone, roster));
+    var unused = exchange.apply(known.next(known.term() + 1, alone, roster));
   }
 }
