@@ -1,6 +1,5 @@
 package io.vantage.apps.dhcp;
 
-import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.northbound.AppMap;
 import java.time.Clock;
@@ -115,10 +114,16 @@ final class Leases {
   /** Returns whether a port has its share, so that the rest of the pool is for other ports. */
   boolean hasItsShare(ConnectPoint port, Pool pool) {
     long now = clock.millis();
-    Set<Long> held =
-        new HashSet<>(
-            Maps.filterValues(leases, lease -> isKept(lease) || isJustReleased(lease)).keySet());
-    held.addAll(Maps.filterValues(offers, offer -> offer.runs(now)).keySet());
+    Set<Long> held = new HashSet<>();
+    leases.forEach(
+        (address, lease) -> {
+          if (isKept(lease) || isJustReleased(lease)) {
+            held.add(address);
+          }
+        });
+    offers.entrySet().stream()
+        .filter(it -> it.getValue().runs(now))
+        .forEach(it -> held.add(it.getKey()));
     held.removeIf(address -> !pool.contains(address));
     long here = held.stream().filter(address -> port.equals(ports.get(address))).count();
     return held.size() < pool.size() && here > (long) SHARE * (pool.size() - held.size());

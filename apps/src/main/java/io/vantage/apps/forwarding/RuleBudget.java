@@ -1,8 +1,5 @@
 package io.vantage.apps.forwarding;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.Sets;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -11,6 +8,8 @@ import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PortBudget;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -46,18 +45,15 @@ final class RuleBudget {
   /** Counts the rules, which last as long as a sender uses them; must be called periodically. */
   void count() {
     NetworkView view = context.network();
-    Multiset<ConnectPoint> pairs = HashMultiset.create();
+    Map<ConnectPoint, Integer> pairs = new HashMap<>();
     for (DatapathId device : view.topology().devices().keySet()) {
       if (view.flowCount(device) >= MAX_PAIRS) {
         DesiredRules.rulesOn(view, device, rule -> rule.owner().equals(owner))
             .flatMap(rule -> rule.match().get(Field.IN_PORT).stream())
-            .forEach(in -> pairs.add(new ConnectPoint(device, in.number())));
+            .forEach(in -> pairs.merge(new ConnectPoint(device, in.number()), 1, Integer::sum));
       }
     }
-    full =
-        Set.copyOf(
-            Sets.filter(
-                pairs.elementSet(),
-                port -> pairs.count(port) >= MAX_PAIRS && context.paths().isEdge(port)));
+    pairs.keySet().removeIf(port -> pairs.get(port) < MAX_PAIRS || !context.paths().isEdge(port));
+    full = Set.copyOf(pairs.keySet());
   }
 }
