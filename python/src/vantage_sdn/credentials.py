@@ -35,16 +35,16 @@ def tls(url: str) -> ssl.SSLContext | None:
 
 def token(url: str) -> str:
     """Returns "" if this user has none, or others could read it on its way. Blocks; raises OSError."""
-    given = os.environ.get("VANTAGE_TOKEN", "").strip()
+    given = os.environ.get("VANTAGE_TOKEN")  # Even an empty one: it must not stand for the administrator's.
     if url.startswith("https://"):
-        return given or _read(_directory(url) / "admin.token")
+        return _read(_directory(url) / "admin.token") if given is None else given.strip()
     with contextlib.closing(http.client.HTTPConnection(*address(url), timeout=_PATIENCE_SECONDS)) as connection:
         connection.connect()
         host, port = connection.sock.getpeername()[:2]
         if not ipaddress.ip_address(host).is_loopback:
             return ""
-        if given:
-            return given
+        if given is not None:
+            return given.strip()
         # The replica tells where its token is, and proves that it knows it: any program can take a free port.
         challenge = secrets.token_hex(16)
         try:

@@ -250,6 +250,7 @@ class PortsTest {
     Files.writeString(file, "short");
     assertThat(token.refresh()).isFalse();
     assertThat(token.get()).isEqualTo(ours.token());
+    assertThat(token.failure()).get().asString().contains("some.token must have a token");
     Files.writeString(file, foreign.token());
     assertThat(token.refresh()).isTrue();
     assertThat(token.get()).isEqualTo(foreign.token());

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Throwables;
+import io.vantage.server.local.LocalReplica;
 import io.vantage.server.openapi.FieldError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,8 +71,11 @@ public class ApiClient {
     return urls;
   }
 
-  /** Returns the URL that a user means, who may omit its scheme. */
+  /** Returns the URL that a user means, who may omit its scheme, and then its port too. */
   static String base(String url) {
+    if (url.matches("[^:/]+|\\[.*]")) {
+      return base(url + ":" + LocalReplica.HTTP_PORT);
+    }
     boolean local = url.matches("(localhost|127\\.[0-9.]+|\\[::1])([:/].*)?");
     String whole = url.matches("https?://.*") ? url : (local ? "http://" : "https://") + url;
     return whole.replaceAll("/+$", "");
@@ -225,11 +228,11 @@ public class ApiClient {
         return request.send(each);
       } catch (IOException e) {
         if (e.getCause() instanceof CertificateException) {
-          throw new CliException(
-              ExitCode.REFUSED,
-              "cannot trust %s: %s; VANTAGE_CA must name the cluster's ca.crt, and the replica's certificate this host"
-                  .formatted(each, Throwables.getRootCause(e).getMessage()),
-              e);
+          String why =
+              String.valueOf(e.getMessage()).contains("PKIX")
+                  ? "its authority is unknown, or its certificate has expired; VANTAGE_CA must name the cluster's ca.crt"
+                  : "its certificate is not for this host; 'vantage certificates issue' adds one";
+          throw new CliException(ExitCode.REFUSED, "cannot trust " + each + ": " + why, e);
         }
         failures.add(each + " (" + e.getMessage() + ")");
         last = e;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** Shows, issues and renews certificates. */
 @Command(
     description = {
-      "Lists the certificates that a replica uses, and when they end; fails if one ends within 30 days.",
+      "Lists the certificates that a replica uses, and when they end; fails if one ends within 30 days, or if new files are refused.",
       "The commands below work in the directory of 'vantage init', which has ca.key. Replicas take up"
           + " new files within seconds, without a restart."
     })
@@ -35,9 +35,11 @@ final class CertificatesCommand extends LocalCommand {
     if (api.json) {
       out().println(answer.toPrettyString());
     } else {
-      new Columns("NAME=name, USE=use, ENDS={ends}{endsSoon? (soon)}").print(all, out());
+      new Columns("NAME=name, USE=use, ENDS={ends}{endsSoon? (soon)}, PROBLEM=problem")
+          .print(all, out());
     }
-    return all.valueStream().anyMatch(each -> each.path("endsSoon").asBoolean())
+    return all.valueStream()
+            .anyMatch(each -> each.path("endsSoon").asBoolean() || each.has("problem"))
         ? ExitCode.FAILED
         : ExitCode.OK;
   }
@@ -91,6 +93,7 @@ final class CertificatesCommand extends LocalCommand {
         out.println(all.toPrettyString());
       } else {
         new Columns("CERTIFICATE=certificate, KEY=key, ENDS=ends").print(all, out);
+        out.println("next: copy each certificate to its machine, a new one with its key");
       }
     }
   }

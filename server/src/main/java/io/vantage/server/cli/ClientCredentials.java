@@ -72,10 +72,9 @@ public final class ClientCredentials {
     }
   }
 
+  /** An empty one counts: else a failed 'token create' would make a script the administrator. */
   private static Optional<String> variable(String name) {
-    return Optional.ofNullable(System.getenv(name))
-        .map(String::strip)
-        .filter(text -> !text.isEmpty());
+    return Optional.ofNullable(System.getenv(name)).map(String::strip);
   }
 
   private static Optional<String> readable(Path file) {
@@ -96,14 +95,18 @@ public final class ClientCredentials {
     Path known =
         ofHost(URI.create(connection.getURL().toString())).certificate(Credentials.AUTHORITY);
     Optional<Path> file =
-        variable("VANTAGE_CA").map(Path::of).or(() -> Optional.of(known).filter(Files::exists));
+        variable("VANTAGE_CA")
+            .filter(name -> !name.isEmpty())
+            .map(Path::of)
+            .or(() -> Optional.of(known).filter(Files::exists));
     if (file.isPresent()) {
       try {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, new TrustManager[] {PeerTls.trusting(Pem.certificates(file.get()))}, null);
         connection.setSSLSocketFactory(tls.getSocketFactory());
-      } catch (GeneralSecurityException e) {
-        throw new IOException(file.get() + " cannot be used: " + e.getMessage(), e);
+      } catch (GeneralSecurityException | IOException e) {
+        throw new CliException(
+            ExitCode.REFUSED, "the authority cannot be used: " + e.getMessage(), e);
       }
     }
   }
@@ -114,7 +117,7 @@ public final class ClientCredentials {
     return new CliException(
         ExitCode.REFUSED,
         variable("VANTAGE_TOKEN").isPresent()
-            ? url + " refuses the token in VANTAGE_TOKEN: it is unknown, revoked or expired"
+            ? url + " refuses the token in VANTAGE_TOKEN: it is empty, unknown, revoked or expired"
             : "this user has no valid token for %s; %s VANTAGE_TOKEN (see 'vantage token --help')"
                 .formatted(url, how));
   }

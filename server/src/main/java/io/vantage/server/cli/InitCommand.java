@@ -89,7 +89,9 @@ final class InitCommand extends LocalCommand {
     planned.add(files().tokenFile());
     for (Path file : planned) {
       if (Files.exists(file)) {
-        throw CliException.usage("%s already exists; move it away, or choose another --dir", file);
+        throw CliException.usage(
+            "%s already exists; edit it (for --remote-api, set http.bind = 0.0.0.0), or choose another --dir for a new cluster",
+            file);
       }
     }
     Files.createDirectories(directory);

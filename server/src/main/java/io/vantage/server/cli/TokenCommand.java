@@ -61,11 +61,13 @@ final class TokenCommand implements Runnable {
   }
 
   @Command(description = "Revokes a token, with its logins and connections.")
-  static void revoke(
+  static int revoke(
       @Mixin RequestOptions request,
       @Parameters(paramLabel = "NAME", description = NAME) String name) {
     JsonNode answer =
         request.request("DELETE", "tokens/" + ApiClient.encoded(name), JsonText.object());
-    request.print(answer, name + " revoked");
+    boolean whole = answer.path("warnings").isEmpty();
+    request.print(answer, name + (whole ? " revoked" : " is still valid"));
+    return whole ? ExitCode.OK : ExitCode.FAILED;
   }
 }

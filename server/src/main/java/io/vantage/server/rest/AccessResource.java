@@ -6,7 +6,6 @@ import io.javalin.http.HttpStatus;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
-import io.vantage.server.config.NodeSettings.TlsSettings;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
@@ -16,10 +15,8 @@ import io.vantage.server.openapi.Route;
 import io.vantage.server.openapi.Sent;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Identity;
-import io.vantage.server.security.Pem;
 import io.vantage.server.security.Token;
 import io.vantage.server.security.Tokens;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -96,12 +93,13 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
   @Description("A certificate.")
   private record CertificateAnswer(
       @Description("Its common name.") String name,
-      @Description("authority, replica or openflow.") String use,
+      @Description("authority or replica.") String use,
       @Description("When it ends.") Instant ends,
-      @Description("Whether it ends within 30 days.") boolean endsSoon) {
-    static CertificateAnswer of(String use, X509Certificate it) {
+      @Description("Whether it ends within 30 days.") boolean endsSoon,
+      @Description("Why this replica does not use its changed files.") Optional<String> problem) {
+    static CertificateAnswer of(String use, X509Certificate it, Optional<String> problem) {
       return new CertificateAnswer(
-          PeerTls.nameIn(it), use, it.getNotAfter().toInstant(), Credentials.endsSoon(it));
+          PeerTls.nameIn(it), use, it.getNotAfter().toInstant(), Credentials.endsSoon(it), problem);
     }
   }
 
@@ -126,7 +124,8 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
   @Description("Revokes a token")
   RevokedAnswer revokeToken(@Description(NAME) String name) {
     List<Token> all = guard.tokens.list();
-    Problem.find("no token", name, all, Token::name);
+    Problem.find(
+        "no token", name, all.stream().map(Token::name).distinct().toList(), known -> known);
     List<Token> stored =
         all.stream().filter(it -> it.name().equals(name) && it.kind() != Token.Kind.FILE).toList();
     ApiContext.committed(guard.tokens.revoke(stored));
@@ -204,19 +203,26 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
 
   @Route(
       value = "GET certificates",
-      notes = "Those of other replicas are the ones that they had when they last connected.",
+      notes =
+          "Those of other replicas are the ones that they had when they last connected. One that is only for switches is not listed.",
       replicated = false)
   @Description("Lists the certificates in use, and when they end")
-  List<CertificateAnswer> listCertificates() throws IOException {
+  List<CertificateAnswer> listCertificates() {
     List<CertificateAnswer> all = new ArrayList<>();
-    identity.keys().authorities().forEach(it -> all.add(CertificateAnswer.of("authority", it)));
+    identity
+        .keys()
+        .authorities()
+        .forEach(it -> all.add(CertificateAnswer.of("authority", it, Optional.empty())));
     Map<ReplicaId, X509Certificate> replicas = new TreeMap<>(identity.peers.seen());
     replicas.keySet().retainAll(backend.cluster().ids());
     replicas.put(backend.cluster().local(), identity.keys().chain().get(0));
-    replicas.values().forEach(it -> all.add(CertificateAnswer.of("replica", it)));
-    for (TlsSettings tls : backend.settings().openflow().tls().stream().toList()) {
-      all.add(CertificateAnswer.of("openflow", Pem.certificates(tls.certificate()).get(0)));
-    }
+    replicas.forEach(
+        (id, it) ->
+            all.add(
+                CertificateAnswer.of(
+                    "replica",
+                    it,
+                    identity.failure().filter(own -> id.equals(backend.cluster().local())))));
     return all;
   }
 }

@@ -217,6 +217,11 @@ public final class Identity {
     }
   }
 
+  /** Returns why changed files have not been taken up. */
+  public Optional<String> failure() {
+    return keys.failure().or(token::failure);
+  }
+
   public Keys keys() {
     return keys.get();
   }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ public final class Reloading<T> implements Supplier<T> {
   private final List<Path> files;
   private final Loader<T> loader;
   private List<ByteBuffer> contents;
-  private String failure = "";
+  private volatile String failure = "";
   private volatile T value;
 
   public Reloading(List<Path> files, Loader<T> loader) throws IOException {
@@ -48,11 +49,17 @@ public final class Reloading<T> implements Supplier<T> {
     return value;
   }
 
+  /** Returns why the files are not in use as they are now. */
+  public Optional<String> failure() {
+    return Optional.of(failure).filter(why -> !why.isEmpty());
+  }
+
   /** Reads the files again if they have changed; returns whether there is a new value. */
   public boolean refresh() {
     try {
       List<ByteBuffer> now = contents();
       if (now.equals(contents)) {
+        failure = "";
         return false;
       }
       value = loader.load();

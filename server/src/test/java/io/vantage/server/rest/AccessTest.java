@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.common.io.Closer;
 import io.vantage.network.NetworkCommand;
 import io.vantage.server.cli.ClientCredentials;
+import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.JsonText;
+import io.vantage.server.cli.Main;
 import io.vantage.server.openapi.Role;
 import io.vantage.server.rest.TestApi.Answer;
 import io.vantage.server.security.AuditFile;
@@ -15,6 +17,8 @@ import io.vantage.server.security.Token;
 import io.vantage.server.security.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -314,6 +318,19 @@ class AccessTest {
                   "Host: localhost\r\nAuthorization: " + api.authorization() + "\r\n"))
           .isEqualTo(200);
     }
+  }
+
+  @Test
+  void shouldFailToRevokeTheAdministratorsFile() {
+    StringWriter out = new StringWriter();
+
+    int code =
+        Main.commandLine()
+            .setOut(new PrintWriter(out))
+            .execute("token", "revoke", "admin", "--url", api.url());
+
+    assertThat(code).isEqualTo(ExitCode.FAILED);
+    assertThat(out.toString()).contains("admin is still valid");
   }
 
   @Test
