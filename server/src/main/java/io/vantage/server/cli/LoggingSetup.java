@@ -1,55 +1,165 @@
 package io.vantage.server.cli;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.util.ContextInitializer;
-import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
+import ch.qos.logback.core.spi.ContextAware;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.LifeCycle;
+import ch.qos.logback.core.util.FileSize;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.config.NodeSettings.LoggingSettings;
 import io.vantage.server.local.LocalCluster;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-/** Passes the logging settings to {@code logback.xml} as system properties. */
-final class LoggingSetup {
-  private LoggingSetup() {}
+/**
+ * Configures Logback. Until settings are applied, warnings go to standard error. This is code
+ * rather than {@code logback.xml}, which would load 400 classes more at every start.
+ */
+public final class LoggingSetup extends ContextAwareBase implements Configurator {
+  private static final String FILE_LINE =
+      "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{36}: %msg%n";
+  private static final String SCREEN_LINE = "%d{HH:mm:ss} %-5level %msg%n";
+
+  private static final List<String> LIBRARIES =
+      List.of("io.atomix", "io.netty", "io.javalin", "org.eclipse.jetty", "org.opendaylight");
+
+  private static final List<String> NOISY =
+      List.of(
+          "io.atomix.protocols.raft.roles.FollowerRole", // while a replica is down
+          "io.netty.util.internal.MacAddressUtil"); // on machines without a network card
+
+  private static final List<String> INTERNALS =
+      List.of("io.vantage.cluster", "io.vantage.openflow.connection", "io.vantage.openflow.role");
+
+  @Override
+  public ExecutionStatus configure(LoggerContext loggers) {
+    setLevels(loggers, Level.WARN, Level.WARN);
+    add(loggers, console(), text(loggers, consoleLine("-")));
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** Logs to standard error from now on, the libraries too, in a layout that is not yet started. */
+  public static void apply(String level, PatternLayout layout) {
+    LoggerContext loggers = reset(Level.valueOf(level), Level.valueOf(level));
+    add(loggers, console(), text(loggers, layout));
+  }
 
   /**
-   * Configures all loggers anew: some exist already, such as those of apps whose settings were
-   * read.
+   * Logs as a replica's settings say from now on.
    *
    * @param onScreen also logs to the screen, in short lines; at level info, without the internals
    *     of the cluster
    */
-  static void apply(ReplicaId replica, LoggingSettings settings, boolean onScreen) {
+  public static void apply(ReplicaId replica, LoggingSettings settings, boolean onScreen) {
+    LoggerContext loggers = reset(Level.convertAnSLF4JLevel(settings.level()), Level.WARN);
+    if (onScreen && settings.level() == org.slf4j.event.Level.INFO) {
+      INTERNALS.forEach(name -> loggers.getLogger(name).setLevel(Level.WARN));
+    }
     // Without this check, Logback would drop every message without a word.
-    Optional<Path> directory = settings.directory().filter(LocalCluster::canWrite);
-    directory.ifPresent(path -> System.setProperty("vantage.log.directory", path.toString()));
-    System.setProperty(
-        "vantage.log.appender",
-        onScreen && directory.isPresent()
-            ? "file-and-screen"
-            : (directory.isPresent() ? "file-" : "console-")
-                + settings.format().name().toLowerCase(Locale.ROOT));
-    System.setProperty("vantage.log.level", settings.level().name());
-    System.setProperty("vantage.log.replica", replica.name());
-    System.setProperty("vantage.log.max-size", Long.toString(settings.maxFileBytes()));
-    System.setProperty("vantage.log.files", Integer.toString(settings.files()));
-    if (onScreen && settings.level() == Level.INFO) {
-      System.setProperty("vantage.log.inner", "WARN");
-    }
-    LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
-    loggers.reset();
-    try {
-      new ContextInitializer(loggers).autoConfig();
-    } catch (JoranException e) {
-      throw new IllegalStateException(e);
-    }
-    if (!directory.equals(settings.directory())) {
+    Optional<Path> file =
+        settings.directory().filter(LocalCluster::canWrite).map(it -> it.resolve(replica + ".log"));
+    add(
+        loggers,
+        file.map(path -> rolling(loggers, path, settings)).orElseGet(LoggingSetup::console),
+        settings.format() == LoggingSettings.Format.JSON
+            ? json()
+            : text(loggers, file.isPresent() ? FILE_LINE : consoleLine(replica.name())));
+    if (file.isPresent() && onScreen) {
+      add(loggers, console(), text(loggers, SCREEN_LINE));
+    } else if (file.isEmpty() && settings.directory().isPresent()) {
       LoggerFactory.getLogger(LoggingSetup.class)
           .error("cannot write to {}; logging to standard error", settings.directory().get());
     }
+  }
+
+  private static String consoleLine(String replica) {
+    return "%d{HH:mm:ss.SSS} %-5level " + replica + " %logger{0}: %msg%n";
+  }
+
+  private static LoggerContext reset(Level own, Level libraries) {
+    LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
+    loggers.reset();
+    setLevels(loggers, own, libraries);
+    return loggers;
+  }
+
+  private static void setLevels(LoggerContext loggers, Level own, Level libraries) {
+    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(own);
+    LIBRARIES.forEach(name -> loggers.getLogger(name).setLevel(libraries));
+    NOISY.forEach(name -> loggers.getLogger(name).setLevel(Level.ERROR));
+  }
+
+  private static void add(
+      LoggerContext loggers,
+      OutputStreamAppender<ILoggingEvent> appender,
+      Encoder<ILoggingEvent> encoder) {
+    appender.setEncoder(started(loggers, encoder));
+    loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(started(loggers, appender));
+  }
+
+  private static <T extends ContextAware & LifeCycle> T started(LoggerContext loggers, T part) {
+    part.setContext(loggers);
+    part.start();
+    return part;
+  }
+
+  private static OutputStreamAppender<ILoggingEvent> console() {
+    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+    console.setTarget("System.err");
+    return console;
+  }
+
+  private static OutputStreamAppender<ILoggingEvent> rolling(
+      LoggerContext loggers, Path path, LoggingSettings settings) {
+    RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
+    file.setName("file");
+    file.setFile(path.toString());
+    FixedWindowRollingPolicy older = new FixedWindowRollingPolicy();
+    older.setParent(file);
+    older.setFileNamePattern(path + ".%i.gz");
+    older.setMaxIndex(settings.files());
+    file.setRollingPolicy(started(loggers, older));
+    SizeBasedTriggeringPolicy<ILoggingEvent> when = new SizeBasedTriggeringPolicy<>();
+    when.setMaxFileSize(new FileSize(settings.maxFileBytes()));
+    file.setTriggeringPolicy(started(loggers, when));
+    return file;
+  }
+
+  private static Encoder<ILoggingEvent> text(LoggerContext loggers, String pattern) {
+    PatternLayout layout = new PatternLayout();
+    layout.setPattern(pattern);
+    return text(loggers, layout);
+  }
+
+  private static Encoder<ILoggingEvent> text(LoggerContext loggers, PatternLayout layout) {
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setLayout(started(loggers, layout));
+    return encoder;
+  }
+
+  private static Encoder<ILoggingEvent> json() {
+    JsonEncoder encoder = new JsonEncoder();
+    encoder.setWithFormattedMessage(true);
+    encoder.setWithMessage(false);
+    encoder.setWithArguments(false);
+    encoder.setWithContext(false);
+    encoder.setWithSequenceNumber(false);
+    encoder.setWithNanoseconds(false);
+    return encoder;
   }
 }

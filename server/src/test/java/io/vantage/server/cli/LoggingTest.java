@@ -1,67 +1,99 @@
 package io.vantage.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
-import ch.qos.logback.classic.util.LogbackMDCAdapter;
-import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.config.NodeSettings.LoggingSettings;
 import io.vantage.server.config.NodeSettings.LoggingSettings.Format;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+@Isolated // there is one log for the process
 class LoggingTest {
+  private final LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
+  private final PrintStream standardError = System.err;
+  private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"console-text", "console-json", "file-text", "file-json"})
-  void shouldConfigureEveryAppenderWithoutComplaint(String appender) throws JoranException {
-    LoggerContext context = configured(appender, Map.of());
+  @BeforeEach
+  void captureTheScreen() {
+    System.setErr(new PrintStream(screen, true, UTF_8));
+  }
 
-    assertThat(context.getStatusManager().getCopyOfStatusList())
+  @AfterEach
+  void restoreTheDefaults() {
+    System.setErr(standardError);
+    loggers.reset();
+    new LoggingSetup().configure(loggers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TEXT, false", "JSON, false", "TEXT, true", "JSON, true"})
+  void shouldLogEitherToAFileOrToStandardError(Format format, boolean toFile) throws IOException {
+    loggers.getStatusManager().clear();
+    apply(format, Optional.of(directory).filter(it -> toFile), false);
+
+    loggers.getLogger("here").info("hello");
+    loggers.getLogger("io.netty.Some").info("chatter");
+
+    assertThat(toFile ? lines() : screenLines()).singleElement().asString().contains("hello");
+    assertThat(screenLines()).hasSize(toFile ? 0 : 1);
+    assertThat(loggers.getStatusManager().getCopyOfStatusList())
         .filteredOn(status -> status.getLevel() > Status.INFO)
         .isEmpty();
-    context.stop();
   }
 
   @Test
-  void shouldWriteOneJsonObjectPerLine() throws JoranException, IOException {
-    LoggerContext context = configured("file-json", Map.of());
+  void shouldShowShortLinesWithoutInternalsOnTheScreen() throws IOException {
+    apply(Format.TEXT, Optional.of(directory), true);
 
-    context.getLogger("here").info("switch {} said\nhello", 1, new IllegalStateException("why"));
-    context.stop();
+    loggers.getLogger("here").info("hello");
+    loggers.getLogger("io.vantage.cluster.Some").info("chatter");
 
-    List<String> lines = Files.readAllLines(directory.resolve("r1.log"));
-    assertThat(lines).hasSize(1);
-    var json = new JsonMapper().readTree(lines.get(0));
+    assertThat(screenLines()).singleElement().asString().matches("[\\d:]{8} INFO  hello");
+    assertThat(lines()).singleElement().asString().endsWith(" here: hello");
+  }
+
+  @Test
+  void shouldWriteOneJsonObjectPerLine() throws IOException {
+    apply(Format.JSON, Optional.of(directory), false);
+
+    loggers.getLogger("here").info("switch {} said\nhello", 1, new IllegalStateException("why"));
+
+    assertThat(lines()).hasSize(1);
+    var json = new JsonMapper().readTree(lines().get(0));
     assertThat(json.path("formattedMessage").asText()).isEqualTo("switch 1 said\nhello");
     assertThat(json.path("level").asText()).isEqualTo("INFO");
     assertThat(json.path("throwable").path("message").asText()).isEqualTo("why");
   }
 
   @Test
-  void shouldRotateAndKeepABoundedNumberOfFiles() throws JoranException, IOException {
-    LoggerContext context =
-        configured("file-text", Map.of("vantage.log.max-size", "2000", "vantage.log.files", "2"));
+  void shouldRotateAndKeepABoundedNumberOfFiles() throws IOException {
+    apply(Format.TEXT, Optional.of(directory), false);
 
     for (int i = 0; i < 400; i++) {
-      context.getLogger("here").info("line {} {}", i, "x".repeat(200));
-      forceSizeCheck(context);
+      loggers.getLogger("here").info("line {} {}", i, "x".repeat(200));
+      forceSizeCheck(loggers);
     }
-    context.stop();
 
     try (var files = Files.list(directory)) {
       assertThat(files.map(file -> file.getFileName().toString()))
@@ -71,24 +103,17 @@ class LoggingTest {
 
   @Test
   void shouldLogToStandardErrorIfTheDirectoryCannotBeWritten() throws IOException {
-    Path file = Files.writeString(directory.resolve("file"), "");
-    Optional<Path> below = Optional.of(file.resolve("logs"));
-    try {
-      LoggingSetup.apply(
-          new ReplicaId("r1"),
-          new LoggingSettings(Level.WARN, Format.JSON, below, 1 << 20, 1),
-          false);
+    Path below = Files.writeString(directory.resolve("file"), "").resolve("logs");
 
-      assertThat(System.getProperty("vantage.log.appender")).isEqualTo("console-json");
-    } finally {
-      System.getProperties().keySet().removeIf(key -> key.toString().startsWith("vantage.log."));
-    }
+    apply(Format.TEXT, Optional.of(below), false);
+
+    assertThat(screenLines()).singleElement().asString().contains("cannot write to " + below);
   }
 
   /** Logback checks sizes only periodically; a new invocation gate makes it check now. */
   private static void forceSizeCheck(LoggerContext context) {
     var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    var appender = (ch.qos.logback.core.rolling.RollingFileAppender<?>) root.getAppender("chosen");
+    var appender = (ch.qos.logback.core.rolling.RollingFileAppender<?>) root.getAppender("file");
     var policy =
         (ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy<?>) appender.getTriggeringPolicy();
     policy.setCheckIncrement(ch.qos.logback.core.util.Duration.buildByMilliseconds(0));
@@ -96,18 +121,16 @@ class LoggingTest {
     policy.start();
   }
 
-  private LoggerContext configured(String appender, Map<String, String> more)
-      throws JoranException {
-    LoggerContext context = new LoggerContext();
-    context.setMDCAdapter(new LogbackMDCAdapter());
-    context.putProperty("vantage.log.appender", appender);
-    context.putProperty("vantage.log.directory", directory.toString());
-    context.putProperty("vantage.log.replica", "r1");
-    context.putProperty("vantage.log.level", "INFO");
-    more.forEach(context::putProperty);
-    JoranConfigurator configurator = new JoranConfigurator();
-    configurator.setContext(context);
-    configurator.doConfigure(getClass().getResource("/logback.xml"));
-    return context;
+  private static void apply(Format format, Optional<Path> directory, boolean onScreen) {
+    LoggingSettings settings = new LoggingSettings(Level.INFO, format, directory, 2_000, 2);
+    LoggingSetup.apply(new ReplicaId("r1"), settings, onScreen);
+  }
+
+  private List<String> lines() throws IOException {
+    return Files.readAllLines(directory.resolve("r1.log"));
+  }
+
+  private List<String> screenLines() {
+    return screen.toString(UTF_8).lines().toList();
   }
 }

@@ -1,8 +1,6 @@
 package io.vantage.testbed.simulated;
 
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.util.ContextInitializer;
-import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.classic.PatternLayout;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
@@ -10,6 +8,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.server.cli.CliException;
 import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.LoggingSetup;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.Scratch;
@@ -28,7 +27,6 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /** Replicas on separate machines, and the network between them. For simulated code only. */
 public final class SimulatedCluster {
@@ -218,16 +216,10 @@ public final class SimulatedCluster {
 
   /** Sets the log level of the replicas, and {@link LogPlace} for all loggers, from now on. */
   public static void log(LogLevel level) {
-    System.setProperty("vantage.log.appender", "simulated");
-    System.setProperty("vantage.log.level", level.name());
-    System.setProperty("vantage.log.libraries", level.name());
-    LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
-    loggers.reset();
-    try {
-      new ContextInitializer(loggers).autoConfig();
-    } catch (JoranException e) {
-      throw new IllegalStateException(e);
-    }
+    PatternLayout layout = new PatternLayout();
+    layout.getInstanceConverterMap().put("place", LogPlace::new);
+    layout.setPattern("%place{HH:mm:ss.SSS} %-5level %logger{0}: %msg%n");
+    LoggingSetup.apply(level.name(), layout);
   }
 
   /** Returns the replica that leads a partition and has applied all earlier entries. */
