@@ -30,6 +30,17 @@ public record DatapathId(long value) implements Comparable<DatapathId> {
     return Long.compareUnsigned(value, other.value);
   }
 
+  /** Written out, like {@link #hashCode}: the generated methods are slow until fully compiled. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof DatapathId id && id.value == value;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(value);
+  }
+
   @Override
   public String toString() {
     String hex = Long.toHexString(value);

@@ -24,4 +24,14 @@ public record FlowKey(DatapathId device, int table, int priority, Match match)
   public int compareTo(FlowKey other) {
     return ORDER.compare(this, other);
   }
+
+  /** Written out: the generated method is slow until fully compiled, as when a snapshot loads. */
+  @Override
+  public int hashCode() {
+    int hash = 1;
+    for (int i = 0; i < match.fields().size(); i++) {
+      hash = 31 * hash + match.fields().get(i).hashCode();
+    }
+    return 31 * (31 * (31 * device.hashCode() + table) + priority) + hash;
+  }
 }

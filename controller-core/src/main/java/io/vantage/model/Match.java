@@ -17,8 +17,8 @@ public record Match(List<MatchField> fields) {
   public static final Match ANY = new Match(List.of());
 
   public Match {
-    List<MatchField> sorted = new ArrayList<>(fields);
-    sorted.sort(Comparator.comparing(MatchField::field));
+    List<MatchField> sorted = inOrder(List.copyOf(fields));
+    boolean redundant = false;
     for (int i = 0; i < sorted.size(); i++) {
       MatchField field = sorted.get(i);
       if (i > 0 && sorted.get(i - 1).field() == field.field()) {
@@ -29,9 +29,19 @@ public record Match(List<MatchField> fields) {
       if (lacking.isPresent()) {
         throw new IllegalArgumentException(field + " needs " + lacking.get());
       }
+      redundant |= field.matchesAnything();
     }
-    sorted.removeIf(MatchField::matchesAnything);
-    fields = List.copyOf(sorted);
+    fields = redundant ? sorted.stream().filter(each -> !each.matchesAnything()).toList() : sorted;
+  }
+
+  /** Copies nothing in the usual case: a snapshot has a match for each of its rules. */
+  private static List<MatchField> inOrder(List<MatchField> fields) {
+    for (int i = 1; i < fields.size(); i++) {
+      if (fields.get(i - 1).field().compareTo(fields.get(i).field()) > 0) {
+        return fields.stream().sorted(Comparator.comparing(MatchField::field)).toList();
+      }
+    }
+    return fields;
   }
 
   public static Match of(MatchField... fields) {

@@ -161,7 +161,7 @@ public final class Node implements AutoCloseable {
     if (tls.trusted().isPresent()) {
       builder.trustManager(Pem.certificates(tls.trusted().get())).clientAuth(ClientAuth.REQUIRE);
     }
-    return builder.build();
+    return builder.keyStoreType(PeerTls.IN_MEMORY).build();
   }
 
   private void refreshCredentials() {

@@ -6,11 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import com.google.common.base.MoreObjects;
+import com.google.common.base.Throwables;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.IpPrefix;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -56,7 +58,7 @@ record Encoding(Writer writer, Reader reader) {
           String.class,
           basic(
               (out, value) -> writeBytes(out, ((String) value).getBytes(UTF_8)),
-              in -> new String(readBytes(in), UTF_8)),
+              Encoding::readString),
           byte[].class,
           basic((out, value) -> writeBytes(out, (byte[]) value), Encoding::readBytes),
           InetAddress.class,
@@ -71,8 +73,6 @@ record Encoding(Writer writer, Reader reader) {
               },
               in -> readFlag(in) ? OptionalInt.of(in.readVarInt(false)) : OptionalInt.empty()));
 
-  private static final MethodType CALL = MethodType.methodType(Object.class, Object.class);
-
   void write(Output out, Object value, int depth) {
     writer.write(out, value, depth);
   }
@@ -84,36 +84,36 @@ record Encoding(Writer writer, Reader reader) {
   /**
    * Returns the encoding of a declared type; fails for types that have none.
    *
-   * @param any returns the encoding of values of several types, given what these have in common
+   * @param nested returns the encoding of a record, or that of values of several types, given what
+   *     these have in common
    */
-  static Encoding of(Type declared, Function<Class<?>, Encoding> any) {
+  static Encoding of(Type declared, Function<Class<?>, Encoding> nested) {
     if (declared instanceof ParameterizedType generic) {
-      return ofGeneric(generic, any);
+      return ofGeneric(generic, nested);
     } else if (!(declared instanceof Class<?> type)) {
-      return any.apply(Object.class); // a type variable
+      return nested.apply(Object.class); // a type variable
     } else if (BASIC.containsKey(Primitives.unwrap(type))) {
       return BASIC.get(Primitives.unwrap(type));
     } else if (type.isEnum()) {
       return ofEnum(type.getEnumConstants());
-    } else if (type.isRecord()) {
-      return ofRecord(type, any);
-    } else if (type.isInterface()) {
-      return any.apply(type);
+    } else if (type.isRecord() || type.isInterface()) {
+      return nested.apply(type);
     }
     throw new IllegalArgumentException("no way to write a " + declared.getTypeName());
   }
 
-  private static Encoding ofGeneric(ParameterizedType generic, Function<Class<?>, Encoding> any) {
+  private static Encoding ofGeneric(
+      ParameterizedType generic, Function<Class<?>, Encoding> nested) {
     Class<?> raw = (Class<?>) generic.getRawType();
     if (raw.isRecord()) {
-      return of(raw, any);
+      return of(raw, nested);
     } else if (raw == Optional.class) {
-      return ofOptional(of(generic.getActualTypeArguments()[0], any));
+      return ofOptional(of(generic.getActualTypeArguments()[0], nested));
     } else if (raw == List.class || raw == Set.class) {
-      return ofCollection(of(generic.getActualTypeArguments()[0], any), raw == Set.class);
+      return ofCollection(of(generic.getActualTypeArguments()[0], nested), raw == Set.class);
     } else if (raw == Map.class) {
       Type[] parts = generic.getActualTypeArguments();
-      return ofMap(of(parts[0], any), of(parts[1], any));
+      return ofMap(of(parts[0], nested), of(parts[1], nested));
     }
     throw new IllegalArgumentException("no way to write a " + generic.getTypeName());
   }
@@ -125,34 +125,32 @@ record Encoding(Writer writer, Reader reader) {
 
   /**
    * Returns the encoding of a record: its components in declared order. Reads it through the
-   * canonical constructor, so that the record's own checks also apply to decoded values.
+   * canonical constructor, so that the record's own checks also apply to decoded values. Uses
+   * reflection, since method handles would generate hundreds of classes at every start.
    */
-  static Encoding ofRecord(Class<?> type, Function<Class<?>, Encoding> any) {
+  static Encoding ofRecord(Class<?> type, Function<Class<?>, Encoding> nested) {
     checkArgument(type.isRecord(), "%s is not a record", type.getName());
     RecordComponent[] components = type.getRecordComponents();
     Encoding[] encodings = new Encoding[components.length];
-    MethodHandle[] accessors = new MethodHandle[components.length];
-    MethodHandle constructor;
+    Field[] fields = new Field[components.length];
+    Class<?>[] parameters = new Class<?>[components.length];
+    Constructor<?> constructor;
     try {
-      MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
       for (int i = 0; i < components.length; i++) {
-        encodings[i] = of(components[i].getGenericType(), any);
-        accessors[i] = lookup.unreflect(components[i].getAccessor()).asType(CALL);
+        encodings[i] = of(components[i].getGenericType(), nested);
+        fields[i] = type.getDeclaredField(components[i].getName());
+        parameters[i] = components[i].getType();
       }
-      Class<?>[] parameters =
-          Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-      constructor =
-          lookup
-              .unreflectConstructor(type.getDeclaredConstructor(parameters))
-              .asSpreader(Object[].class, parameters.length)
-              .asType(CALL);
+      AccessibleObject.setAccessible(fields, true);
+      constructor = type.getDeclaredConstructor(parameters);
+      constructor.setAccessible(true);
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException("cannot reach the components of " + type.getName(), e);
     }
     return new Encoding(
         (out, value, depth) -> {
           for (int i = 0; i < encodings.length; i++) {
-            Object content = call(accessors[i], value);
+            Object content = get(fields[i], value);
             if (content == null) {
               throw new IllegalArgumentException(
                   type.getSimpleName() + "." + components[i].getName() + " is null");
@@ -165,16 +163,23 @@ record Encoding(Writer writer, Reader reader) {
           for (int i = 0; i < contents.length; i++) {
             contents[i] = encodings[i].reader.read(in, depth);
           }
-          return call(constructor, contents);
+          return create(constructor, contents);
         });
   }
 
-  private static Object call(MethodHandle handle, Object argument) {
+  private static Object get(Field component, Object record) {
     try {
-      return handle.invokeExact(argument);
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable e) {
+      return component.get(record);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static Object create(Constructor<?> constructor, Object[] contents) {
+    try {
+      return constructor.newInstance(contents);
+    } catch (ReflectiveOperationException e) {
+      Throwables.throwIfUnchecked(MoreObjects.firstNonNull(e.getCause(), e));
       throw new IllegalStateException(e);
     }
   }
@@ -189,6 +194,12 @@ record Encoding(Writer writer, Reader reader) {
   private static void writeBytes(Output out, byte[] bytes) {
     out.writeVarInt(bytes.length, true);
     out.writeBytes(bytes);
+  }
+
+  private static String readString(Input in) {
+    int length = readLength(in);
+    in.setPosition(in.position() + length);
+    return length == 0 ? "" : new String(in.getBuffer(), in.position() - length, length, UTF_8);
   }
 
   private static byte[] readBytes(Input in) {

@@ -42,6 +42,7 @@ public final class RecordCodec {
   private final List<Type> types;
   private final Map<Class<?>, Type> byClass = new HashMap<>();
   private final Map<Integer, Encoding> byId = new HashMap<>();
+  private final Map<Class<?>, Encoding> records = new HashMap<>();
 
   /**
    * @param version format version, 1..255
@@ -53,12 +54,12 @@ public final class RecordCodec {
     this.version = version;
     this.types = List.copyOf(types);
     byClass.put(Integer.class, INTEGER);
-    byId.put(INTEGER.id, Encoding.of(int.class, this::anyOf));
+    byId.put(INTEGER.id, Encoding.of(int.class, this::nested));
     for (Type type : types) {
       boolean isFree = type.id >= FIRST_FREE_ID && !byId.containsKey(type.id);
       checkArgument(isFree, "type id %s of %s is taken", type.id, name(type.type));
       byClass.put(type.type, type);
-      byId.put(type.id, Encoding.ofRecord(type.type, this::anyOf));
+      byId.put(type.id, ofRecord(type.type));
     }
   }
 
@@ -110,12 +111,11 @@ public final class RecordCodec {
    *     ID, are truncated or too long, or are not a {@code kind}
    */
   public <T> T decode(byte[] bytes, Class<T> kind) {
-    String message = "a message of " + bytes.length + " bytes";
     if (bytes.length > 0 && (bytes[0] & 0xff) != version) {
       throw new IncompatibleUpdateException(
-          ("format version %d of %s is not supported here; supported is %d; data of an older"
-                  + " release need that release, or an empty data directory")
-              .formatted(bytes[0] & 0xff, message, version));
+          ("format version %d of a message of %d bytes is not supported here; supported is %d;"
+                  + " data of an older release need that release, or an empty data directory")
+              .formatted(bytes[0] & 0xff, bytes.length, version));
     }
     try {
       checkArgument(bytes.length <= MAX_BYTES, "at most %s are allowed", MAX_BYTES);
@@ -130,15 +130,26 @@ public final class RecordCodec {
       throw e;
     } catch (RuntimeException e) {
       throw new IncompatibleUpdateException(
-          "%s is no %s of format version %d: %s"
-              .formatted(message, name(kind), version, e.getMessage()),
+          "a message of %d bytes is no %s of format version %d: %s"
+              .formatted(bytes.length, name(kind), version, e.getMessage()),
           e);
     }
   }
 
-  /** Returns the encoding of a value of one of several types, preceded by its type ID. */
-  private Encoding anyOf(Class<?> bound) {
-    return new Encoding(this::write, (input, depth) -> bound.cast(read(input, depth)));
+  /**
+   * Returns the encoding of a record, or of a value of several possible types after its type ID.
+   */
+  private Encoding nested(Class<?> type) {
+    return type.isRecord()
+        ? ofRecord(type)
+        : new Encoding(this::write, (input, depth) -> type.cast(read(input, depth)));
+  }
+
+  private Encoding ofRecord(Class<?> type) {
+    if (!records.containsKey(type)) {
+      records.put(type, Encoding.ofRecord(type, this::nested));
+    }
+    return records.get(type);
   }
 
   private void write(Output output, Object value, int depth) {

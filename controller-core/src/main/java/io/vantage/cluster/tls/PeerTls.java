@@ -38,6 +38,9 @@ public final class PeerTls {
   /** The first byte of a TLS handshake; no frame is long enough to begin with it. */
   public static final int HANDSHAKE = 22;
 
+  /** The type for key stores in memory; the default one takes 0.1 s to protect a key. */
+  public static final String IN_MEMORY = "JKS";
+
   private static final int LONGEST_REASON = 200;
 
   private record Contexts(SslContext server, SslContext client) {}
@@ -72,17 +75,20 @@ public final class PeerTls {
     SslContextBuilder server =
         SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE);
     SslContextBuilder client = SslContextBuilder.forClient().keyManager(key, chain);
-    contexts =
-        Optional.of(
-            new Contexts(
-                server.trustManager(trust).protocols(SslProtocols.TLS_v1_3).build(),
-                client.trustManager(trust).protocols(SslProtocols.TLS_v1_3).build()));
+    contexts = Optional.of(new Contexts(build(server, trust), build(client, trust)));
+  }
+
+  private static SslContext build(SslContextBuilder side, NameCheck trust) throws IOException {
+    return side.trustManager(trust)
+        .protocols(SslProtocols.TLS_v1_3)
+        .keyStoreType(IN_MEMORY)
+        .build();
   }
 
   /** Returns what checks that certificates are valid, and signed by one of these authorities. */
   public static X509TrustManager trusting(List<X509Certificate> authorities)
       throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("JKS");
+    KeyStore store = KeyStore.getInstance(IN_MEMORY);
     store.load(null, null);
     for (X509Certificate each : authorities) {
       store.setCertificateEntry(Integer.toString(store.size()), each);
