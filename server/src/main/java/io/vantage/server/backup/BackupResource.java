@@ -73,6 +73,7 @@ public record BackupResource(ApiContext backend, Backups backups, Semaphore turn
   @Needs(Role.ADMINISTRATOR)
   @Route(
       value = "GET backup",
+      audited = true,
       answers = BACKUP_TYPE,
       notes =
           "It has every change that was acknowledged before the request, and each partition as it was at one instant.")

@@ -65,7 +65,7 @@ public final class Document {
   /**
    * Adds the operations of a class and its interfaces, by path, and returns them.
    *
-   * @throws IllegalStateException if one is inconsistent or conflicts with another one
+   * @throws IllegalStateException if one has the name of another one
    */
   public List<Operation> add(String tag, Class<?> resource) {
     List<Operation> added = new ArrayList<>();
@@ -80,16 +80,19 @@ public final class Document {
     added.sort(
         Comparator.comparing((Operation each) -> each.path).thenComparing(each -> each.method));
     for (Operation each : added) {
-      long inPath = each.parameters.stream().filter(part -> part.in() == Operation.In.PATH).count();
-      long braces = each.path.chars().filter(sign -> sign == '{').count();
-      checkState(inPath == braces, "%s lacks a parameter of %s", each.id, each.path);
       checkState(operations.put(each.id, each) == null, "two operations are named %s", each.id);
     }
     return added;
   }
 
-  /** Returns the document. */
+  /**
+   * Returns the document.
+   *
+   * @throws IllegalStateException if an operation is inconsistent
+   */
   public ObjectNode toJson() {
+    // Once all signatures exist, no request adds to the components.
+    operations.values().forEach(Operation::signature);
     ObjectNode document = json.deepCopy();
     ObjectNode paths = document.putObject("paths");
     for (Operation each : operations.values()) {
@@ -124,7 +127,7 @@ public final class Document {
     if (!route.notes().isEmpty()) {
       described.put("description", route.notes());
     }
-    for (Operation.Parameter each : operation.parameters) {
+    for (Operation.Parameter each : operation.signature().parameters) {
       ObjectNode schema = each.field().shape().schema();
       described
           .withArray("/parameters")
@@ -135,12 +138,15 @@ public final class Document {
           .put("description", schema.path("description").asText())
           .set("schema", schema);
     }
-    operation.body.ifPresent(
-        body -> {
-          ObjectNode request = described.putObject("requestBody");
-          request.put("required", body.absent().isEmpty());
-          content(request, route.accepts(), body.shape().schema());
-        });
+    operation
+        .signature()
+        .body
+        .ifPresent(
+            body -> {
+              ObjectNode request = described.putObject("requestBody");
+              request.put("required", body.absent().isEmpty());
+              content(request, route.accepts(), body.shape().schema());
+            });
     ObjectNode responses = described.putObject("responses");
     for (int status : route.statuses()) {
       ObjectNode schema = answer(operation);

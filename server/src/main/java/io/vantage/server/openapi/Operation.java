@@ -1,5 +1,7 @@
 package io.vantage.server.openapi;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -8,6 +10,7 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Splitter;
+import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
@@ -25,9 +28,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** An operation of the API, as a method with a {@link Route} defines it. */
+/** An operation of the API, as a method with a {@link Route} defines it. Thread-safe. */
 public final class Operation {
   /** Start of paths that do not begin with a slash. */
   public static final String PREFIX = "/api/v1/";
@@ -46,10 +50,9 @@ public final class Operation {
   final String tag;
   final String id;
   final Method code;
-  final List<Parameter> parameters = new ArrayList<>();
-  Optional<Shapes.Field> body = Optional.empty();
   private final Shapes sent;
-  private final List<Argument> arguments = new ArrayList<>();
+  private final List<Class<?>> groups = new ArrayList<>();
+  private final Supplier<Signature> signature = Suppliers.memoize(this::derive);
 
   /** The part of a request that has a parameter. */
   public enum In {
@@ -119,8 +122,8 @@ public final class Operation {
     this.code = code;
     this.sent = sent;
     this.route = code.getAnnotation(Route.class);
-    this.method = target.replaceFirst(" .*", "");
-    this.path = target.replaceFirst(".* /?", target.contains(" /") ? "/" : PREFIX);
+    this.method = target.substring(0, target.indexOf(' '));
+    this.path = (target.contains(" /") ? "" : PREFIX) + target.substring(method.length() + 1);
     this.role =
         Optional.ofNullable(code.getAnnotation(Needs.class))
             .map(Needs::value)
@@ -128,45 +131,78 @@ public final class Operation {
     boolean isFirst = target.equals(route.value()[0]);
     this.id = code.getName() + (isFirst ? "" : path.contains("{") ? "OfDevice" : "OfApi");
     code.setAccessible(true);
-    for (java.lang.reflect.Parameter part : code.getParameters()) {
-      if (part.getName().equals("context")) {
-        arguments.add((request, parameters, whole) -> request.context());
-      } else if (part.getName().equals("body")) {
-        Shapes.Field field = sent.field("body", part.getParameterizedType(), part);
-        body = Optional.of(field);
-        arguments.add(
-            (request, parameters, whole) -> field.read(request.body(), Place.body(whole.errors())));
-      } else if (part.getType().isRecord() && !sent.isDeclared(part.getType())) {
-        with(part.getType());
-      } else {
-        Shapes.Field field = parameter(part.getName(), part.getParameterizedType(), part);
-        arguments.add(
-            (request, parameters, whole) ->
-                field.read(parameters.path(field.name()), whole.field(field.name())));
-      }
-    }
-    if (!route.accepts().equals("application/json")) { // then the method itself reads the body
-      Shape text = Shape.text(0, Shape.UNLIMITED);
-      body = Optional.of(new Shapes.Field("body", text, Optional.empty()));
-    }
   }
 
-  /** Adds a parameter for each component of a record. */
+  /** Adds a parameter for each component of a record; only before the operation is used. */
   public void with(Class<?> group) {
-    List<Shapes.Field> fields = new ArrayList<>();
-    for (RecordComponent part : group.getRecordComponents()) {
-      fields.add(parameter(part.getName(), part.getGenericType(), part.getAccessor()));
-    }
-    Shape.Reader reader = Shapes.values(group, fields);
-    arguments.add((request, parameters, whole) -> reader.read(parameters, whole));
+    groups.add(group);
   }
 
-  private Shapes.Field parameter(String name, Type type, AnnotatedElement element) {
-    Header header = element.getAnnotation(Header.class);
-    In in = header != null ? In.HEADER : path.contains("{" + name + "}") ? In.PATH : In.QUERY;
-    Shapes.Field field = sent.field(header == null ? name : header.value(), type, element);
-    parameters.add(new Parameter(in, field));
-    return field;
+  /**
+   * Returns the signature, which is derived at its first use: all of them would delay the start.
+   *
+   * @throws IllegalStateException if the method does not fit its route
+   */
+  Signature signature() {
+    return signature.get();
+  }
+
+  private Signature derive() {
+    synchronized (sent) {
+      return new Signature();
+    }
+  }
+
+  /** What requests consist of. */
+  final class Signature {
+    final List<Parameter> parameters = new ArrayList<>();
+    Optional<Shapes.Field> body = Optional.empty();
+    private final List<Argument> arguments = new ArrayList<>();
+
+    private Signature() {
+      for (java.lang.reflect.Parameter part : code.getParameters()) {
+        if (part.getName().equals("context")) {
+          arguments.add((request, values, whole) -> request.context());
+        } else if (part.getName().equals("body")) {
+          Shapes.Field field = sent.field("body", part.getParameterizedType(), part);
+          body = Optional.of(field);
+          arguments.add(
+              (request, values, whole) -> field.read(request.body(), Place.body(whole.errors())));
+        } else if (part.getType().isRecord() && !sent.isDeclared(part.getType())) {
+          addGroup(part.getType());
+        } else {
+          Shapes.Field field = parameter(part.getName(), part.getParameterizedType(), part);
+          arguments.add(
+              (request, values, whole) ->
+                  field.read(values.path(field.name()), whole.field(field.name())));
+        }
+      }
+      if (!route.accepts().equals("application/json")) { // then the method itself reads the body
+        Shape text = Shape.text(0, Shape.UNLIMITED);
+        body = Optional.of(new Shapes.Field("body", text, Optional.empty()));
+      }
+      groups.forEach(this::addGroup);
+      long inPath = parameters.stream().filter(part -> part.in() == In.PATH).count();
+      long braces = path.chars().filter(sign -> sign == '{').count();
+      checkState(inPath == braces, "%s lacks a parameter of %s", id, path);
+    }
+
+    private void addGroup(Class<?> group) {
+      List<Shapes.Field> fields = new ArrayList<>();
+      for (RecordComponent part : group.getRecordComponents()) {
+        fields.add(parameter(part.getName(), part.getGenericType(), part.getAccessor()));
+      }
+      Shape.Reader reader = Shapes.values(group, fields);
+      arguments.add((request, values, whole) -> reader.read(values, whole));
+    }
+
+    private Shapes.Field parameter(String name, Type type, AnnotatedElement element) {
+      Header header = element.getAnnotation(Header.class);
+      In in = header != null ? In.HEADER : path.contains("{" + name + "}") ? In.PATH : In.QUERY;
+      Shapes.Field field = sent.field(header == null ? name : header.value(), type, element);
+      parameters.add(new Parameter(in, field));
+      return field;
+    }
   }
 
   /**
@@ -174,6 +210,7 @@ public final class Operation {
    * invalid if there are errors.
    */
   public Object[] read(Request request, List<FieldError> errors) {
+    List<Parameter> parameters = signature().parameters;
     Place whole = Place.parameter("", errors);
     ObjectNode values = JsonNodeFactory.instance.objectNode();
     for (Parameter each : parameters) {
@@ -195,11 +232,11 @@ public final class Operation {
       String hint = known.isEmpty() ? none : Nearest.hint(name, known);
       whole.field(name).refuse("unknown query parameter" + hint);
     }
-    return arguments.stream().map(each -> each.read(request, values, whole)).toArray();
+    return signature().arguments.stream().map(each -> each.read(request, values, whole)).toArray();
   }
 
   public boolean hasBody() {
-    return body.isPresent();
+    return signature().body.isPresent();
   }
 
   /** Calls the method. Throws what it throws. */
@@ -215,7 +252,7 @@ public final class Operation {
   /** Returns the name of the list in the response; empty if it is not a list. */
   public Optional<String> list() {
     return Collection.class.isAssignableFrom(code.getReturnType())
-        ? Optional.of(path.replaceFirst(".*/", ""))
+        ? Optional.of(path.substring(path.lastIndexOf('/') + 1))
         : Optional.empty();
   }
 
@@ -233,10 +270,10 @@ public final class Operation {
   Set<Integer> refusals() {
     Set<Integer> all = new TreeSet<>(Ints.asList(route.refusals()));
     all.addAll(role == Role.ANYONE ? List.of(400) : List.of(400, 401, 403));
-    if (body.isPresent()) {
+    if (hasBody()) {
       all.addAll(List.of(413, 415));
     }
-    if (parameters.stream().anyMatch(each -> each.name().equals("If-Match"))) {
+    if (signature().parameters.stream().anyMatch(each -> each.name().equals("If-Match"))) {
       all.add(412);
     }
     if (route.passedOn()) {

@@ -38,6 +38,12 @@ public @interface Route {
   /** Whether the work for the response grows with the rules, hosts or ports of the network. */
   boolean large() default false;
 
+  /** Whether a read waits for other replicas or for switches, as every change does. */
+  boolean waits() default false;
+
+  /** Whether the audit log records a read, as it does every change. */
+  boolean audited() default false;
+
   /** Media type of the response. */
   String answers() default "application/json";
 

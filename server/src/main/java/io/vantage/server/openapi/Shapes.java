@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Derives the shapes of types from their declarations. Used by one thread. */
+/** Derives the shapes of types from their declarations. Not thread-safe. */
 final class Shapes {
   private static final String NO_OBJECT = "must be a JSON object";
 

@@ -244,7 +244,7 @@ public final class Api {
   private void answer(Operation operation, Object resource, Context context, byte[] body) {
     boolean recorded =
         operation.method.equals("GET")
-            ? operation.path.endsWith("/backup")
+            ? operation.route.audited()
             : operation.role.includes(Role.OPERATOR);
     Optional<IntConsumer> record =
         audit.filter(log -> recorded).map(log -> log.begin(context, body));
@@ -260,14 +260,11 @@ public final class Api {
 
   /** Serves a request, unless it would wait and too many others do. */
   private void admit(Operation operation, Object resource, Context context) throws Exception {
-    boolean asks =
-        Stream.of(CountersResource.PATH, PortsResource.QUEUES, "/audit", "/members", "/log")
-            .anyMatch(operation.path::contains);
     boolean changes = !operation.method.equals("GET");
     boolean patient =
         context.queryParam("minIndex") != null
             || context.queryParam("wait") != null
-            || (changes ? operation.role == Role.VIEWER : asks);
+            || (changes ? operation.role == Role.VIEWER : operation.route.waits());
     List<Runnable> taken = new ArrayList<>();
     try {
       if (patient) {

@@ -172,7 +172,7 @@ final class AuditResource {
   }
 
   @Needs(Role.ADMINISTRATOR)
-  @Route(value = "GET audit", notes = "Collected from all replicas.")
+  @Route(value = "GET audit", waits = true, notes = "Collected from all replicas.")
   @Description("Returns the latest changes and refused requests")
   AuditAnswer getAudit(
       @Description("Number of entries.") @Bounds(min = 1, max = 5000) @Default("100") int limit,

@@ -229,7 +229,7 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
     return cluster.others().stream().filter(id -> !answers.getOrDefault(id, true)).toList();
   }
 
-  @Route("GET members")
+  @Route(value = "GET members", waits = true)
   @Description("Lists the current health of every replica")
   List<MemberAnswer> listMembers() {
     List<CompletableFuture<MemberAnswer>> answers =

@@ -36,8 +36,6 @@ import java.util.concurrent.TimeUnit;
 @Description("Counters of ports and links.")
 final class CountersResource {
   /** Part of all paths here; serving them waits for switches. */
-  static final String PATH = "/counters";
-
   static final int MAX_STREAMS = 16;
 
   private static final Duration PATIENCE = Duration.ofSeconds(6);
@@ -89,6 +87,7 @@ final class CountersResource {
 
   @Route(
       value = {"GET counters", "GET devices/{device}/ports/counters"},
+      waits = true,
       notes = "Works on every replica, whichever one is a switch's master.")
   @Description("Reads the counters of all ports and links, or those of one switch")
   NetworkCountersAnswer getCounters(
@@ -102,7 +101,7 @@ final class CountersResource {
     return shown(first, device.map(this::readOne).orElseGet(() -> readAll(device)));
   }
 
-  @Route(value = "GET counters.csv", answers = "text/csv")
+  @Route(value = "GET counters.csv", waits = true, answers = "text/csv")
   @Description("Reads the counters as CSV, one line per port")
   void exportCounters(
       Context context,
@@ -115,6 +114,7 @@ final class CountersResource {
 
   @Route(
       value = "GET counters/stream",
+      waits = true,
       notes =
           "An endless stream of server-sent events of the type counters, whose data is the response"
               + " of GET counters. The first comes at once; the others have the rates since the"

@@ -45,6 +45,7 @@ record LogsResource(ApiContext backend) {
 
   @Route(
       value = "GET apps/{app}/log",
+      waits = true,
       notes =
           "Messages and stack traces since the app was last started. Each replica keeps the latest"
               + " 2,000 of all apps. Repeat the request with after until no more come.")

@@ -40,7 +40,7 @@ record MembersResource(ApiContext backend) {
       Optional<ReplicaId> leaving,
       @Description("Former members; their names cannot be used again.") List<ReplicaId> removed) {}
 
-  @Route("GET " + CHANGE)
+  @Route(value = "GET " + CHANGE, waits = true)
   @Description("Returns the change of members in progress")
   RosterAnswer getMemberChange() {
     Roster roster = backend.cluster().roster();

@@ -19,8 +19,6 @@ record PortsResource(ApiContext backend) {
   private static final String ONE = "devices/{device}/ports/{port}";
 
   /** End of the path that waits for a switch although it only reads. */
-  static final String QUEUES = "/queues";
-
   private static final String OVSDB =
       "Needs the database of Open vSwitch; the error says how to reach it.";
 
@@ -93,7 +91,7 @@ record PortsResource(ApiContext backend) {
     return new PortStateAnswer(device, port, body.enabled);
   }
 
-  @Route(value = "GET devices/{device}" + QUEUES, notes = OVSDB, refusals = 409)
+  @Route(value = "GET devices/{device}/queues", waits = true, notes = OVSDB, refusals = 409)
   @Description("Lists the queues of a switch")
   List<QueueAnswer> listQueues(DatapathId device) {
     return backend.view().topology().portsOf(device).stream()

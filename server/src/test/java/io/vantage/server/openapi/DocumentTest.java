@@ -160,7 +160,9 @@ class DocumentTest {
 
     assertThatThrownBy(() -> document.add("a", Things.class))
         .hasMessage("two operations are named getThing");
-    assertThatThrownBy(() -> document.add("a", NoParameter.class))
+    Document other = document();
+    other.add("a", NoParameter.class);
+    assertThatThrownBy(other::toJson)
         .hasMessage("getOther lacks a parameter of /api/v1/others/{id}");
     document.add("a", NoSuchStatus.class);
     assertThatThrownBy(document::toJson).hasMessageContaining("418");
