@@ -4,23 +4,32 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.server.Node;
 import io.vantage.server.cli.ApiClient;
 import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.LoggingSetup;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.SingleReplica;
 import io.vantage.server.cli.Table;
+import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.SettingsReader;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.topology.Topologies;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * Loads the classes that commands and replicas need, for the launcher's class archive, by
- * controlling a small network for a moment.
+ * Loads the classes that commands and replicas need, for the launcher's class archive: two replicas
+ * control a small network for a moment, and then one of them is restarted.
  */
 @Command(name = "warm-up", hidden = true)
 final class WarmUpCommand implements Callable<Integer> {
@@ -29,25 +38,75 @@ final class WarmUpCommand implements Callable<Integer> {
   private static final List<String> READS =
       List.of("cluster", "replicas", "partitions", "topology", "flows", "groups", "meters");
 
+  private final List<Map<String, ?>> members = List.of(member("r1"), member("r2"));
+
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     PrintWriter nowhere = new PrintWriter(PrintWriter.nullWriter());
     Main.commandLine().usage(nowhere);
     new Table("A").row(new JsonMapper().readTree("{\"a\":[1]}").toPrettyString()).print(nowhere);
-    return SingleReplica.ask(WarmUpCommand::use);
+    try (Scratch scratch = Scratch.inMemory("vantage-warm-up");
+        Node first = start("r1", scratch.path())) {
+      try (Node second = start("r2", scratch.path())) {
+        use(ready(first), ready(second));
+      }
+      try (Node second = start("r2", scratch.path())) {
+        read(ready(second));
+      }
+    }
+    return ExitCode.OK;
   }
 
-  private static int use(Node replica) {
-    InetSocketAddress switches =
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), replica.openflowPort());
-    try (EmulatedNetwork network =
-        new EmulatedNetwork(Topologies.of("ring,4"), List.of(switches))) {
+  private static Map<String, ?> member(String name) {
+    return Map.of("id", name, "host", "127.0.0.1", "port", SingleReplica.freePort());
+  }
+
+  private Node start(String name, Path directory) throws IOException {
+    Map<String, ?> values =
+        Map.of(
+            "replica",
+            name,
+            "members",
+            members,
+            "data-directory",
+            name,
+            "openflow.port",
+            0,
+            "http.port",
+            0,
+            "credentials",
+            "credentials",
+            "apps",
+            LocalCluster.DEFAULT_APPS,
+            "logging.directory",
+            ".");
+    Path file = Files.writeString(directory.resolve(name + ".conf"), SettingsReader.text(values));
+    NodeSettings settings = SettingsReader.read(file);
+    LoggingSetup.apply(settings.replica(), settings.logging(), false);
+    Node node = new Node(settings);
+    node.start();
+    return node;
+  }
+
+  private static Node ready(Node replica) {
+    replica.ready().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return replica;
+  }
+
+  private static void use(Node... replicas) {
+    List<InetSocketAddress> controllers =
+        Stream.of(replicas)
+            .map(each -> new InetSocketAddress("127.0.0.1", each.openflowPort()))
+            .toList();
+    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4"), controllers)) {
       for (int round = 0; round < ROUNDS; round++) {
         network.pingAll();
       }
     }
+  }
+
+  private static void read(Node replica) {
     ApiClient api = new ApiClient(List.of("http://127.0.0.1:" + replica.httpPort()), PATIENCE);
-    READS.forEach(path -> api.get(path));
-    return ExitCode.OK;
+    READS.forEach(api::get);
   }
 }

@@ -84,7 +84,8 @@ public final class SingleReplica implements AutoCloseable {
     return SettingsReader.read(values, directory);
   }
 
-  private static int freePort() {
+  /** Returns a port of the loopback address that is free right now. */
+  public static int freePort() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     } catch (IOException e) {
