@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Topology;
@@ -161,7 +162,7 @@ public final class Node implements AutoCloseable {
     if (tls.trusted().isPresent()) {
       builder.trustManager(Pem.certificates(tls.trusted().get())).clientAuth(ClientAuth.REQUIRE);
     }
-    return builder.keyStoreType(PeerTls.IN_MEMORY).build();
+    return builder.keyStoreType(Tls.IN_MEMORY).build();
   }
 
   private void refreshCredentials() {

@@ -8,6 +8,7 @@ import com.google.common.reflect.Reflection;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.server.cli.Main;
@@ -129,7 +130,7 @@ class PortsTest {
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
     keys.init(store, new char[0]);
     SSLContext tls = SSLContext.getInstance("TLS");
-    TrustManager[] trust = {PeerTls.trusting(Pem.certificates(ours.certificate("ca")))};
+    TrustManager[] trust = {Tls.trusting(Pem.certificates(ours.certificate("ca")))};
     tls.init(new KeyManager[] {insisting((X509KeyManager) keys.getKeyManagers()[0])}, trust, null);
     return tls.getSocketFactory().createSocket(socket, HOST, port, true);
   }

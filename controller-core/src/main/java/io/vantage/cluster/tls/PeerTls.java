@@ -1,7 +1,5 @@
 package io.vantage.cluster.tls;
 
-import com.google.common.base.Ascii;
-import com.google.common.base.Throwables;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
@@ -13,7 +11,6 @@ import io.vantage.cluster.ReplicaId;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -21,12 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -37,11 +30,6 @@ import javax.net.ssl.X509TrustManager;
 public final class PeerTls {
   /** The first byte of a TLS handshake; no frame is long enough to begin with it. */
   public static final int HANDSHAKE = 22;
-
-  /** The type for key stores in memory; the default one takes 0.1 s to protect a key. */
-  public static final String IN_MEMORY = "JKS";
-
-  private static final int LONGEST_REASON = 200;
 
   private record Contexts(SslContext server, SslContext client) {}
 
@@ -70,7 +58,7 @@ public final class PeerTls {
       List<X509Certificate> chain,
       List<X509Certificate> authorities)
       throws GeneralSecurityException, IOException {
-    NameCheck trust = new NameCheck(trusting(authorities));
+    NameCheck trust = new NameCheck(Tls.trusting(authorities));
     trust.requireReplica(local, chain.toArray(X509Certificate[]::new));
     SslContextBuilder server =
         SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE);
@@ -81,21 +69,8 @@ public final class PeerTls {
   private static SslContext build(SslContextBuilder side, NameCheck trust) throws IOException {
     return side.trustManager(trust)
         .protocols(SslProtocols.TLS_v1_3)
-        .keyStoreType(IN_MEMORY)
+        .keyStoreType(Tls.IN_MEMORY)
         .build();
-  }
-
-  /** Returns what checks that certificates are valid, and signed by one of these authorities. */
-  public static X509TrustManager trusting(List<X509Certificate> authorities)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance(IN_MEMORY);
-    store.load(null, null);
-    for (X509Certificate each : authorities) {
-      store.setCertificateEntry(Integer.toString(store.size()), each);
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    return (X509TrustManager) factory.getTrustManagers()[0];
   }
 
   public boolean allowsPlain() {
@@ -110,18 +85,6 @@ public final class PeerTls {
   /** Returns the latest certificate of each replica that has used TLS with this one. */
   public Map<ReplicaId, X509Certificate> seen() {
     return Map.copyOf(seen);
-  }
-
-  /** Returns the common name in a certificate; an empty text unless it has exactly one. */
-  public static String nameIn(X509Certificate certificate) {
-    try {
-      List<Rdn> names =
-          new LdapName(certificate.getSubjectX500Principal().getName())
-              .getRdns().stream().filter(part -> part.getType().equalsIgnoreCase("CN")).toList();
-      return names.size() == 1 ? names.get(0).getValue().toString() : "";
-    } catch (InvalidNameException e) {
-      return "";
-    }
   }
 
   /** Returns the handler for a call, whose handshake fails unless this replica answers. */
@@ -146,7 +109,7 @@ public final class PeerTls {
     }
     X509Certificate certificate =
         (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
-    if (!nameIn(certificate).equals(replica.name())) {
+    if (!Tls.nameIn(certificate).equals(replica.name())) {
       throw new SSLPeerUnverifiedException(wrongName(certificate, replica.name()));
     }
     seen.put(replica, certificate);
@@ -159,14 +122,9 @@ public final class PeerTls {
     }
   }
 
-  /** Returns why a connection has failed, for the log; it may quote the other end. */
-  public static String reason(Throwable failure) {
-    String text = String.valueOf(Throwables.getRootCause(failure).getMessage());
-    return Ascii.truncate(text, LONGEST_REASON, "...").replaceAll("\\p{Cntrl}", " ");
-  }
-
   private static String wrongName(X509Certificate certificate, String expected) {
-    return "the certificate is that of '%s', not of %s".formatted(nameIn(certificate), expected);
+    return "the certificate is that of '%s', not of %s"
+        .formatted(Tls.nameIn(certificate), expected);
   }
 
   /** Checks the name of a called replica during the handshake, before anything is sent to it. */
@@ -179,7 +137,7 @@ public final class PeerTls {
 
     /** A replica both calls and answers. */
     void requireReplica(ReplicaId replica, X509Certificate[] chain) throws CertificateException {
-      if (!nameIn(chain[0]).equals(replica.name())) {
+      if (!Tls.nameIn(chain[0]).equals(replica.name())) {
         throw new CertificateException(wrongName(chain[0], replica.name()));
       }
       try {
@@ -189,7 +147,7 @@ public final class PeerTls {
       } catch (CertificateException e) {
         throw new CertificateException(
             "it must be valid now, for TLS clients and servers, and signed by a trusted authority: "
-                + reason(e),
+                + Tls.reason(e),
             e);
       }
     }
@@ -198,7 +156,7 @@ public final class PeerTls {
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
       signatures.checkServerTrusted(chain, type);
-      if (!nameIn(chain[0]).equals(engine.getPeerHost())) {
+      if (!Tls.nameIn(chain[0]).equals(engine.getPeerHost())) {
         throw new CertificateException(wrongName(chain[0], engine.getPeerHost()));
       }
     }

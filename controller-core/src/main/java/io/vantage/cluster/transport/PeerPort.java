@@ -14,6 +14,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Budget;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;
@@ -257,7 +258,7 @@ final class PeerPort extends ChannelInitializer<Channel> {
         LOG.debug("{}: connection of {} ended: {}", local, from, cause.getMessage());
         drop();
       } else {
-        refuse(PeerTls.reason(cause));
+        refuse(Tls.reason(cause));
       }
     }
   }

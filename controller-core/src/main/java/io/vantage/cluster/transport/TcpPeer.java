@@ -19,6 +19,7 @@ import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -353,8 +354,8 @@ final class TcpPeer {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       boolean ofTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException;
-      if (ofTls && !PeerTls.reason(cause).equals(refusal)) {
-        refusal = PeerTls.reason(cause);
+      if (ofTls && !Tls.reason(cause).equals(refusal)) {
+        refusal = Tls.reason(cause);
         LOG.warn("{}: no TLS connection to {}: {}", local, remote.id(), refusal);
       }
       context.close();

@@ -8,7 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
@@ -286,7 +286,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     } else if (cause instanceof CorruptedFrameException) {
       reject("sends " + cause.getMessage());
     } else if (cause.getCause() instanceof SSLException) {
-      reject("fails at TLS: " + PeerTls.reason(cause));
+      reject("fails at TLS: " + Tls.reason(cause));
     } else {
       reject("caused " + cause);
     }

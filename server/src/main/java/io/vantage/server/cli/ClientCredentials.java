@@ -3,7 +3,7 @@ package io.vantage.server.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Pem;
@@ -102,7 +102,7 @@ public final class ClientCredentials {
     if (file.isPresent()) {
       try {
         SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, new TrustManager[] {PeerTls.trusting(Pem.certificates(file.get()))}, null);
+        tls.init(null, new TrustManager[] {Tls.trusting(Pem.certificates(file.get()))}, null);
         connection.setSSLSocketFactory(tls.getSocketFactory());
       } catch (GeneralSecurityException | IOException e) {
         throw new CliException(

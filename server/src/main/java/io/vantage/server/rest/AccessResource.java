@@ -5,7 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
 import io.vantage.server.openapi.Description;
@@ -99,7 +99,7 @@ record AccessResource(ApiContext backend, Identity identity, Guard guard) {
       @Description("Why this replica does not use its changed files.") Optional<String> problem) {
     static CertificateAnswer of(String use, X509Certificate it, Optional<String> problem) {
       return new CertificateAnswer(
-          PeerTls.nameIn(it), use, it.getNotAfter().toInstant(), Credentials.endsSoon(it), problem);
+          Tls.nameIn(it), use, it.getNotAfter().toInstant(), Credentials.endsSoon(it), problem);
     }
   }
 

@@ -10,7 +10,7 @@ import com.google.common.reflect.ClassPath;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.vantage.cluster.Replica;
-import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.HttpSettings;
 import io.vantage.server.openapi.Description;
@@ -123,7 +123,7 @@ public final class RestServer implements AutoCloseable {
 
   private static void use(Identity.Keys keys, SslContextFactory factory) {
     try {
-      KeyStore store = KeyStore.getInstance(PeerTls.IN_MEMORY);
+      KeyStore store = KeyStore.getInstance(Tls.IN_MEMORY);
       store.load(null, null);
       store.setKeyEntry(
           "replica", keys.key(), new char[0], keys.chain().toArray(X509Certificate[]::new));

@@ -1,7 +1,7 @@
 package io.vantage.server.security;
 
 import com.google.common.net.InetAddresses;
-import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -155,7 +155,7 @@ public final class Authority {
   }
 
   private static boolean isOf(X509Certificate certificate, String name) {
-    return PeerTls.nameIn(certificate).equals(name);
+    return Tls.nameIn(certificate).equals(name);
   }
 
   private static X509v3CertificateBuilder draft(

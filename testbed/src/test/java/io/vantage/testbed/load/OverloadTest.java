@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.cluster.tls.PeerTls;
+import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -258,7 +258,7 @@ class OverloadTest {
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
     keys.init(store, new char[0]);
     SSLContext tls = SSLContext.getInstance("TLS");
-    TrustManager[] trust = {PeerTls.trusting(Pem.certificates(credentials.certificate("ca")))};
+    TrustManager[] trust = {Tls.trusting(Pem.certificates(credentials.certificate("ca")))};
     tls.init(keys.getKeyManagers(), trust, null);
     Socket socket =
         tls.getSocketFactory().createSocket(connect(LocalReplica.RAFT_PORT), "r1", 0, true);
