@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -106,6 +107,8 @@ public enum Field {
   public record Place10(int wildcard, int offset, int bytes, int setter) {
     static final Place10 NONE = new Place10(0, 0, 0, 0);
   }
+
+  private static final Pattern LEADING_ZERO = Pattern.compile("[+-]?0[0-9]+");
 
   /** Set in {@link #VLAN_VID} if the frame is tagged (OFPVID_PRESENT). */
   static final int TAGGED = 0x1000;
@@ -303,8 +306,8 @@ public enum Field {
    * @throws IllegalArgumentException if it is none
    */
   public static long number(String text, long max) {
-    if (text.startsWith("0")
-        && text.matches("0[0-9]+")) { // octal for Java, but VLAN 010 is 10 and type 0800 is 0x0800
+    // Octal for Java, but VLAN 010 is 10 and type 0800 is 0x0800.
+    if (LEADING_ZERO.matcher(text).matches()) {
       throw new IllegalArgumentException(
           "'"
               + text

@@ -64,14 +64,17 @@ public record IpPrefix(InetAddress address, int length) {
       return new IpPrefix(
           address,
           InetAddresses.isInetAddress(parts[1])
-              ? ones(InetAddresses.forString(parts[1]))
+              ? ones(InetAddresses.forString(parts[1]), address)
               : Integer.parseInt(parts[1]));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("'" + text + "' has no prefix length after the slash", e);
     }
   }
 
-  private static int ones(InetAddress mask) {
+  private static int ones(InetAddress mask, InetAddress address) {
+    checkArgument(
+        mask.getAddress().length == address.getAddress().length,
+        "the address and its mask must both be IPv4 or both IPv6");
     BigInteger bits = new BigInteger(1, mask.getAddress());
     int width = mask.getAddress().length * 8;
     int length = bits.bitCount();

@@ -81,6 +81,8 @@ class RuleTextTest {
         "in_port | 'in_port' is not a condition",
         "vlan_vid=4095 | vlan_vid: '4095' is not a number from 0 to 4094",
         "vlan_vid=0 | vlan_vid: 0 is no VLAN id",
+        "vlan_vid=+010 | vlan_vid: '+010' has a leading zero",
+        "ip,ip_dst=10.0.0.1/ff00:: | ip_dst: the address and its mask must both be IPv4 or both IPv6",
         "vlan_vid=0100 | vlan_vid: '0100' has a leading zero",
         "eth_type=0x10000 | eth_type: '0x10000' is not a number from 0 to 65535",
         "tcp_dst=80 | tcp_dst=80 needs ip_proto=6",
