@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  * Thread-safe; no method blocks.
  */
 public interface PartitionLog {
+  /** Number of committed entries that a replica may lack before it {@link #lags}. */
+  int MAX_LAG = 1_000;
+
   PartitionId id();
 
   /** Returns the latest leadership known to this replica. */
@@ -77,6 +80,14 @@ public interface PartitionLog {
 
   /** Returns the index of the last log entry that the local state machine has applied. */
   long appliedIndex();
+
+  /**
+   * Returns whether the local state is far behind the leader's, as after a disconnection: by more
+   * than {@link #MAX_LAG} entries, or by a snapshot that it is being sent.
+   */
+  default boolean lags() {
+    return false;
+  }
 
   /**
    * Returns why the local state does not follow the log, if that is so. The state is then stale and

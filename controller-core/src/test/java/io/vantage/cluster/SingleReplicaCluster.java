@@ -95,6 +95,11 @@ public final class SingleReplicaCluster implements Cluster {
     ((Log) partition(partition)).fault = Optional.of(fault);
   }
 
+  /** Has the state of a partition count as far behind from now on. */
+  public void lag(PartitionId partition) {
+    ((Log) partition(partition)).lags = true;
+  }
+
   /** Has a partition commit nothing from now on, as without a majority. */
   public void stopCommits(PartitionId partition) {
     ((Log) partition(partition)).commits = false;
@@ -184,6 +189,7 @@ public final class SingleReplicaCluster implements Cluster {
     private volatile long applied;
     private volatile Optional<String> fault = Optional.empty();
     private volatile boolean commits = true;
+    private volatile boolean lags;
     private volatile List<ReplicaId> successors = List.of();
 
     Log(PartitionId id, StateMachine machine) {
@@ -221,6 +227,11 @@ public final class SingleReplicaCluster implements Cluster {
     @Override
     public boolean isSettledLeader() {
       return fault.isEmpty() && leadership.isLedBy(local);
+    }
+
+    @Override
+    public boolean lags() {
+      return lags;
     }
 
     @Override

@@ -195,6 +195,11 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   }
 
   @Override
+  public boolean lags() {
+    return replica.lags();
+  }
+
+  @Override
   public CompletableFuture<StateHashes> compareStates() {
     return replica.comparison.request();
   }

@@ -26,6 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,12 +58,16 @@ class RecoveryTest {
   }
 
   private LocalCluster cluster() {
+    return cluster(1 << 19);
+  }
+
+  private LocalCluster cluster(int compactBytes) {
     return new LocalCluster(
         3,
         directory,
         network,
         settings ->
-            settings.withTiming(ClusterSettings.Timing.of(400, 80)).withCompactBytes(1 << 19));
+            settings.withTiming(ClusterSettings.Timing.of(400, 80)).withCompactBytes(compactBytes));
   }
 
   /** Writes until every replica has a snapshot in place of the beginning of its log. */
@@ -118,6 +124,38 @@ class RecoveryTest {
       cluster.log(replica, P1).propose(RecordingMachine.update("alive")).join();
       assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
       cluster.move(P1, replica);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"entries", "a snapshot"})
+  void shouldLagAfterADisconnectionUntilItHas(String missed) {
+    try (LocalCluster cluster = cluster(missed.equals("entries") ? 1 << 26 : 1 << 19).start()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId replica = cluster.follower(P1);
+      network.filter((from, to, subject, answer, payload) -> !List.of(from, to).contains(replica));
+      if (missed.equals("entries")) {
+        for (int i = 0; i < PartitionLog.MAX_LAG + 100; i++) {
+          cluster.log(leader, P1).propose(RecordingMachine.update("u" + i)).join();
+        }
+        assertThat(hasSnapshot(leader)).isFalse();
+      } else {
+        write(cluster, leader, "u", () -> firstIndex(cluster, leader) > 100);
+        assertThat(cluster.log(leader, P1).appliedIndex()).isLessThan(PartitionLog.MAX_LAG);
+      }
+      Set<ReplicaId> lagged = ConcurrentHashMap.newKeySet();
+
+      network.filter(
+          (from, to, subject, answer, payload) -> {
+            cluster.running().stream()
+                .filter(id -> cluster.log(id, P1).lags())
+                .forEach(lagged::add);
+            return true;
+          });
+      cluster.agreed(P1);
+
+      assertThat(lagged).containsExactly(replica);
+      assertThat(cluster.log(replica, P1).lags()).isFalse();
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 public record Health(List<String> reasons) {
   /**
    * Checks the health. A replica is ready if it knows every leader, listens for switches, has
-   * applied everything committed before it joined and keeps applying, so that it can take over from
+   * applied everything committed before it joined and keeps up, so that it can take over from
    * another.
    */
   public static Health of(Cluster cluster, boolean listens) {
@@ -30,6 +30,9 @@ public record Health(List<String> reasons) {
         reasons.add("partition " + log.id() + " has no known leader");
       }
       log.fault().ifPresent(fault -> reasons.add("partition " + log.id() + ": " + fault));
+      if (log.lags() && cluster.isUpToDate()) {
+        reasons.add("partition " + log.id() + " is far behind its leader");
+      }
     }
     if (reasons.isEmpty() && !cluster.isUpToDate()) {
       reasons.add("has not yet applied everything committed before it joined");

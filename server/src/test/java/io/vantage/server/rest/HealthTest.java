@@ -40,4 +40,14 @@ class HealthTest {
           .containsExactly("partition p1: its state is lost here");
     }
   }
+
+  @Test
+  void shouldNotBeReadyWhileAPartitionLags() {
+    try (var cluster = new SingleReplicaCluster(new ReplicaId("r1"), 1, partition -> new Idle())) {
+      cluster.lag(P1);
+
+      assertThat(Health.of(cluster, true).reasons())
+          .containsExactly("partition p1 is far behind its leader");
+    }
+  }
 }

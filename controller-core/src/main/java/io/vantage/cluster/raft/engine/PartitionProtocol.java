@@ -24,6 +24,7 @@ import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.atomix.protocols.raft.protocol.VoteRequest;
 import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import java.util.ArrayList;
@@ -198,10 +199,15 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         || guard.claim(request.term(), request.candidate().id());
   }
 
-  /** Notes a sign of life from a leader, unless it is outdated. */
-  private void heardLeader(long term) {
+  /**
+   * Notes a sign of life from a leader, unless it is outdated.
+   *
+   * @param due index that a follower which keeps up has applied by now
+   */
+  private void heardLeader(long term, long due) {
     if (term >= replica.getTerm()) {
       heardNanos = System.nanoTime();
+      replica.dueIndex = due;
     }
   }
 
@@ -287,7 +293,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
             replica.rejoin.follow(
                 request,
                 () -> {
-                  heardLeader(request.term());
+                  heardLeader(request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
                   return appends.handle(request, handler);
                 }));
   }
@@ -335,7 +341,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
       Function<InstallRequest, CompletableFuture<InstallResponse>> handler) {
     super.registerInstallHandler(
         request -> {
-          heardLeader(request.term()); // the engine sends no heartbeats meanwhile
+          // The engine sends no heartbeats meanwhile.
+          heardLeader(request.term(), request.snapshotIndex());
           long before = installTerm.getAndAccumulate(request.term(), Math::max);
           return request.term() > before && replica.uses(Workaround.RESTART_INSTALL)
               ? handler.apply(restOfTheNext(request)).thenCompose(dropped -> handler.apply(request))

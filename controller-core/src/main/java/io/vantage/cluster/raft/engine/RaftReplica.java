@@ -74,6 +74,7 @@ public final class RaftReplica extends RaftContext {
   private final SnapshotStore snapshots;
   private final RaftSessionRegistry sessions = new Sessions();
   private final AtomicLong committedAtJoin = new AtomicLong(-1);
+  volatile long dueIndex;
   private volatile Leadership leadership;
   private volatile long settleIndex = Long.MAX_VALUE;
   private volatile boolean closed;
@@ -201,6 +202,11 @@ public final class RaftReplica extends RaftContext {
   public boolean isCaughtUp() {
     long committed = committedAtJoin.get();
     return isSettled() || (committed >= 0 && visibleIndex() >= committed);
+  }
+
+  /** Returns whether the state is far behind what the leader has last announced. Thread-safe. */
+  public boolean lags() {
+    return !isSettled() && visibleIndex() < dueIndex;
   }
 
   /**
