@@ -17,10 +17,10 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAware;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.LifeCycle;
+import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.config.NodeSettings.LoggingSettings;
-import io.vantage.server.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -70,20 +70,24 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     if (onScreen && settings.level() == org.slf4j.event.Level.INFO) {
       INTERNALS.forEach(name -> loggers.getLogger(name).setLevel(Level.WARN));
     }
-    // Without this check, Logback would drop every message without a word.
-    Optional<Path> file =
-        settings.directory().filter(LocalCluster::canWrite).map(it -> it.resolve(replica + ".log"));
-    add(
-        loggers,
-        file.map(path -> rolling(loggers, path, settings)).orElseGet(LoggingSetup::console),
-        settings.format() == LoggingSettings.Format.JSON
-            ? json()
-            : text(loggers, file.isPresent() ? FILE_LINE : consoleLine(replica.name())));
-    if (file.isPresent() && onScreen) {
+    Optional<Path> file = settings.directory().map(it -> it.resolve(replica + ".log"));
+    boolean json = settings.format() == LoggingSettings.Format.JSON;
+    boolean inFile =
+        file.filter(path -> !path.toString().contains("%")) // Logback has no way to escape it
+            .map(path -> rolling(loggers, path, settings))
+            .filter(appender -> add(loggers, appender, json ? json() : text(loggers, FILE_LINE)))
+            .isPresent();
+    if (!inFile) {
+      add(loggers, console(), json ? json() : text(loggers, consoleLine(replica.name())));
+      file.ifPresent(
+          path ->
+              LoggerFactory.getLogger(LoggingSetup.class)
+                  .error(
+                      "cannot write to {}{}; logging to standard error",
+                      path,
+                      path.toString().contains("%") ? ", which must not contain %" : ""));
+    } else if (onScreen) {
       add(loggers, console(), text(loggers, SCREEN_LINE));
-    } else if (file.isEmpty() && settings.directory().isPresent()) {
-      LoggerFactory.getLogger(LoggingSetup.class)
-          .error("cannot write to {}; logging to standard error", settings.directory().get());
     }
   }
 
@@ -104,12 +108,16 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     NOISY.forEach(name -> loggers.getLogger(name).setLevel(Level.ERROR));
   }
 
-  private static void add(
+  /** Returns false if the appender cannot start; Logback would drop messages without a word. */
+  private static boolean add(
       LoggerContext loggers,
       OutputStreamAppender<ILoggingEvent> appender,
       Encoder<ILoggingEvent> encoder) {
     appender.setEncoder(started(loggers, encoder));
-    loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(started(loggers, appender));
+    if (started(loggers, appender).isStarted()) {
+      loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
+    }
+    return appender.isStarted();
   }
 
   private static <T extends ContextAware & LifeCycle> T started(LoggerContext loggers, T part) {
@@ -127,7 +135,6 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
   private static OutputStreamAppender<ILoggingEvent> rolling(
       LoggerContext loggers, Path path, LoggingSettings settings) {
     RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
-    file.setName("file");
     file.setFile(path.toString());
     FixedWindowRollingPolicy older = new FixedWindowRollingPolicy();
     older.setParent(file);
@@ -136,6 +143,7 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     file.setRollingPolicy(started(loggers, older));
     SizeBasedTriggeringPolicy<ILoggingEvent> when = new SizeBasedTriggeringPolicy<>();
     when.setMaxFileSize(new FileSize(settings.maxFileBytes()));
+    when.setCheckIncrement(new Duration(0)); // by default, only once a minute
     file.setTriggeringPolicy(started(loggers, when));
     return file;
   }

@@ -98,7 +98,7 @@ public record LocalCluster(Path directory) {
   }
 
   /** Returns whether a directory exists, perhaps from now on, and takes files. */
-  public static boolean canWrite(Path directory) {
+  private static boolean canWrite(Path directory) {
     try {
       return Files.isWritable(Files.createDirectories(directory));
     } catch (IOException e) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
@@ -92,7 +93,6 @@ class LoggingTest {
 
     for (int i = 0; i < 400; i++) {
       loggers.getLogger("here").info("line {} {}", i, "x".repeat(200));
-      forceSizeCheck(loggers);
     }
 
     try (var files = Files.list(directory)) {
@@ -101,24 +101,18 @@ class LoggingTest {
     }
   }
 
-  @Test
-  void shouldLogToStandardErrorIfTheDirectoryCannotBeWritten() throws IOException {
-    Path below = Files.writeString(directory.resolve("file"), "").resolve("logs");
+  @ParameterizedTest
+  @ValueSource(strings = {"file/logs", "taken", "100%"})
+  void shouldLogToStandardErrorIfTheFileCannotBeWritten(String name) throws IOException {
+    Files.writeString(directory.resolve("file"), "");
+    Files.createDirectories(directory.resolve("taken/r1.log"));
 
-    apply(Format.TEXT, Optional.of(below), false);
+    apply(Format.TEXT, Optional.of(directory.resolve(name)), false);
 
-    assertThat(screenLines()).singleElement().asString().contains("cannot write to " + below);
-  }
-
-  /** Logback checks sizes only periodically; a new invocation gate makes it check now. */
-  private static void forceSizeCheck(LoggerContext context) {
-    var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    var appender = (ch.qos.logback.core.rolling.RollingFileAppender<?>) root.getAppender("file");
-    var policy =
-        (ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy<?>) appender.getTriggeringPolicy();
-    policy.setCheckIncrement(ch.qos.logback.core.util.Duration.buildByMilliseconds(0));
-    policy.stop();
-    policy.start();
+    assertThat(screenLines())
+        .singleElement()
+        .asString()
+        .contains("cannot write to " + directory.resolve(name));
   }
 
   private static void apply(Format format, Optional<Path> directory, boolean onScreen) {
