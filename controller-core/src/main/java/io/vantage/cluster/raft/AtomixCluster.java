@@ -69,7 +69,7 @@ public final class AtomixCluster implements Cluster {
    *     once, because it is unknown what reached the disk. A restarted replica continues with
    *     whatever did
    * @throws java.io.UncheckedIOException if the directory cannot be used
-   * @throws IllegalStateException if another process uses the directory
+   * @throws IllegalStateException if another process uses the directory, or its data cannot be used
    */
   public AtomixCluster(
       ClusterSettings settings,
@@ -123,10 +123,18 @@ public final class AtomixCluster implements Cluster {
       open.open();
     } catch (RuntimeException e) {
       close();
-      throw e instanceof StorageException ? new IllegalStateException(e.getMessage(), e) : e;
+      throw e instanceof StorageException ? new IllegalStateException(explain(e), e) : e;
     }
     AtomixPartition system = engine(PartitionId.SYSTEM);
     memberRequests = new MemberRequests(system.replica, system.reconfiguration);
+  }
+
+  /** The engine's lock of a directory holds the name of the replica that has first used it. */
+  private String explain(RuntimeException ofStorage) {
+    return String.valueOf(ofStorage.getMessage()).contains("storage lock")
+        ? "%s holds the data of another replica; %s needs an empty data directory, which the others fill"
+            .formatted(settings.directory(), local())
+        : ofStorage.getMessage();
   }
 
   @Override

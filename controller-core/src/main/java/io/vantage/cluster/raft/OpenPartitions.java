@@ -63,7 +63,10 @@ final class OpenPartitions {
   }
 
   /** Opens the files of the partitions that this replica starts with. */
-  void open() {
+  synchronized void open() {
+    if (stored.isPresent()) {
+      shared.requireNothingLost();
+    }
     shared.settings().partitions().forEach(id -> all.put(id, opener.apply(id)));
   }
 

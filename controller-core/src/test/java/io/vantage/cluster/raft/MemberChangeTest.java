@@ -110,6 +110,38 @@ class MemberChangeTest {
         .hasMessageContaining("log of partition p1 is gone");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"system", "p1"})
+  void shouldNotStartAloneWithoutAPartition(String name) throws IOException {
+    start(1);
+    commit(1, "kept");
+    cluster.stop(id(1));
+    Path partition = directory.resolve("r1").resolve(name);
+    Files.move(partition, directory.resolve("aside"));
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> cluster.launch(id(1)))
+          .hasMessageStartingWith(partition + " is missing or empty");
+    }
+
+    Files.move(directory.resolve("aside"), partition);
+    cluster.launch(id(1)).join();
+    assertThat(cluster.agreed(P1)).containsExactly("kept");
+  }
+
+  @Test
+  void shouldNotStartWithTheDataOfAnotherReplica() throws IOException {
+    start(3);
+    cluster.stop(id(2));
+    cluster.stop(id(3));
+    Files.move(directory.resolve("r3"), directory.resolve("aside"));
+    Files.move(directory.resolve("r2"), directory.resolve("r3"));
+
+    assertThatThrownBy(() -> cluster.launch(id(3)))
+        .hasMessageContaining(
+            "holds the data of another replica; r3 needs an empty data directory");
+  }
+
   /** Whoever leads a partition at that moment dies, and returns a second later. */
   @ParameterizedTest
   @ValueSource(ints = {0, 150, 300, 450, 600, 750, 900, 1200, 1800})

@@ -1,16 +1,20 @@
 package io.vantage.cluster.raft.engine;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.LogFiles;
 import io.vantage.cluster.raft.storage.LogStrings;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 /** What the partitions of a replica share. */
@@ -32,6 +36,28 @@ public record ReplicaResources(
       if (!votes.remembers()) {
         votes.renounce(0);
       }
+    }
+  }
+
+  /**
+   * Checks a disk that once had all partitions, before any is opened. A single replica would begin
+   * a missing one anew, as if nothing had been lost.
+   *
+   * @throws IllegalStateException if one is missing and no other replica can fill it
+   */
+  public void requireNothingLost() {
+    List<ReplicaId> voters =
+        new VoterFile(directory(PartitionId.SYSTEM).resolve(Voters.SUBJECT))
+            .read()
+            .map(VoterList::voters)
+            .orElse(settings.ids());
+    for (PartitionId partition : settings.partitions()) {
+      String[] files = directory(partition).toFile().list();
+      checkState(
+          (files != null && files.length > 0) || !voters.equals(List.of(settings.local())),
+          "%s is missing or empty, and no other replica has its data; put it back, or begin with an"
+              + " empty data directory and restore a backup",
+          directory(partition));
     }
   }
 
