@@ -19,10 +19,12 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
+import com.google.common.base.Throwables;
 import com.google.common.primitives.Bytes;
 import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.Types;
 import io.vantage.server.rest.Problem;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -118,7 +120,9 @@ public enum Notation {
       }
       return document == null ? MissingNode.getInstance() : document;
     } catch (JsonProcessingException e) {
-      if (e.getCause() instanceof MarkedYAMLException yaml) {
+      if (Throwables.getRootCause(e) instanceof CharConversionException) {
+        throw invalid(1, "it is not text in UTF-8; a backup is for 'vantage restore'");
+      } else if (e.getCause() instanceof MarkedYAMLException yaml) {
         throw invalid(yaml.getProblemMark().getLine() + 1, yaml.getProblem());
       }
       int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();

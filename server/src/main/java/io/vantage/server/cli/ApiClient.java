@@ -169,8 +169,12 @@ public class ApiClient {
     } catch (SocketTimeoutException e) {
       throw late(url, connection.getReadTimeout() / 1000, e);
     } catch (IOException e) {
+      String doubt =
+          connection.getRequestMethod().equals("GET")
+              ? ""
+              : "; the change may have been made, or part of it";
       throw new CliException(
-          ExitCode.UNREACHABLE, url + " closed the connection: " + e.getMessage(), e);
+          ExitCode.UNREACHABLE, url + " closed the connection: " + e.getMessage() + doubt, e);
     }
   }
 

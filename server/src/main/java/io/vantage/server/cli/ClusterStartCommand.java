@@ -156,7 +156,7 @@ final class ClusterStartCommand extends LocalCommand {
     Optional<String> shape = cluster.shape();
     if (shape.isPresent() && !plan.shape().equals(shape.get())) {
       throw CliException.failed(
-          "%s holds data of a cluster with %s; start it %s, or delete its data with --clean",
+          "%s holds data of a cluster that began with %s; start it %s, or delete its data with --clean",
           cluster.directory(),
           shape.get(),
           cluster.hasChanged() ? "without options" : "with the same numbers");

@@ -230,6 +230,11 @@ class BackupCommandsTest {
   }
 
   @Test
+  void shouldSayThatABackupCannotBeImported() throws IOException {
+    assertThat(run(api, "import", backup()).err).contains("a backup is for 'vantage restore'");
+  }
+
+  @Test
   void shouldRefuseAnItemThatFitsNoCommandBeforeAnythingChanges() throws IOException {
     String before = succeed(api, "export");
     Path file = file(DOCUMENT.replace("group:7", "output:1,".repeat(20_000) + "group:7"));
