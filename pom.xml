@@ -71,6 +71,7 @@
     <test.processes>1</test.processes>
     <!-- For tests that need addresses, ports or Open vSwitch for themselves: more with scripts/bin/java. -->
     <test.worlds>1</test.worlds>
+    <test.timeout>15m</test.timeout>
     <junit.version>5.14.4</junit.version>
     <selenium.version>4.53.0</selenium.version>
     <axe.version>4.11.1</axe.version>
@@ -461,7 +462,14 @@
             <systemPropertyVariables>
               <vantage.home>${maven.multiModuleProjectDirectory}</vantage.home>
             </systemPropertyVariables>
-            <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+            <properties>
+              <!-- A test that hangs fails under its own name, and the other tests still run. -->
+              <configurationParameters>
+                junit.jupiter.execution.timeout.default = ${test.timeout}
+                junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+                junit.jupiter.extensions.autodetection.enabled = true
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>

@@ -1,4 +1,4 @@
-"""One ARP request of a host, its answers, and the hosts that it reaches."""
+"""ARP requests of hosts: who answers them, who else receives them, and how long an answer takes."""
 
 from __future__ import annotations
 
@@ -31,9 +31,8 @@ def ask(stations: Mapping[str, Station], asker: str, sender: str, wanted: str, t
     sockets = {_listener(station): name for name, station in stations.items()}
     try:
         mine = next(raw for raw, name in sockets.items() if name == asker)
-        own = bytes.fromhex(stations[asker].mac.replace(":", ""))
         began = time.monotonic()
-        mine.send(BROADCAST + own + struct.pack("!H", ETH_P_ARP) + request(own, sender, wanted))
+        mine.send(_broadcast(stations[asker], sender, wanted))
         macs: list[str] = []
         heard: set[str] = set()
         took = None
@@ -49,6 +48,48 @@ def ask(stations: Mapping[str, Station], asker: str, sender: str, wanted: str, t
     finally:
         for raw in sockets:
             raw.close()
+
+
+class Stopwatch:
+    """Measures how long hosts wait for ARP replies. It keeps its sockets, because closing one takes milliseconds."""
+
+    def __init__(self) -> None:
+        self._sockets: dict[Station, socket.socket] = {}
+
+    def time(self, askers: Mapping[str, Station], wanted: str, timeout: float) -> list[float | None]:
+        """Sends one request from each host, given by its address. Returns milliseconds, or None without an answer."""
+        sockets = [self._empty_socket(station) for station in askers.values()]
+        sent = {}
+        for raw, (address, station) in zip(sockets, askers.items()):
+            sent[raw] = time.monotonic()
+            raw.send(_broadcast(station, address, wanted))
+        took: dict[socket.socket, float] = {}
+        end = time.monotonic() + timeout
+        while len(took) < len(sockets) and (left := end - time.monotonic()) > 0:
+            for raw in select.select(sockets, [], [], left)[0]:
+                kind, _, source, _ = read(raw.recv(2048))
+                if (kind, source) == (REPLY, wanted):
+                    took.setdefault(raw, round((time.monotonic() - sent[raw]) * 1000, 3))
+        return [took.get(raw) for raw in sockets]
+
+    def close(self) -> None:
+        """Closes the sockets."""
+        for raw in self._sockets.values():
+            raw.close()
+
+    def _empty_socket(self, station: Station) -> socket.socket:
+        """Discards earlier frames, so that a late reply does not count for the next request."""
+        if station not in self._sockets:
+            self._sockets[station] = _listener(station)
+        raw = self._sockets[station]
+        while select.select([raw], [], [], 0)[0]:
+            raw.recv(2048)
+        return raw
+
+
+def _broadcast(station: Station, sender: str, wanted: str) -> bytes:
+    own = bytes.fromhex(station.mac.replace(":", ""))
+    return BROADCAST + own + struct.pack("!H", ETH_P_ARP) + request(own, sender, wanted)
 
 
 def request(mac: bytes, sender: str, wanted: str) -> bytes:

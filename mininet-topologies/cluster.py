@@ -74,18 +74,30 @@ def replicas_at(text: str) -> list[Replica]:
 
 
 class Replicas(Controller):
-    """One Mininet controller that represents all replicas, which are already running."""
+    """One Mininet controller that represents all replicas, which are already running.
 
-    def __init__(self, name: str, replicas: list[Replica], **params: Any) -> None:
+    With `over_wan`, the switches connect through the emulated wide-area network (`vantage wan run`).
+    """
+
+    def __init__(self, name: str, replicas: list[Replica], over_wan: bool = False, **params: Any) -> None:
+        self.over_wan = over_wan
         self.replicas = [Replica(f"{name}{r.name}", r.ip, r.port) for r in replicas]
         super().__init__(name, ip=replicas[0].ip, port=replicas[0].port, **params)
 
     def checkListening(self) -> None:
         """Nothing to check: switches retry until the replicas answer."""
 
-    def endpoints(self, _switch: Any) -> list[Replica]:
-        """Returns the replicas to which a switch connects, since each switch may have its own addresses."""
-        return self.replicas
+    def endpoints(self, switch: Any) -> list[Replica]:
+        """Returns the replicas with the addresses at which this switch reaches them."""
+        if not self.over_wan:
+            return self.replicas
+        number = int(switch.dpid, 16)
+        if not 1 <= number <= 0xFFFF:
+            raise ClusterError(f"--controller vantage: at=...: the datapath id of {switch.name} is not below 65536")
+        return [
+            Replica(r.name, f"127.{100 + i}.{number >> 8}.{number & 255}", r.port)
+            for i, r in enumerate(self.replicas, 1)
+        ]
 
     def start(self) -> None:
         """Does nothing: the replicas are already running."""
@@ -140,7 +152,7 @@ class VantageCluster(Replicas):
         if not running:
             for replica in addresses:
                 _require_free(replica)
-        super().__init__(name, running or addresses, inNamespace=inNamespace)
+        super().__init__(name, running or addresses, over_wan=bool(self.at), inNamespace=inNamespace)
 
     def start(self) -> None:
         """Starts the replicas and returns when all are ready; raises ClusterError otherwise."""
@@ -192,18 +204,6 @@ class VantageCluster(Replicas):
         finally:
             timer.cancel()
         raise ClusterError(f"{' '.join(command)}: exit code {process.wait()}")
-
-    def endpoints(self, switch: Any) -> list[Replica]:
-        """Returns the replicas with the addresses at which this switch reaches them."""
-        if not self.at:
-            return self.replicas
-        number = int(switch.dpid, 16)
-        if not 1 <= number <= 0xFFFF:
-            raise ClusterError(f"--controller vantage: at=...: the datapath id of {switch.name} is not below 65536")
-        return [
-            Replica(r.name, f"127.{100 + i}.{number >> 8}.{number & 255}", r.port)
-            for i, r in enumerate(self.replicas, 1)
-        ]
 
     def stop(self, *args: Any, **kwargs: Any) -> None:
         """Stops the replicas; if this is interrupted, the ledger does it again."""

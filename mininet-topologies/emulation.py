@@ -50,11 +50,12 @@ def run(command: list[str], deadline: float) -> subprocess.CompletedProcess[str]
 class Emulation:
     """One network. Not thread-safe. `close` removes everything, even after a failed `start`."""
 
-    def __init__(self, topo: Topo, replicas: list[Replica], protocols: str) -> None:
+    def __init__(self, topo: Topo, replicas: list[Replica], protocols: str, over_wan: bool = False) -> None:
         lg.setLogLevel("warning")
         self._topo = topo
         self._protocols = protocols
         self._replicas = replicas
+        self._over_wan = over_wan
         self._stopped: set[str] = set()
         self._down: set[tuple[str, str]] = set()
         self._net: Mininet | None = None
@@ -70,7 +71,7 @@ class Emulation:
             autoSetMacs=True,
             build=False,
         )
-        self._net.addController(Replicas("c0", self._replicas))
+        self._net.addController(Replicas("c0", self._replicas, self._over_wan))
         self._net.start()
 
     def close(self) -> None:

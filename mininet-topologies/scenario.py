@@ -25,6 +25,8 @@ SIGTERM, SIGINT and SIGHUP; after SIGKILL, the next start removes it.
 {"cmd": "arp", "from": "h1", "address": "10.0.0.3", "sender": "10.0.0.1", "timeout": 1}     one request, by default
     with the host's original address -> macs (of all answers), ms (until the first, or null),
     heardBy (other hosts that the request reached within `timeout`)
+{"cmd": "arpTimes", "from": ["10.0.0.1", ...], "address": "10.0.0.3", "timeout": 1}     one request from each of
+    the hosts with these addresses, all at once -> ms (for each host, the time until its answer, or null)
 {"cmd": "iperf", "from": "h1", "to": "h3", "seconds": 3}     sends 100 Mbit/s at most
     -> bitsPerSecond, bytes, seconds, retransmits
 {"cmd": "link", "a": "s1", "b": "s2", "up": false}                   -> links (number of links between a and b)
@@ -54,7 +56,7 @@ import time
 from collections.abc import Callable
 from typing import Any, TextIO
 
-from arps import Station, ask
+from arps import Station, Stopwatch, ask
 from blackouts import BackgroundPings, loss_percent
 from cluster import ClusterError, replicas_at
 from commands import Command, Field, arguments_of, seconds
@@ -79,6 +81,7 @@ class Scenario:
         self._engine = EchoEngine({host.name: host.pid for host in emulation.net.hosts})
         self._background: dict[str, BackgroundPings] = {}
         self._spawned: list[subprocess.Popen[bytes]] = []
+        self._stopwatch = Stopwatch()
         name = Field(str)
         once = {"from": name, "to": name}
         self._commands = {
@@ -103,6 +106,7 @@ class Scenario:
             "arp": Command(
                 self._arp, {"from": name, "address": name, "sender": Field(str, ""), "timeout": seconds(1, 0.01, 30)}
             ),
+            "arpTimes": Command(self._arp_times, {"from": Field(list), "address": name, "timeout": seconds(1)}),
             "iperf": Command(self._iperf, {**once, "seconds": Field(int, 3, 1, 600)}),
             "link": Command(self._link, {"a": name, "b": name, "up": Field(bool)}),
             "switch": Command(self._switch, {"name": name, "action": name}),
@@ -147,6 +151,7 @@ class Scenario:
         for pings in self._background.values():
             pings.abandon()
         self._engine.close()
+        self._stopwatch.close()
 
     def _target(self, source: str, target: str) -> tuple[str, str, str]:
         self._emulation.host(source)
@@ -200,10 +205,16 @@ class Scenario:
                 ipaddress.IPv4Address(address)
             except ValueError as error:
                 raise CommandError(f"{field} must be an IPv4 address, got {address!r}") from error
-        stations = {
-            host.name: Station(host.pid, host.defaultIntf().name, host.MAC()) for host in self._emulation.net.hosts
-        }
+        stations = {host.name: _station(host) for host in self._emulation.net.hosts}
         return ask(stations, request["from"], sender, request["address"], request["timeout"])
+
+    def _arp_times(self, request: dict[str, Any], _deadline: float) -> dict[str, Any]:
+        stations = {host.IP(): _station(host) for host in self._emulation.net.hosts}
+        for address in request["from"]:
+            if address not in stations:
+                raise CommandError(f"no host has the address {address!r}")
+        askers = {address: stations[address] for address in request["from"]}
+        return {"ms": self._stopwatch.time(askers, request["address"], request["timeout"])}
 
     def _ping_start(self, request: dict[str, Any], _deadline: float) -> dict[str, Any]:
         name = request["name"]
@@ -267,6 +278,10 @@ class Scenario:
         return {"pid": self._spawned[-1].pid}
 
 
+def _station(host: Any) -> Station:
+    return Station(host.pid, host.defaultIntf().name, host.MAC())
+
+
 def _serve(scenario: Scenario, source: TextIO, say: Callable[[dict[str, Any]], None]) -> None:
     while line := source.readline(MAX_LINE_CHARACTERS):
         if line.strip():
@@ -283,6 +298,7 @@ def _options(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--topo", required=True, help="internet2, fattree,4, linear,3, ... or a GraphML file")
     parser.add_argument("--replicas-at", required=True, help="ADDRESS:PORT,... of the replicas' OpenFlow")
     parser.add_argument("--protocols", default="OpenFlow13", choices=PROTOCOLS)
+    parser.add_argument("--over-wan", action="store_true", help="connect through `vantage wan run`")
     return parser.parse_args(arguments)
 
 
@@ -311,7 +327,7 @@ def main(arguments: list[str]) -> int:
         if os.geteuid():
             raise CommandError("needs root: network namespaces and Open vSwitch")
         topo = topology(options.topo)
-        emulation = Emulation(topo, replicas_at(options.replicas_at), options.protocols)
+        emulation = Emulation(topo, replicas_at(options.replicas_at), options.protocols, options.over_wan)
         counts = {"switches": len(topo.switches()), "hosts": len(topo.hosts())}
         counts["links"] = sum(topo.isSwitch(a) and topo.isSwitch(b) for a, b in topo.links())
         print(f"starting {options.topo}: {counts}", file=sys.stderr)

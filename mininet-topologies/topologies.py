@@ -1,4 +1,4 @@
-"""The project's Mininet topologies: internet2, fattree, ring, torus and zoo.
+"""The project's Mininet topologies: abilene, internet2, fattree, ring, torus and zoo.
 
 Switches are s1, s2, ... with the same number as datapath ID; hosts are h1, h2, ... (torus keeps
 Mininet's own names). Links between sites with coordinates carry `km` and `delay` (one way, "5.30ms").
@@ -14,6 +14,7 @@ from mininet.topo import LinearTopo, MinimalTopo, SingleSwitchTopo, Topo
 from mininet.topolib import TorusTopo, TreeTopo
 from mininet.util import splitArgs
 
+ABILENE = Path(__file__).resolve().parent / "abilene.graphml"
 INTERNET2 = Path(__file__).resolve().parent / "internet2.graphml"
 MAX_SWITCHES = 1000
 MAX_HOSTS = 4000
@@ -54,6 +55,15 @@ class SiteTopo(Topo):
             if link.km is not None and link.delay_ms is not None:
                 attributes = {"km": round(link.km, 1), "delay": f"{link.delay_ms:.2f}ms"}
             self.addLink(f"s{link.a}", f"s{link.b}", **attributes)
+
+
+class Abilene(SiteTopo):
+    """abilene[,hosts]: 11 cities of the Abilene network and their 14 links, with geographic delays."""
+
+    def build(self, hosts: int = 1, *extra: object, **unknown: object) -> None:
+        """hosts: hosts per switch."""
+        _no_more("abilene", extra, unknown)
+        self.build_sites(load_graphml(ABILENE), hosts)
 
 
 class Internet2(SiteTopo):
@@ -138,6 +148,7 @@ class Torus(TorusTopo):
 
 
 TOPOLOGIES: dict[str, type[Topo]] = {
+    "abilene": Abilene,
     "internet2": Internet2,
     "fattree": FatTree,
     "ring": Ring,
@@ -173,7 +184,7 @@ def places_of(spec: str) -> str:
     name, args, kwargs = splitArgs(spec)
     if name == "zoo":
         return str(kwargs.get("file") or (args[0] if args else ""))
-    if name in ("internet2", "minimal"):
+    if name in ("abilene", "internet2", "minimal"):
         return name
     count, hosts = {"ring": (1, "hosts"), "linear": (1, "n"), "torus": (2, "n")}.get(name, (len(args), ""))
     named = (f"{k}={v}" for k, v in kwargs.items() if k != hosts)

@@ -8,7 +8,7 @@ with 'from vantage import VantageSwitch'; on these, TCP works even without Open 
 Controller: vantage[,N][,at=auto][,apps=a+b][,dir=DIRECTORY]   N replicas (default 3), started and stopped with
             the network; at=auto or at=PLACE+PLACE+... delays messages from and between replicas by its distances.
             Plain 'vantage' uses the replicas that run on this machine already, if there are any
-Topologies: internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE.graphml[,HOSTS]
+Topologies: abilene[,HOSTS] internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE.graphml[,HOSTS]
             and Mininet's own linear, tree, single, minimal
 Switch:     default, or vantage,protocols=OpenFlow10 | datapath=user | ...
 

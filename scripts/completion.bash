@@ -1666,8 +1666,8 @@ function _picocli_vantage_demo() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--embedded' '--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--topology' '--replicas' '--duration'"
+  local flag_opts="'--embedded' '--keep' '--json' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--topology' '--replicas'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -1676,9 +1676,6 @@ function _picocli_vantage_demo() {
       return
       ;;
     '--replicas')
-      return
-      ;;
-    '--duration')
       return
       ;;
   esac

@@ -97,10 +97,10 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- One file of facts for Mininet and for the emulation. -->
+        <!-- Mininet and the emulated switches read the same files. -->
         <directory>${project.basedir}/../mininet-topologies</directory>
         <includes>
-          <include>internet2.graphml</include>
+          <include>*.graphml</include>
         </includes>
         <targetPath>io/vantage/testbed/topology</targetPath>
       </resource>

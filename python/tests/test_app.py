@@ -20,7 +20,7 @@ def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
     app, seen = App("observer_13"), []
     app.on_packet_in(seen.append)
     with Network("single,2", app, built_in=["forwarding"]) as net:
-        assert net.reaches("h1", "h2", "tcp/80", timeout=20)
+        assert net.reaches("h1", "h2", "tcp/80", timeout=120)
         net.send("h1", frame(tag=struct.pack("!HH", 0x8100, 7)))
         net.until(lambda: seen[-1].eth_type == 0x88B5)
     arp, tcp = seen[0], next(packet for packet in seen if packet.tcp_dst)
@@ -36,7 +36,7 @@ def test_tries_the_handlers_whose_filters_match_until_one_claims():
     app.on_packet_in({"eth_type": 0x0800, "ip_dst": ("10.0.0.0", "255.0.0.0")}, switches=[1])(calls.append)
     app.on_packet_in(lambda packet: packet.flood())
     with Network("linear,2", app) as net:
-        assert net.reaches("h1", "h2", "tcp/80", timeout=20)
+        assert net.reaches("h1", "h2", "tcp/80", timeout=120)
         assert not net.reaches("h1", "h2", "tcp/22", timeout=0.3)
         trace = net.request("GET", "trace", **{"from": "h1", "to": "h2", "traffic": "tcp/22"})
         assert "provided that filters forwards it" in trace["desired"]["packet"]["reason"]
@@ -56,7 +56,7 @@ def test_sends_replies_copies_and_large_frames():
         packet.output(["set_field:eth_src=00:00:00:00:00:09", 3])
 
     with Network("single,3", app) as net:
-        assert net.reaches("h1", "h2", "udp/53", timeout=20)
+        assert net.reaches("h1", "h2", "udp/53", timeout=120)
         net.until(lambda: [each[11] for each in net.received("h3")] == [9])
         net.send("h1", large)
         net.until(lambda: large in net.received("h2"))
@@ -74,7 +74,7 @@ def test_lets_a_packet_go_on_at_its_deadline():
         packet.drop()
 
     with Network("single,2", app, built_in=["forwarding"]) as net:
-        assert net.ping("h1", "h2", timeout=20)
+        assert net.ping("h1", "h2", timeout=120)
         assert net.request("GET", "apps/stuck")["replicas"]["r1"]["late"] > 0
         release.set()
 
@@ -107,7 +107,7 @@ def test_runs_coroutines_side_by_side():
         packet.output(hops[0].out_port if hops else "flood")
 
     with Network("linear,2", app) as net:
-        assert net.ping("h1", "h2", timeout=20)
+        assert net.ping("h1", "h2", timeout=120)
     assert ticks[:2] == [1, 2]
 
 
@@ -123,7 +123,7 @@ def test_tells_of_what_exists_and_of_changes():
     with Network("linear,2", app) as net:
         assert [(each.id, each.connected) for each in of("Switch")] == [(1, True), (2, True)]
         assert (len(of("Port")), len(of("Link"))) == (4, 2)
-        assert net.ping("h1", "h2", timeout=20)
+        assert net.ping("h1", "h2", timeout=120)
         net.until(lambda: {(host.ip, host.switch) for host in of("Host")} >= {("10.0.0.1", 1), ("10.0.0.2", 2)})
         assert app.path("h1", H2) == [Hop(1, 1, 2), Hop(2, 2, 1)]
         assert app.counters(1)[0].rx_packets > 0
@@ -146,7 +146,7 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones(caplog):
         app.add_flow(1, "udp", 1, priority=7)
         keeper.add_flow(1, "udp", "drop", priority=7)
         assert "replaces a rule of rules" in caplog.text
-        assert net.ping("h1", "h2", timeout=20)
+        assert net.ping("h1", "h2", timeout=120)
         app.add_flow(1, {}, "controller", priority=0)
         with pytest.raises(ValueError, match="table-miss"):
             app.add_flow(1, "", "drop", priority=0)

@@ -15,7 +15,7 @@ def blocks(page):
 
 
 def test_pages_show_the_examples():
-    for page in ("docs/python.md", "docs/from-ryu.md", "python/README.md"):
+    for page in ("README.md", "docs/python.md", "docs/from-ryu.md", "python/README.md"):
         whole = [block for block in blocks(page) if "app.run()" in block]
         assert whole and set(whole) <= EXAMPLES, page
 

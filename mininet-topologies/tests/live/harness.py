@@ -30,7 +30,8 @@ VANTAGE = str(MODULE / "vantage.py")
 FAKE_LAUNCHER = str(MODULE / "tests" / "fake_launcher")
 LAUNCHER = str(MODULE.parent / "vantage")
 REPLICAS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
-DEADLINE_SECONDS = 90
+DEADLINE_SECONDS = 300
+"""Only a defect takes this long, so that a slow machine makes tests slower but does not fail them."""
 
 
 def eventually(condition: Callable[[], bool], what: str, seconds: float = DEADLINE_SECONDS) -> None:
@@ -40,15 +41,6 @@ def eventually(condition: Callable[[], bool], what: str, seconds: float = DEADLI
         if time.monotonic() > end:
             raise AssertionError(f"not within {seconds} s: {what}")
         time.sleep(0.05)
-
-
-def stalled_ms() -> float:
-    """Returns how long processes have waited for a processor since this machine started."""
-    try:
-        total = Path("/proc/pressure/cpu").read_text(encoding="utf-8").split("total=")[1]
-    except OSError:  # not supported by every kernel
-        return 0
-    return int(total.split()[0]) / 1000
 
 
 def listening(ip: str, port: int = 6653) -> bool:
@@ -110,11 +102,11 @@ def controllers(launcher: str = FAKE_LAUNCHER, *options: str) -> Iterator[None]:
     """Three controllers: the learning switches of Open vSwitch, or Vantage replicas."""
     directory = tempfile.mkdtemp(prefix="controllers-")
     start = [launcher, "cluster", "start", "--replicas", "3", "--dir", directory, *options]
-    subprocess.run(start, check=True, timeout=300)
+    subprocess.run(start, check=True, timeout=DEADLINE_SECONDS)
     try:
         yield
     finally:
-        subprocess.run([launcher, "cluster", "stop", "--dir", directory], check=True, timeout=60)
+        subprocess.run([launcher, "cluster", "stop", "--dir", directory], check=True, timeout=DEADLINE_SECONDS)
         shutil.rmtree(directory)
         eventually(lambda: not any(map(listening, REPLICAS)), "controllers gone")
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import subprocess
 
+import pytest
 from harness import LAUNCHER, LiveTest, ScenarioProgram, controllers, eventually, openvswitch, remains
 
 
+@pytest.mark.slow
 class HostsTest(LiveTest):
     """One cluster, first with a network of switches that know every replica, then with one of switches that do not."""
 

@@ -14,12 +14,14 @@ import unittest
 import unittest.mock
 from pathlib import Path
 
+import pytest
 from harness import LAUNCHER, MODULE, eventually, listening
 from machines import DEPLOY, Machine, Updates, run
 from namespaces import own_network
 from openvswitch import ensure_open_vswitch, vsctl
 
 
+@pytest.mark.slow
 class SeveralMachinesTest(unittest.TestCase):
     """Three machines, each with its address, its disk and its cable."""
 

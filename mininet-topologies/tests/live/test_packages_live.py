@@ -13,6 +13,7 @@ import threading
 import unittest
 from pathlib import Path
 
+import pytest
 from harness import LAUNCHER, MODULE
 
 HOME = MODULE.parent
@@ -61,6 +62,7 @@ class CleanMachine:
         self.process.communicate(timeout=60)
 
 
+@pytest.mark.slow
 class PackagesTest(unittest.TestCase):
     """What people get who only use Vantage."""
 
@@ -118,7 +120,7 @@ class PackagesTest(unittest.TestCase):
         self.assertIn("needs the sources", self.sh(f"{vantage} test", code=1))
         self.sh(f"{STUDENT} {vantage} run >/tmp/run 2>&1 & " + until("grep ^ready /tmp/run"))
         self.sh("kill $(pgrep -u student java); " + until("! pgrep -u student java"))
-        self.assertIn("mode: Open vSwitch in Mininet", self.sh(f"{vantage} demo --topology linear,2"))
+        self.assertIn("Open vSwitch in Mininet", self.sh(f"{vantage} demo --topology linear,3"))
 
     def check_shell(self) -> None:
         """Help, completion and the class archive are there, and nothing runs."""

@@ -6,6 +6,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import pytest
 from harness import MODULE, LiveTest
 
 sys.path.insert(0, str(MODULE.parent / "scripts"))
@@ -13,6 +14,7 @@ sys.path.insert(0, str(MODULE.parent / "scripts"))
 import run_pages
 
 
+@pytest.mark.slow
 class PagesTest(LiveTest):
     """Every block of commands, on three replicas and Open vSwitch."""
 

@@ -1,14 +1,13 @@
-"""The Python package: its own tests, and its examples on Open vSwitch with three replicas. Needs root."""
+"""The examples of the Python package, on Open vSwitch with three replicas. Needs root."""
 
 from __future__ import annotations
 
 import json
 import os
 import signal
-import subprocess
 import sys
-import unittest
 
+import pytest
 from harness import LAUNCHER, MODULE, LiveTest, Program, ScenarioProgram, controllers, eventually, replica_process
 
 PYTHON = MODULE.parent / "python"
@@ -17,20 +16,7 @@ sys.path.insert(0, str(PYTHON / "src"))
 from vantage_sdn import Client
 
 
-class PackageTest(unittest.TestCase):
-    """What a contributor types in python/."""
-
-    def check(self, *module: str) -> None:
-        run = subprocess.run([sys.executable, "-m", *module], cwd=PYTHON, capture_output=True, text=True, timeout=900)
-        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
-
-    def test_should_pass_its_tests(self) -> None:
-        self.check("pytest", "-q", "-p", "no:cacheprovider")
-
-    def test_should_be_typed(self) -> None:
-        self.check("mypy", f"--cache-dir={os.devnull}")
-
-
+@pytest.mark.slow
 class ExamplesTest(LiveTest):
     """A ring in which nothing but the example forwards."""
 

@@ -14,8 +14,8 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A decoder under attack. {@code scripts/fuzz} lets Jazzer look for inputs on which it throws
@@ -70,7 +70,7 @@ public abstract class FuzzTarget {
   }
 
   @Test
-  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("slow")
   protected void shouldAcceptOrRefuseEveryInputOfTheCorpus() throws IOException {
     Set<Boolean> outcomes = new HashSet<>();
     String name = getClass().getSimpleName() + ".hex.gz";

@@ -18,7 +18,6 @@ import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
 import io.vantage.path.Paths;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AppStateTest {
-  private static final Duration SOON = Duration.ofSeconds(20);
 
   private final TestNetwork network = TestNetwork.withPartitions(3);
   private final Dispatcher dispatcher =
@@ -172,7 +170,7 @@ class AppStateTest {
             .collect(Collectors.toSet());
     assertThat(sums).hasSize(500).contains(1L, 500L);
     assertThat(counter.add(-100).join()).isEqualTo(400);
-    await().atMost(SOON).until(() -> counter.get() == 400);
+    await().until(() -> counter.get() == 400);
     assertThatThrownBy(() -> counter.add(Long.MAX_VALUE).join())
         .hasMessageContaining("would overflow");
   }
@@ -187,9 +185,7 @@ class AppStateTest {
 
     map.put("after", 2).join();
     map.remove("before").join();
-    await()
-        .atMost(SOON)
-        .until(() -> told.equals(Map.of("before", Optional.empty(), "after", Optional.of(2))));
+    await().until(() -> told.equals(Map.of("before", Optional.empty(), "after", Optional.of(2))));
   }
 
   @Test
@@ -221,11 +217,11 @@ class AppStateTest {
                       }
                     }));
     first.start();
-    await().atMost(SOON).until(() -> reading.getCount() == 0);
+    await().until(() -> reading.getCount() == 0);
 
     var unused = plain.put("a", "new");
 
-    await().atMost(SOON).until(() -> !first.isAlive() && told.contains("new"));
+    await().until(() -> !first.isAlive() && told.contains("new"));
     assertThat(told).last().isEqualTo("new");
   }
 
@@ -248,7 +244,7 @@ class AppStateTest {
     network.view().dataPartitions().forEach(id -> forget(id, "min"));
     assertThat(map.all()).hasSize(30);
     network.view().dataPartitions().forEach(id -> forget(id, "mine"));
-    await().atMost(SOON).until(() -> map.all().isEmpty());
+    await().until(() -> map.all().isEmpty());
   }
 
   private void forget(PartitionId partition, String app) {

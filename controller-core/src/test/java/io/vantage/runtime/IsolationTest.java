@@ -1,5 +1,6 @@
 package io.vantage.runtime;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +23,6 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.Apps.Isolation;
 import java.lang.ref.WeakReference;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.Test;
 /** What an app does wrong is felt by nobody else. */
 class IsolationTest {
   private static final PartitionId P1 = PartitionId.data(1);
-  private static final Duration SOON = Duration.ofSeconds(20);
 
   private static final long LATE = AppThread.BUDGET_NANOS + 1;
 
@@ -124,7 +123,7 @@ class IsolationTest {
 
   private static void hold(CountDownLatch until) {
     try {
-      until.await(60, TimeUnit.SECONDS);
+      until.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -145,7 +144,7 @@ class IsolationTest {
     for (int i = 1; i <= 10; i++) {
       packet(i);
     }
-    await().atMost(SOON).until(() -> last.size() == 5);
+    await().until(() -> last.size() == 5);
     assertThat(last).containsExactly(2, 4, 6, 8, 10);
     assertThat(seen).hasSize(10);
     assertThat(statistics("odd").packets()).isEqualTo(10);
@@ -164,7 +163,7 @@ class IsolationTest {
     for (int i = 1; i <= 50; i++) {
       packet(i);
     }
-    await().atMost(SOON).until(() -> last.size() == 50);
+    await().until(() -> last.size() == 50);
     assertThat(statistics("broken").failures()).isEqualTo(50);
     assertThat(statistics("broken").lastFailure().orElseThrow())
         .satisfies(
@@ -191,21 +190,21 @@ class IsolationTest {
     for (int i = 1; i <= 20; i++) {
       packet(i);
     }
-    await().atMost(SOON).until(() -> asleep.getCount() == 0);
+    await().until(() -> asleep.getCount() == 0);
     assertThat(last).as("it may take a while").isEmpty();
     nanos.addAndGet(LATE);
-    await().atMost(SOON).until(() -> last.size() == 20);
+    await().until(() -> last.size() == 20);
     packet(21);
     assertThat(last).as("passed by at once").hasSize(21);
     assertThat(statistics("sleepy").passedBy()).isEqualTo(21);
     assertThat(statistics("sleepy").late()).as("though it has not returned").isEqualTo(1);
 
     release.countDown();
-    await().atMost(SOON).until(() -> statistics("sleepy").currentNanos() == 0);
+    await().until(() -> statistics("sleepy").currentNanos() == 0);
     nanos.addAndGet(-LATE); // its thread may be yet to note that the call has returned
     packet(22);
-    await().atMost(SOON).until(() -> statistics("sleepy").packets() == 2);
-    await().atMost(SOON).until(() -> last.size() == 22);
+    await().until(() -> statistics("sleepy").packets() == 2);
+    await().until(() -> last.size() == 22);
     assertThat(last).as("the first packet only once").doesNotHaveDuplicates();
   }
 
@@ -230,9 +229,9 @@ class IsolationTest {
       packet(i);
     }
     sent.countDown();
-    await().atMost(SOON).until(() -> last.size() >= 99);
+    await().until(() -> last.size() >= 99);
     release.countDown();
-    await().atMost(SOON).until(() -> last.size() == 100);
+    await().until(() -> last.size() == 100);
     assertThat(statistics("slow").packets()).isLessThanOrEqualTo(3);
     assertThat(statistics("slow").late()).isZero();
   }
@@ -253,7 +252,7 @@ class IsolationTest {
                       .subscribe((partition, index, event) -> threads.add(threadName()));
             }));
     network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, false)));
-    await().atMost(SOON).until(() -> threads.size() >= 2);
+    await().until(() -> threads.size() >= 2);
     assertThat(threads).containsOnly("app-mine");
     dispatcher.apps().stop("mine");
     int before = threads.size();
@@ -273,7 +272,6 @@ class IsolationTest {
               context.network().subscribe((at, index, event) -> told.incrementAndGet()).close();
             }));
     await()
-        .atMost(SOON)
         .until(
             () -> {
               System.gc();
@@ -310,9 +308,9 @@ class IsolationTest {
       applied.add(network.network().submit(new NetworkCommand.UpdatePort(changed)));
     }
     applied.forEach(CompletableFuture::join);
-    await().atMost(SOON).until(() -> asleep.getCount() == 0);
+    await().until(() -> asleep.getCount() == 0);
     release.countDown();
-    await().atMost(SOON).until(() -> anew.get() == 1);
+    await().until(() -> anew.get() == 1);
     assertThat(statistics("sleepy").missedEvents()).isPositive();
     assertThat(told.get() - 1 + statistics("sleepy").missedEvents()).isEqualTo(changes);
   }
@@ -330,7 +328,6 @@ class IsolationTest {
       packet(i);
     }
     await()
-        .atMost(SOON)
         .untilAsserted(
             () ->
                 assertThat(Stream.of(first, second, last).flatMap(Collection::stream))
@@ -367,7 +364,7 @@ class IsolationTest {
         .hasMessageContaining("no luck");
     packet(1);
     packet(9);
-    await().atMost(SOON).until(() -> last.equals(List.of(9)));
+    await().until(() -> last.equals(List.of(9)));
   }
 
   @Test
@@ -386,13 +383,13 @@ class IsolationTest {
                     })));
     dispatcher.apps().watchAllocation();
     packet(1);
-    await().atMost(SOON).until(() -> last.size() == 1);
+    await().until(() -> last.size() == 1);
     dispatcher.apps().watchAllocation();
     List<String> told = new CopyOnWriteArrayList<>();
     dispatcher.apps().onSuspended((name, reason) -> told.add(name + ": " + reason));
     dispatcher.apps().suspendGreediest("memory is short");
     packet(2);
-    await().atMost(SOON).until(() -> last.size() == 2);
+    await().until(() -> last.size() == 2);
     assertThat(told).containsExactly("b-greedy: memory is short");
     assertThat(statistics("b-greedy").suspended()).contains("memory is short");
     assertThat(statistics("b-greedy").packets()).isEqualTo(1);

@@ -14,13 +14,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class NodeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** An address that outgoing connections never use, so that a free port stays free. */
   private static final String HOST = "127.0.0.70";
@@ -34,7 +32,7 @@ class NodeTest {
 
       node.start();
 
-      await().atMost(PATIENCE).until(() -> node.health().ready());
+      await().until(() -> node.health().ready());
       assertThat(node.httpPort()).isPositive();
       assertThat(node.openflowPort()).isPositive();
     }
@@ -44,7 +42,7 @@ class NodeTest {
   void shouldTellItsEventsFromTheStart() throws IOException {
     try (Node node = new Node(settings("data", "openflow.port = 0, http.port = 0"))) {
       node.start();
-      await().atMost(PATIENCE).until(() -> node.health().ready());
+      await().until(() -> node.health().ready());
       StringWriter out = new StringWriter();
       CommandLine line = Main.commandLine().setOut(new PrintWriter(out));
       String url = "http://127.0.0.1:" + node.httpPort();

@@ -1,5 +1,7 @@
 package io.vantage.server;
 
+import static io.vantage.Timeouts.TIMEOUT;
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,7 +58,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Each port of a real replica, with each kind of certificate. */
 class PortsTest {
   private static final String HOST = "127.0.0.76";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final byte[] OPENFLOW_HELLO = {4, 0, 0, 8, 0, 0, 0, 1};
 
   @TempDir private static Path directory;
@@ -78,7 +79,7 @@ class PortsTest {
     }
     node = new Node(settings("machine", Map.of()));
     node.start();
-    assertThat(node.ready()).succeedsWithin(PATIENCE);
+    assertThat(node.ready()).succeedsWithin(TIMEOUT);
   }
 
   private static NodeSettings settings(String machine, Map<String, Object> more) {
@@ -114,7 +115,7 @@ class PortsTest {
    */
   private static Socket connect(int port, String who) throws Exception {
     Socket socket = new Socket(HOST, port);
-    socket.setSoTimeout((int) PATIENCE.toMillis());
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     if (who.equals("plain")) {
       return socket;
     }
@@ -211,8 +212,8 @@ class PortsTest {
 
     try (Transport.Endpoint caller =
         new TcpTransport(tls).open(r2.id(), List.of(r2, there), (a, b, c) -> null)) {
-      assertThat(caller.request(there.id(), "x", new byte[0], PATIENCE))
-          .failsWithin(PATIENCE)
+      assertThat(caller.request(there.id(), "x", new byte[0], Duration.ofHours(1)))
+          .failsWithin(TIMEOUT)
           .withThrowableThat()
           .withMessageContaining(sent ? "r1 could not answer" : "was lost");
     }
@@ -230,7 +231,7 @@ class PortsTest {
       Files.copy(ours.certificate("r1"), file, StandardCopyOption.REPLACE_EXISTING);
 
       for (int port : List.of(peerPort, node.openflowPort(), node.httpPort())) {
-        Awaitility.await().atMost(PATIENCE).until(() -> shownAt(port).equals(renewed));
+        Awaitility.await().until(() -> shownAt(port).equals(renewed));
       }
       open.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(UTF_8));
       assertThat(open.getInputStream().readNBytes(12)).asString(UTF_8).endsWith("200");

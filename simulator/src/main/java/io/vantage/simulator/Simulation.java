@@ -37,8 +37,11 @@ import java.util.stream.Collectors;
  * <p>All methods except {@link #run} and {@link #close} are for simulated code only.
  */
 public final class Simulation implements AutoCloseable {
-  /** A step that takes longer in real time is stuck, most likely at a lock held by blocked code. */
-  private static final int STUCK_SECONDS = 20;
+  /**
+   * A step that takes longer in real time is stuck, most likely at a lock held by blocked code. The
+   * limit is generous, because one step may load many classes on a busy machine.
+   */
+  private static final int STUCK_SECONDS = 180;
 
   /** If tasks took no time, a client that always has a request open would stop the clock. */
   private static final long OUTSIDE_TASK_NANOS = 50_000;

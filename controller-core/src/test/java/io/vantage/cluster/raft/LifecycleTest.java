@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft;
 
+import static io.vantage.Timeouts.TIMEOUT;
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starting, stopping and what must not be left behind. */
 class LifecycleTest {
   private static final PartitionId P1 = PartitionId.data(1);
-  private static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir private Path directory;
 
@@ -62,12 +63,9 @@ class LifecycleTest {
     Set<String> threads = threads();
     startAndStop();
     Awaitility.await("threads to end")
-        .atMost(SOON)
         .untilAsserted(() -> assertThat(threads()).isSubsetOf(threads));
     // Threads have the same names each time: some of the last ones may still be ending.
-    Awaitility.await("files to be closed")
-        .atMost(SOON)
-        .untilAsserted(() -> assertThat(openFiles()).isEmpty());
+    Awaitility.await("files to be closed").untilAsserted(() -> assertThat(openFiles()).isEmpty());
   }
 
   private void startAndStop() {
@@ -100,13 +98,11 @@ class LifecycleTest {
             return request.entries().isEmpty();
           });
       CompletableFuture<Void> started = cluster.launch(late);
-      Awaitility.await()
-          .atMost(SOON)
-          .until(() -> cluster.log(late, P1).leadership().leader().isPresent());
+      Awaitility.await().until(() -> cluster.log(late, P1).leadership().leader().isPresent());
       Awaitility.await().during(Duration.ofMillis(300)).until(() -> !started.isDone());
 
       network.filter((from, to, subject, answer, payload) -> true);
-      started.orTimeout(20, TimeUnit.SECONDS).join();
+      started.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
       assertThat(cluster.machine(late, P1).applied()).contains("u19");
     }
   }
@@ -185,7 +181,7 @@ class LifecycleTest {
     try (InMemoryNetwork network = new InMemoryNetwork(1)) {
       for (List<Replica> configured : List.of(List.of(one), List.of(one, two))) {
         try (AtomixCluster cluster = open(configured, network)) {
-          cluster.start().orTimeout(10, TimeUnit.SECONDS).join();
+          cluster.start().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
           assertThat(cluster.members()).containsExactly(one);
         }
       }
@@ -200,7 +196,7 @@ class LifecycleTest {
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         AtomixCluster cluster =
             open(List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1)), network)) {
-      assertThat(cluster.start()).succeedsWithin(Duration.ofSeconds(10));
+      assertThat(cluster.start()).succeedsWithin(TIMEOUT);
     }
   }
 
@@ -236,7 +232,7 @@ class LifecycleTest {
         Socket stranger = new Socket()) {
       Replica r1 = cluster.at(1).members().get(0);
       stranger.connect(new InetSocketAddress(r1.host(), r1.port()), 1000);
-      stranger.setSoTimeout(5000);
+      stranger.setSoTimeout(TIMEOUT_MILLIS);
       stranger
           .getOutputStream()
           .write("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
@@ -271,13 +267,13 @@ class LifecycleTest {
                 }
               });
       caller.start();
-      Awaitility.await().atMost(SOON).until(() -> futures.size() > 1000);
+      Awaitility.await().until(() -> futures.size() > 1000);
       cluster.stop(away);
       closed.set(true);
       caller.join(10_000);
       assertThat(caller.isAlive()).isFalse();
       for (CompletableFuture<?> future : futures) {
-        assertThatThrownBy(() -> future.orTimeout(20, TimeUnit.SECONDS).join())
+        assertThatThrownBy(() -> future.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join())
             .satisfiesAnyOf(
                 error -> assertThat(error).hasMessageContaining("p1 is closed"),
                 error -> assertThat(error).hasCauseInstanceOf(OverloadedException.class));

@@ -1,5 +1,6 @@
 package io.vantage.cluster.transport;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TcpPeerTest {
-  private static final Duration SOON = Duration.ofSeconds(10);
 
   private final NioEventLoopGroup loops = new NioEventLoopGroup(1);
   private final EventLoop loop = loops.next();
@@ -43,14 +43,14 @@ class TcpPeerTest {
       other.bind(new InetSocketAddress("127.0.0.72", 0));
       Replica there = new Replica(new ReplicaId("r2"), "127.0.0.72", other.socket().getLocalPort());
       TcpPeer peer = peer(there, () -> ended.complete(null));
-      peer.request("echo", new byte[1], SOON);
+      peer.request("echo", new byte[1], TIMEOUT);
       try (SocketChannel connection = other.accept()) {
         connection.read(ByteBuffer.allocate(1));
         other.configureBlocking(false);
         other.register(calls, SelectionKey.OP_ACCEPT);
         loop.execute(() -> endWhenCalled(other, calls));
       }
-      assertThat(ended).succeedsWithin(SOON);
+      assertThat(ended).succeedsWithin(TIMEOUT);
       peer.close();
     }
   }
@@ -72,10 +72,9 @@ class TcpPeerTest {
               () -> {});
       for (int i = 0; i < 2; i++) {
         Awaitility.await()
-            .atMost(SOON)
             .until(
                 () -> {
-                  peer.request("echo", new byte[1], SOON);
+                  peer.request("echo", new byte[1], TIMEOUT);
                   other.configureBlocking(false);
                   try (SocketChannel connection = other.accept()) {
                     return connection != null;
@@ -95,9 +94,9 @@ class TcpPeerTest {
         tcp.open(here.id(), List.of(here, there), new InvariantChecker())) {
       try (Transport.Endpoint caller =
           tcp.open(there.id(), List.of(here, there), new InvariantChecker())) {
-        assertThat(caller.request(here.id(), "echo", new byte[1], SOON)).succeedsWithin(SOON);
+        assertThat(caller.request(here.id(), "echo", new byte[1], TIMEOUT)).succeedsWithin(TIMEOUT);
       }
-      assertThat(ended).succeedsWithin(SOON);
+      assertThat(ended).succeedsWithin(TIMEOUT);
     }
   }
 
@@ -106,9 +105,9 @@ class TcpPeerTest {
     Replica there = new Replica(new ReplicaId("r2"), "r2.invalid", 5679);
     TcpPeer peer = peer(there, () -> ended.complete(null));
     peer.callerLeft();
-    assertThat(peer.request("echo", new byte[1], SOON)).failsWithin(SOON);
+    assertThat(peer.request("echo", new byte[1], Duration.ofHours(1))).failsWithin(TIMEOUT);
     peer.close();
-    assertThat(loop.submit(ended::isDone)).succeedsWithin(SOON).isEqualTo(false);
+    assertThat(loop.submit(ended::isDone)).succeedsWithin(TIMEOUT).isEqualTo(false);
   }
 
   /** As a proxy does before a process that is gone, and a replica that is not the one called. */
@@ -118,7 +117,7 @@ class TcpPeerTest {
       other.bind(new InetSocketAddress("127.0.0.75", 0));
       Replica there = new Replica(new ReplicaId("r2"), "127.0.0.75", other.socket().getLocalPort());
       TcpPeer peer = peer(there, () -> {});
-      peer.request("echo", new byte[1], SOON);
+      peer.request("echo", new byte[1], TIMEOUT);
       other.accept().close();
       other.configureBlocking(false);
       int calls = 0;

@@ -1,5 +1,6 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.DatapathId;
@@ -204,7 +205,7 @@ class HandshakeTest extends ServerTest {
         SwitchChannel channel = listener.connected();
         awaitPackets(1);
         channel.eventLoop().execute(() -> channel.send(SwitchMessage.ClearCookies.ALL));
-        newer.socket.setSoTimeout(1000);
+        newer.socket.setSoTimeout(TIMEOUT_MILLIS);
         assertThat(newer.read(14).version()).isEqualTo(4);
       }
     }

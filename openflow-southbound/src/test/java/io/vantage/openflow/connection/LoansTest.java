@@ -1,5 +1,6 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.ClusterMessaging;
@@ -113,7 +114,7 @@ class LoansTest {
       request = device.read(ECHO_REQUEST);
     }
     device.send(4, MessageType.ECHO_REPLY, request.xid(), "");
-    assertThat(echo.get(15, TimeUnit.SECONDS)).isPositive();
+    assertThat(resultOf(echo)).isPositive();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+import static io.vantage.Timeouts.resultOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vantage.model.Action;
@@ -55,7 +57,9 @@ class OpenVSwitchTest {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    assertTrue(start.waitFor(30, TimeUnit.SECONDS) && start.exitValue() == 0, "ovs-ctl start");
+    assertTrue(
+        start.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS) && start.exitValue() == 0,
+        "ovs-ctl start");
   }
 
   @AfterEach
@@ -321,7 +325,7 @@ class OpenVSwitchTest {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(10, TimeUnit.SECONDS);
+    return resultOf(future);
   }
 
   private static void check(String what, Object actual, Object expected) {
@@ -340,7 +344,7 @@ class OpenVSwitchTest {
   private static String ovs(String... command) throws Exception {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (!process.waitFor(10, TimeUnit.SECONDS) || process.exitValue() != 0) {
+    if (!process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS) || process.exitValue() != 0) {
       throw new AssertionError(String.join(" ", command) + ": " + output);
     }
     return output;

@@ -1,5 +1,6 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.PooledByteBufAllocator;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -97,7 +97,7 @@ class OutboundQueueTest extends ServerTest {
                 channel.send(numbered(2));
               },
               channel.eventLoop());
-      sent.get(15, TimeUnit.SECONDS);
+      resultOf(sent);
       assertThat(peer.read(14).buffer().getLong(0)).isEqualTo(1);
       assertThat(peer.read(14).buffer().getLong(0)).isEqualTo(2);
     }
@@ -129,7 +129,7 @@ class OutboundQueueTest extends ServerTest {
                 return filled;
               },
               channel.eventLoop());
-      taken += more.get(15, TimeUnit.SECONDS);
+      taken += resultOf(more);
       assertThat(PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory() - before)
           .isLessThan(32 << 20);
       for (int i = 0; i < taken; i++) {
@@ -198,7 +198,6 @@ class OutboundQueueTest extends ServerTest {
   private static void awaitStandstill(AtomicInteger number) {
     AtomicInteger last = new AtomicInteger(-1);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(500))
         .until(() -> number.get() > 0 && last.getAndSet(number.get()) == number.get());
   }

@@ -1,5 +1,7 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -26,7 +28,7 @@ class RawSwitch implements AutoCloseable {
     if (!socket.isConnected()) {
       socket.connect(server, DEADLINE_MILLIS);
     }
-    socket.setSoTimeout(DEADLINE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = socket.getOutputStream();

@@ -1,5 +1,7 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
@@ -24,7 +26,7 @@ class RecordingListener implements SwitchListener {
   }
 
   Event next() throws InterruptedException {
-    Event event = events.poll(15, TimeUnit.SECONDS);
+    Event event = events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     if (event == null) {
       throw new AssertionError("no event within 15 s");
     }

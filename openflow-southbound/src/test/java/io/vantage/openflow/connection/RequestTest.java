@@ -1,5 +1,6 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ class RequestTest extends ServerTest {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(15, TimeUnit.SECONDS);
+    return resultOf(future);
   }
 
   @Test
@@ -180,8 +180,7 @@ class RequestTest extends ServerTest {
       CompletableFuture<?> batch = channel.sendAndConfirm(List.of(add(1)));
       java.util.concurrent.locks.LockSupport.parkNanos(750_000_000);
       CompletableFuture<?> role = channel.requestRole(Role.SLAVE, 1);
-      assertThatThrownBy(() -> role.get(5, TimeUnit.SECONDS))
-          .hasCauseInstanceOf(TimeoutException.class);
+      assertThatThrownBy(() -> get(role)).hasCauseInstanceOf(TimeoutException.class);
       assertThat(batch).isNotDone();
     }
   }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 
 /** A server on a free port, its listener, and a log that is read for leaks at the end. */
 abstract class ServerTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  /** For the deadlines of the server that a test must not reach. */
+  private static final Duration NEVER = Duration.ofHours(1);
 
   final RecordingListener listener = newListener();
   MemoryBudget memory = MemoryBudget.quarterOfHeap();
@@ -37,7 +38,7 @@ abstract class ServerTest {
 
   /** Patient with a slow machine: no echo request comes between what a test expects to read. */
   static OpenFlowSettings settings() {
-    return settings(new Deadlines(PATIENCE, PATIENCE, PATIENCE, PATIENCE));
+    return settings(new Deadlines(NEVER, NEVER, NEVER, NEVER));
   }
 
   private static OpenFlowSettings settings(Deadlines deadlines) {
@@ -52,15 +53,15 @@ abstract class ServerTest {
   }
 
   static OpenFlowSettings handshakeWithin(Duration deadline) {
-    return settings(new Deadlines(deadline, PATIENCE, PATIENCE, PATIENCE));
+    return settings(new Deadlines(deadline, NEVER, NEVER, NEVER));
   }
 
   static OpenFlowSettings requestsWithin(Duration deadline) {
-    return settings(new Deadlines(PATIENCE, PATIENCE, PATIENCE, deadline));
+    return settings(new Deadlines(NEVER, NEVER, NEVER, deadline));
   }
 
   static OpenFlowSettings echoAfter(Duration idle, Duration timeout) {
-    return settings(new Deadlines(PATIENCE, idle, timeout, PATIENCE));
+    return settings(new Deadlines(NEVER, idle, timeout, NEVER));
   }
 
   @BeforeEach
@@ -110,6 +111,6 @@ abstract class ServerTest {
   }
 
   void awaitPackets(int count) {
-    Awaitility.await().atMost(PATIENCE).until(() -> listener.packets.size() >= count);
+    Awaitility.await().until(() -> listener.packets.size() >= count);
   }
 }

@@ -1,5 +1,7 @@
 package io.vantage.openflow.connection;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.ssl.ClientAuth;
@@ -49,7 +51,7 @@ class TlsTest extends ServerTest {
                 "-storepass",
                 "changeit")
             .start();
-    assertThat(keytool.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(keytool.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     store = KeyStore.getInstance("PKCS12");
     try (var in = Files.newInputStream(file)) {
       store.load(in, PASSWORD);
@@ -77,7 +79,7 @@ class TlsTest extends ServerTest {
       SwitchChannel channel = listener.connected();
       CompletableFuture<Duration> echo = channel.echo();
       peer.send(4, 3, peer.read(2).xid(), "");
-      assertThat(echo.get(15, TimeUnit.SECONDS)).isPositive();
+      assertThat(resultOf(echo)).isPositive();
     }
     assertThat(listener.next().what()).isEqualTo("disconnected");
     assertThat(listener.events).isEmpty();

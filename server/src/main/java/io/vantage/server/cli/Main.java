@@ -47,7 +47,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
           + " replica or partition, 4 no replica answers, 5 timeout, 6 not allowed.",
       "",
       "'vantage COMMAND --help' explains a command. 'vantage build' rebuilds what has changed, as"
-          + " other commands do when necessary. 'vantage test' runs all tests of the project."
+          + " other commands do when necessary. 'vantage test' runs the project's tests."
           + " 'vantage package' makes a .deb and a tar archive. These three need the sources."
           + " 'vantage sbom' lists the libraries, as CycloneDX."
     })

@@ -1,5 +1,6 @@
 package io.vantage.server.apps;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -127,7 +128,7 @@ class AppControlTest {
       assertThat(stopped).failsWithin(Duration.ofMillis(200));
 
       caughtUp.complete(null);
-      assertThat(stopped).succeedsWithin(Duration.ofSeconds(5));
+      assertThat(stopped).succeedsWithin(TIMEOUT);
     }
   }
 

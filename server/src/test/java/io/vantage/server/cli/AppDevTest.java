@@ -11,7 +11,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +40,6 @@ class AppDevTest {
     int before = screen.toString().length();
     Files.write(project.resolve("src/main/source"), source);
     await()
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () ->
                 assertThat(screen.toString().substring(before))
@@ -65,7 +63,7 @@ class AppDevTest {
               "dev", () -> Main.commandLine(words).setOut(both).setErr(both).execute(words));
       dev.start();
       try {
-        await().atMost(Duration.ofSeconds(60)).until(() -> screen.toString().contains("watching"));
+        await().until(() -> screen.toString().contains("watching"));
         assertThat(screen.toString())
             .contains("';' expected", "the build has failed")
             .doesNotContain("Failed to execute goal");

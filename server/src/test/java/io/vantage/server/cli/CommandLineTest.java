@@ -33,7 +33,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +94,6 @@ class CommandLineTest {
     assertThat(run("app", "install", jar.toString()).err()).isEmpty();
 
     await()
-        .atMost(Duration.ofSeconds(20))
         .untilAsserted(
             () ->
                 assertThat(run("apps").out())
@@ -320,9 +318,7 @@ class CommandLineTest {
     Thread watcher =
         new Thread(() -> line.execute("devices", "--watch", "0.1", "--url", api.url()));
     watcher.start();
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> out.toString().split("DEVICE +CONNECTED", -1).length > 3);
+    await().until(() -> out.toString().split("DEVICE +CONNECTED", -1).length > 3);
     watcher.interrupt();
     watcher.join(20_000);
 
@@ -577,9 +573,7 @@ class CommandLineTest {
 
   @Test
   void shouldShowWhereLeadersSitAndWhy() throws JsonProcessingException {
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> run("seer", "status").out().contains("stay: leaders stay"));
+    await().until(() -> run("seer", "status").out().contains("stay: leaders stay"));
 
     Run status = run("seer", "status");
     assertThat(status.out())
@@ -628,9 +622,7 @@ class CommandLineTest {
     CompletableFuture<Run> adding =
         CompletableFuture.supplyAsync(
             () -> run("intent", List.of("add", "far"), add, "--timeout", "60"));
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> run("intent", "show", "far").code() == ExitCode.OK);
+    await().until(() -> run("intent", "show", "far").code() == ExitCode.OK);
     assertThat(adding).isNotDone();
     api.tell("far", IntentStatus.State.INSTALLED);
     Run added = adding.join();

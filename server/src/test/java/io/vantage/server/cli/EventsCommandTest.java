@@ -1,5 +1,6 @@
 package io.vantage.server.cli;
 
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,12 +12,10 @@ import io.vantage.server.rest.HttpServer;
 import io.vantage.server.rest.TestApi;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,7 +95,6 @@ class EventsCommandTest {
             () -> events("--device", "2", "--types", "flow-changed", "--count", "1"));
     int[] priority = {10_000}; // all start with 10, however long the command takes to connect
     await()
-        .atMost(Duration.ofSeconds(20))
         .until(
             () -> {
               FlowRule rule = FlowRule.on(TestApi.S2).priority(priority[0]++).build();
@@ -104,7 +102,7 @@ class EventsCommandTest {
               return run.isDone();
             });
 
-    assertThat(run.get(1, TimeUnit.SECONDS).out()).contains("0000000000000002 table 0 priority 10");
+    assertThat(resultOf(run).out()).contains("0000000000000002 table 0 priority 10");
   }
 
   @Test

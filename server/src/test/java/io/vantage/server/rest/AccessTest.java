@@ -1,5 +1,7 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -184,7 +186,7 @@ class AccessTest {
 
   private Socket connect(String path, String headers) throws IOException {
     Socket socket = new Socket("127.0.0.1", URI.create(api.url()).getPort());
-    socket.setSoTimeout(30_000);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket
         .getOutputStream()
         .write(("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n").getBytes(UTF_8));
@@ -231,7 +233,7 @@ class AccessTest {
       assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(401);
       InputStream rest = events.getInputStream();
       assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(rest::readAllBytes)))
-          .succeedsWithin(Duration.ofSeconds(20));
+          .succeedsWithin(TIMEOUT);
     }
   }
 
@@ -364,7 +366,6 @@ class AccessTest {
 
   @Test
   void shouldGiveNoTokenToAProgramThatOnlyPassesTheProofOn() throws IOException {
-    Duration patience = Duration.ofSeconds(20);
     try (HttpServer impostor =
         new HttpServer(
             "127.0.0.1",
@@ -373,9 +374,8 @@ class AccessTest {
                 routes.get(
                     "/api/v1/local",
                     it -> it.result(api.get(it.path() + "?" + it.queryString()).toString())))) {
-      assertThat(ClientCredentials.token("http://127.0.0.1:" + impostor.port(), patience))
-          .isEmpty();
-      assertThat(ClientCredentials.token(api.url(), patience)).isPresent();
+      assertThat(ClientCredentials.token("http://127.0.0.1:" + impostor.port(), TIMEOUT)).isEmpty();
+      assertThat(ClientCredentials.token(api.url(), TIMEOUT)).isPresent();
     }
   }
 }

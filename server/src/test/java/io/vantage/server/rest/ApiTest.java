@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +18,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.server.rest.TestApi.Answer;
 import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -368,7 +368,7 @@ class ApiTest {
     api.beforeSubmit =
         command -> {
           asked.countDown();
-          var unused = Uninterruptibles.awaitUninterruptibly(asked, Duration.ofSeconds(20));
+          var unused = Uninterruptibles.awaitUninterruptibly(asked, TIMEOUT);
         };
 
     List<CompletableFuture<Answer>> answers =

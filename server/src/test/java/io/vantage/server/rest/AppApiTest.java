@@ -13,7 +13,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.runtime.Apps;
 import io.vantage.server.rest.TestApi.Answer;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class AppApiTest {
-  private static final Duration SOON = Duration.ofSeconds(20);
   private static final String NOTHING = "";
   private static final String RULE =
       """
@@ -54,7 +52,6 @@ class AppApiTest {
 
   private void awaitState(String app, String state, String version) {
     await()
-        .atMost(SOON)
         .untilAsserted(
             () -> {
               assertThat(here(app).path("state").asText()).isEqualTo(state);
@@ -68,7 +65,7 @@ class AppApiTest {
     assertThat(installed.status()).as(installed.toString()).isEqualTo(200);
     assertThat(installed.body().path("name").asText()).isEqualTo("mine");
     awaitState("mine", "running", "1.0");
-    await().atMost(SOON).until(() -> api.get("/api/v1/flows").path("flows").size() == 1);
+    await().until(() -> api.get("/api/v1/flows").path("flows").size() == 1);
 
     assertThat(api.send("PUT", "/api/v1/apps/mine/state", "{\"state\":\"stopped\"}").status())
         .isEqualTo(200);
@@ -80,7 +77,7 @@ class AppApiTest {
     awaitState("mine", "running", "2.0");
 
     assertThat(api.send("DELETE", "/api/v1/apps/mine", "").status()).isEqualTo(200);
-    await().atMost(SOON).until(() -> api.send("GET", "/api/v1/apps/mine", "").status() == 404);
+    await().until(() -> api.send("GET", "/api/v1/apps/mine", "").status() == 404);
     assertThat(api.get("/api/v1/flows").path("flows"))
         .as("its rules go with it")
         .allMatch(rule -> rule.path("state").asText().equals("PENDING_REMOVE"));
@@ -98,7 +95,7 @@ class AppApiTest {
     assertThat(choose("plain").status()).isEqualTo(400);
 
     assertThat(choose("mine").status()).isEqualTo(200);
-    await().atMost(SOON).until(() -> api.get("/api/v1/seer").toString().contains("my reason"));
+    await().until(() -> api.get("/api/v1/seer").toString().contains("my reason"));
 
     api.send("DELETE", "/api/v1/apps/mine", "");
     assertThat(api.get("/api/v1/seer").path("strategy").asText()).isEqualTo("native");
@@ -192,7 +189,7 @@ class AppApiTest {
             "1.0",
             "context.every(java.time.Duration.ofMillis(1),"
                 + " () -> { throw new IllegalStateException(\"no luck\"); });"));
-    await().atMost(SOON).until(() -> here("mine").path("failures").asInt() > 1);
+    await().until(() -> here("mine").path("failures").asInt() > 1);
 
     JsonNode last = here("mine").path("lastFailure");
     assertThat(last.path("error").asText()).endsWith("IllegalStateException: no luck");
@@ -221,7 +218,6 @@ class AppApiTest {
 
     assertThat(api.send("PUT", path, "{\"priority\":20}").status()).isEqualTo(200);
     await()
-        .atMost(SOON)
         .until(
             () ->
                 "Settings[priority=20, mode=gentle]"

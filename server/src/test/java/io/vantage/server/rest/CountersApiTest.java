@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -69,13 +69,13 @@ class CountersApiTest {
     assertThat(second.at("/counters/0/receivedBitsPerSecond").asDouble()).isPositive();
 
     streams.forEach(HttpURLConnection::disconnect);
-    await().atMost(Duration.ofSeconds(20)).until(() -> follow().getResponseCode() == 200);
+    await().until(() -> follow().getResponseCode() == 200);
   }
 
   private static HttpURLConnection follow() throws IOException {
     URI uri = URI.create(API.url() + "/api/v1/counters/stream");
     HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-    connection.setReadTimeout(20_000);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
     connection.setRequestProperty("Authorization", API.authorization());
     return connection;
   }

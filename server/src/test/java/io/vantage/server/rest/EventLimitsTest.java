@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EventLimitsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int SUBSCRIBERS = 100;
   private static final int KEPT = 3_000;
   private static final int ROUND = 1_500;
@@ -61,7 +61,7 @@ class EventLimitsTest {
     assertThat(refused.body().path("detail").asText()).contains("100 subscribers");
 
     taps.get(0).close();
-    await().atMost(LIMIT).until(() -> api.subscribers() == SUBSCRIBERS - 1);
+    await().until(() -> api.subscribers() == SUBSCRIBERS - 1);
     taps.add(EventTap.open(api.url(), "", ""));
   }
 
@@ -71,7 +71,7 @@ class EventLimitsTest {
     taps.add(reader);
     try (Socket lazy = new Socket()) {
       lazy.setReceiveBufferSize(4_096);
-      lazy.setSoTimeout((int) LIMIT.toMillis());
+      lazy.setSoTimeout(TIMEOUT_MILLIS);
       URI url = URI.create(api.url());
       lazy.connect(new InetSocketAddress(url.getHost(), url.getPort()));
       String request =
@@ -79,7 +79,7 @@ class EventLimitsTest {
               + api.authorization()
               + "\r\n\r\n";
       lazy.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-      await().atMost(LIMIT).until(() -> api.subscribers() == 2);
+      await().until(() -> api.subscribers() == 2);
 
       int told = 0;
       for (int round = 0; round < ROUNDS; round++) {
@@ -102,7 +102,7 @@ class EventLimitsTest {
       taps.add(back);
       assertThat(back.await(1 + KEPT).get(0).type()).isEqualTo("gap");
     }
-    await().atMost(LIMIT).until(() -> api.subscribers() == 2);
+    await().until(() -> api.subscribers() == 2);
   }
 
   /** Adds rules with more event data than a socket buffers. */

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.Leadership;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -116,7 +116,7 @@ class EventLogTest {
     } finally {
       progress.set(events);
     }
-    writer.get(10, TimeUnit.SECONDS);
+    resultOf(writer);
   }
 
   @Test
@@ -138,7 +138,7 @@ class EventLogTest {
       last = next;
     }
 
-    writer.get(10, TimeUnit.SECONDS);
+    resultOf(writer);
   }
 
   /** Returns the next entry as soon as there is one. */

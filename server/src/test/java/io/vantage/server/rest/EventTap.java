@@ -1,5 +1,7 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.server.cli.ClientCredentials;
@@ -22,7 +24,6 @@ import org.awaitility.core.ConditionFactory;
 
 /** Subscribes to the events of a replica, and collects them on its own thread. */
 final class EventTap implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final JsonMapper JSON = new JsonMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -65,13 +66,13 @@ final class EventTap implements AutoCloseable {
    */
   static EventTap open(String url, String query, String lastId) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(url + "/api/v1/events" + query)).timeout(LIMIT);
+        HttpRequest.newBuilder(URI.create(url + "/api/v1/events" + query)).timeout(TIMEOUT);
     if (!lastId.isEmpty()) {
       request.header("Last-Event-ID", lastId);
     }
     try {
       request.header(
-          "Authorization", "Bearer " + ClientCredentials.token(url, LIMIT).orElseThrow());
+          "Authorization", "Bearer " + ClientCredentials.token(url, TIMEOUT).orElseThrow());
       HttpResponse<InputStream> response = HTTP.send(request.build(), BodyHandlers.ofInputStream());
       if (response.statusCode() != 200) {
         String body = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
@@ -120,7 +121,7 @@ final class EventTap implements AutoCloseable {
   }
 
   private static ConditionFactory patiently() {
-    return Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofMillis(2));
+    return Awaitility.await().pollInterval(Duration.ofMillis(2));
   }
 
   List<Told> told() {
@@ -154,7 +155,7 @@ final class EventTap implements AutoCloseable {
   public void close() {
     try {
       in.close();
-      thread.join(LIMIT.toMillis());
+      thread.join(TIMEOUT.toMillis());
     } catch (IOException e) {
       throw new AssertionError(e);
     } catch (InterruptedException e) {

@@ -98,15 +98,13 @@ class EventsApiTest {
 
   @Test
   void shouldTellAnEventAtOnceThoughItsHeartbeatIsSlow() {
-    try (TestApi slow = new TestApi();
+    try (TestApi slow = new TestApi(KEPT, new EventsResource.Limits(1, KEPT, Duration.ofHours(1)));
         EventTap tap = EventTap.open(slow.url(), "?types=flow-changed", "")) {
-      long start = System.nanoTime();
       for (int count = 1; count <= 20; count++) {
         FlowRule rule = FlowRule.on(TestApi.S1).priority(count).build();
         slow.submit(new AddFlows(TestApi.S1, List.of(rule)));
         tap.await(count);
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +39,6 @@ import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,7 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the event streams of three replicas with the real Raft implementation in this JVM. */
 class EventsClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int RULES = 150;
   private static final String START = "system:0.0,p1:0.0,p2:0.0";
   private static final List<DatapathId> SWITCHES =
@@ -104,7 +103,7 @@ class EventsClusterTest {
 
   private void everywhere(NetworkCommand command) {
     Receipt receipt = nodes.get(0).submit(command);
-    nodes.forEach(node -> get(node.network().await(receipt, LIMIT)));
+    nodes.forEach(node -> get(node.network().await(receipt, TIMEOUT)));
   }
 
   @AfterEach
@@ -177,7 +176,7 @@ class EventsClusterTest {
   }
 
   private static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   /** Adds rules to a switch through all replicas concurrently, several per command. */
@@ -205,8 +204,8 @@ class EventsClusterTest {
         EventTap two = nodes.get(1).tap(START)) {
       get(write());
 
-      await().atMost(LIMIT).until(() -> flows(one.told()) == 3 * RULES);
-      await().atMost(LIMIT).until(() -> flows(two.told()) == 3 * RULES);
+      await().until(() -> flows(one.told()) == 3 * RULES);
+      await().until(() -> flows(two.told()) == 3 * RULES);
       for (PartitionId partition : nodes.get(0).cluster().partitions().keySet()) {
         List<Told> there = of(partition, one.told());
         assertThat(there).isNotEmpty();
@@ -230,8 +229,8 @@ class EventsClusterTest {
       everywhere(new AddFlows(device, List.of(FlowRule.on(device).build())));
 
       try (EventTap returning = nodes.get(2).tap(START)) {
-        await().atMost(LIMIT).until(() -> flows(of(added, staying.told())) == 1);
-        await().atMost(LIMIT).until(() -> flows(of(added, returning.told())) == 1);
+        await().until(() -> flows(of(added, staying.told())) == 1);
+        await().until(() -> flows(of(added, returning.told())) == 1);
         await().untilAsserted(() -> assertThat(returning.id()).isEqualTo(staying.id()));
       }
     }
@@ -256,7 +255,7 @@ class EventsClusterTest {
         .doesNotHaveDuplicates();
     assertThat(types(moved)).doesNotContain("gap", "overrun");
     try (EventTap reference = nodes.get(0).tap(START)) {
-      await().atMost(LIMIT).until(() -> flows(reference.told()) == 3 * RULES);
+      await().until(() -> flows(reference.told()) == 3 * RULES);
       for (PartitionId partition : nodes.get(0).cluster().partitions().keySet()) {
         assertThat(of(partition, moved))
             .extracting(Told::data)
@@ -269,7 +268,7 @@ class EventsClusterTest {
   void shouldGoOnAtAReplicaThatWasRestarted() {
     EventTap before = nodes.get(2).tap(START);
     get(write());
-    await().atMost(LIMIT).until(() -> flows(before.told()) == 3 * RULES);
+    await().until(() -> flows(before.told()) == 3 * RULES);
     nodes.get(2).close();
     before.awaitEnd();
     write(0, 1, RULES);
@@ -279,7 +278,7 @@ class EventsClusterTest {
     try (EventTap after = nodes.get(2).tap(before.id())) {
       write(0, 2, RULES);
 
-      await().atMost(LIMIT).until(() -> flows(after.told()) >= 2 * RULES);
+      await().until(() -> flows(after.told()) >= 2 * RULES);
       List<Told> all = new ArrayList<>(before.told());
       all.addAll(after.told());
       assertThat(types(all)).doesNotContain("gap", "overrun");

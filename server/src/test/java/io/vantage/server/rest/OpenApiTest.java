@@ -22,7 +22,6 @@ import io.vantage.network.TestNetwork;
 import io.vantage.server.backup.BackupFile;
 import io.vantage.server.rest.TestApi.Answer;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -304,9 +303,7 @@ class OpenApiTest {
     api.submit(new NetworkCommand.SetConfiguration(Drain.KEY, "r1="));
     api.raiseAlarm("flaps");
     api.confirmAll();
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> api.get("/api/v1/seer").path("replicas").size() == 1);
+    await().until(() -> api.get("/api/v1/seer").path("replicas").size() == 1);
 
     List<String> wrong = new ArrayList<>();
     for (Example example : EXAMPLES) {
@@ -341,7 +338,6 @@ class OpenApiTest {
     Answer answer = api.send(example.method, example.path, jar, "application/java-archive");
     if (answer.status() == 200) {
       await()
-          .atMost(Duration.ofSeconds(20))
           .until(() -> api.send("GET", example.path + "/mine/settings", "").body().has("priority"));
     }
     return answer;

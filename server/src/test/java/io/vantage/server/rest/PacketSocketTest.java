@@ -1,5 +1,7 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -71,7 +73,7 @@ class PacketSocketTest {
 
     String ask(String message) throws InterruptedException {
       socket.sendText(message.replace('\'', '"'), true).join();
-      return String.valueOf(received.poll(30, TimeUnit.SECONDS));
+      return String.valueOf(received.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
@@ -103,7 +105,7 @@ class PacketSocketTest {
   void shouldBoundWhatClientsWithoutASubscriptionCanHold() throws Exception {
     Client talkative = new Client(API.url());
     talkative.socket.sendText("x".repeat(70_000), false);
-    assertThat(talkative.closed.get(30, TimeUnit.SECONDS)).isIn(1006, 1009);
+    assertThat(resultOf(talkative.closed)).isIn(1006, 1009);
 
     List<Client> idle = new ArrayList<>();
     assertThatThrownBy(() -> IntStream.range(0, 40).forEach(any -> idle.add(new Client(API.url()))))
@@ -132,7 +134,7 @@ class PacketSocketTest {
   void shouldEndAnInvalidSubscriptionForGood(String message, String reason) throws Exception {
     Client client = new Client(API.url());
     assertThat(client.ask(message)).contains("\"end\"", reason);
-    assertThat(client.closed.get(30, TimeUnit.SECONDS)).isEqualTo(4000);
+    assertThat(resultOf(client.closed)).isEqualTo(4000);
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.rest.TestApi.Answer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -17,14 +16,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SeerApiTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private TestApi api;
 
   @BeforeEach
   void startApi() {
     api = new TestApi();
-    await().atMost(PATIENCE).until(() -> status().path("partitions").size() == 2);
+    await().until(() -> status().path("partitions").size() == 2);
   }
 
   @AfterEach
@@ -41,7 +39,6 @@ class SeerApiTest {
     // A stalled test machine can make a replica appear silent, too.
     JsonNode status =
         await()
-            .atMost(PATIENCE)
             .until(
                 this::status,
                 now ->
@@ -77,7 +74,7 @@ class SeerApiTest {
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertThat(answer.body().path("partition").asText()).isEqualTo("system");
-    await().atMost(PATIENCE).until(() -> status().path("strategy").asText().equals("rtt-only"));
+    await().until(() -> status().path("strategy").asText().equals("rtt-only"));
     assertThat(api.network.view().configuration()).containsEntry("seer.strategy", "rtt-only");
   }
 
@@ -85,7 +82,7 @@ class SeerApiTest {
   void shouldSayThatItIsOff() {
     api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"off\"}");
 
-    await().atMost(PATIENCE).until(() -> status().path("strategy").asText().equals("off"));
+    await().until(() -> status().path("strategy").asText().equals("off"));
     assertThat(status().path("elector").isNull()).isTrue();
     Answer answer = api.send("GET", "/api/v1/seer/partitions/p1", "");
     assertThat(answer.status()).isEqualTo(404);
@@ -120,7 +117,7 @@ class SeerApiTest {
     for (String name : Strategies.names()) {
       Answer answer = api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"" + name + "\"}");
       assertThat(answer.status()).as(name).isEqualTo(200);
-      await().atMost(PATIENCE).until(() -> status().path("strategy").asText().equals(name));
+      await().until(() -> status().path("strategy").asText().equals(name));
     }
   }
 }

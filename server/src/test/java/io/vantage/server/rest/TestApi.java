@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -474,7 +475,7 @@ public final class TestApi implements AutoCloseable {
   private Answer send(String method, String path, byte[] body, Map<String, String> headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url() + path))
-            .timeout(Duration.ofSeconds(60))
+            .timeout(TIMEOUT)
             .method(
                 method,
                 body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));

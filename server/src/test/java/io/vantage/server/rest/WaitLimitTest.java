@@ -7,7 +7,6 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.server.rest.TestApi.Answer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 class WaitLimitTest {
   private static final int REQUESTS = Api.MAX_PATIENT + 30;
-  private static final Duration SOON = Duration.ofSeconds(15);
 
   private final TestApi api = new TestApi();
   private final ExecutorService clients = Executors.newCachedThreadPool();
@@ -38,14 +36,14 @@ class WaitLimitTest {
       clients.execute(() -> answers.add(api.send("GET", late, "")));
     }
 
-    await().atMost(SOON).until(() -> answers.size() == 30);
+    await().until(() -> answers.size() == 30);
     assertThat(api.send("GET", "/health", "").status()).isEqualTo(200);
     assertThat(api.send("DELETE", "/api/v1/flows?owner=nobody", "").status()).isNotEqualTo(503);
     assertThat(answers).extracting(Answer::status).containsOnly(503);
     assertThat(List.copyOf(answers).get(0).body().path("detail").asText()).contains("waiting");
 
     api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).build())));
-    await().atMost(SOON).until(() -> answers.size() == REQUESTS);
+    await().until(() -> answers.size() == REQUESTS);
     assertThat(answers).filteredOn(a -> a.status() == 200).hasSize(Api.MAX_PATIENT);
     for (int i = 0; i <= Api.MAX_WAITING; i++) {
       api.get("/api/v1/devices?minIndex=p1:0");

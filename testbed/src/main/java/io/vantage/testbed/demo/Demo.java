@@ -1,105 +1,305 @@
 package io.vantage.testbed.demo;
 
+import static com.google.common.base.Preconditions.checkState;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.math.Quantiles;
+import com.google.common.net.InetAddresses;
+import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.lab.LabNetwork;
+import io.vantage.testbed.wan.WanEmulator;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
- * The scenario of the demo: starts a network, pings, moves every leadership under load, kills a
- * leader, pings again, and looks for every acknowledged update on every replica.
- *
- * @param progress receives a line about each step
+ * The steps of the demo on a running cluster: ping, delay a leader's site, watch SEER move that
+ * leader, and kill the new one. A step that does not end as promised throws an {@link
+ * IllegalStateException} with the reason. Not thread-safe.
  */
-record Demo(ClusterProcesses cluster, LabNetwork network, Consumer<String> progress) {
-  private static final int LOADED_SWITCHES = 6;
-  private static final int CLIENTS = 4;
-  private static final Duration CLIENT_PAUSE = Duration.ofMillis(5);
-  private static final Duration AFTER_KILL = Duration.ofSeconds(3);
-  private static final Duration CATCH_UP = Duration.ofSeconds(60);
+final class Demo {
+  private static final int DELAY_MILLIS = 100;
+  private static final Duration MEASUREMENT = Duration.ofSeconds(3);
+  private static final Duration CLIENT_PAUSE = Duration.ofMillis(100);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  DemoReport run(long startedNanos, String mode) throws IOException, InterruptedException {
-    LabNetwork.Size size = network.size();
-    progress.accept("waiting for " + size.switches() + " switches and " + size.links() + " links");
-    List<String> known = cluster.awaitNetwork(size);
-    long readyMillis = (System.nanoTime() - startedNanos) / 1_000_000;
-    progress.accept(
-        "%s switches and %s links found; every switch has a master"
-            .formatted(size.switches(), size.links()));
+  private final ClusterProcesses cluster;
+  private final WanEmulator wan;
+  private final LabNetwork network;
+  private final Transcript transcript;
 
-    double lossBefore = ping("ping between all hosts");
-    List<String> devices = known.subList(0, Math.min(LOADED_SWITCHES, known.size()));
-    try (CommandLoad load = new CommandLoad(cluster.rest(), devices, CLIENTS, CLIENT_PAUSE)) {
-      List<Double> pauses = moveEveryLeadership();
-      int failed = cluster.leaderOf("p1", 0);
-      double failoverMillis = kill(failed, load);
-      double lossAfter = ping("ping between all hosts, one replica down");
-      progress.accept("restarting " + name(failed) + ", which has to catch up");
-      cluster.restart(failed);
-      progress.accept("replica " + name(failed) + " is back");
-      load.close();
-      int lost = load.lost(CATCH_UP).size();
-      progress.accept(
-          load.acknowledgedCount() + " flow rules acknowledged in the meantime, " + lost + " lost");
+  /** The partition whose leader the demo watches, with its switches and their hosts. */
+  private record Region(String partition, List<String> switches, List<InetAddress> hosts) {}
+
+  private Region region = new Region("", List.of(), List.of());
+
+  Demo(ClusterProcesses cluster, WanEmulator wan, LabNetwork network, Transcript transcript) {
+    this.cluster = cluster;
+    this.wan = wan;
+    this.network = network;
+    this.transcript = transcript;
+  }
+
+  /** Runs all steps. Afterwards, one replica is down. */
+  DemoReport run() throws IOException, InterruptedException {
+    transcript.step("Ping between all hosts");
+    LabNetwork.PingReport first = pingAll();
+    region = largestRegion();
+    int clients = cluster.replicas().size();
+    try (CommandLoad rules =
+        new CommandLoad(cluster.rest(), region.switches, clients, CLIENT_PAUSE)) {
+      DemoReport.Move move = showSeer(rules);
+      int killed = leader();
+      double failoverMillis = kill(killed, rules);
+      LabNetwork.PingReport second = pingAll();
+      rules.close();
+      int lost = rules.lostAt(cluster.rest().without(killed), TIMEOUT).size();
+      checkState(lost == 0, "%s acknowledged flow rules are missing on a replica", lost);
+      transcript.say("All %d acknowledged flow rules are still there.", rules.acknowledgedCount());
+      LabNetwork.Size size = network.size();
+      long pings = first.sent() + second.sent();
       return new DemoReport(
+          network instanceof EmulatedNetwork,
           size.switches(),
-          cluster.rest().get(0, "/api/v1/links").path("links").size() / 2,
-          cluster.rest().get(0, "/api/v1/hosts").path("hosts").size(),
-          readyMillis,
-          Math.max(lossBefore, lossAfter),
-          pauses.size(),
-          Collections.max(pauses),
+          size.links(),
+          size.hosts(),
+          pings,
+          pings - first.firstTry() - second.firstTry(),
+          move,
           failoverMillis,
-          lost,
-          mode);
+          rules.acknowledgedCount());
     }
   }
 
-  private double ping(String what) {
+  /** Restarts the replica that {@link #run} has killed, and waits until it has caught up. */
+  void restartKilledReplica() {
+    for (int replica = 0; replica < cluster.replicas().size(); replica++) {
+      if (cluster.replicas().get(replica).process().isEmpty()) {
+        transcript.step("Restart %s", name(replica));
+        cluster.restart(replica);
+      }
+    }
+  }
+
+  /** Sends requests until the process ends, because SEER moves an idle leader only slowly. */
+  void sendRequestsForever() throws InterruptedException {
+    ResponseTimer timer = new ResponseTimer(network, region.hosts);
+    while (true) {
+      timer.send();
+    }
+  }
+
+  /** Returns the commands with which a user can repeat the experiment by hand. */
+  String thingsToTry() {
+    return """
+    In another terminal, try:
+      vantage wan delay %s %d    delays the leader of %s
+      vantage seer explain %s     shows what SEER predicts and decides
+      vantage wan heal            removes the delay\
+    """
+        .formatted(id(leader()), DELAY_MILLIS, region.partition, region.partition);
+  }
+
+  private LabNetwork.PingReport pingAll() {
     LabNetwork.PingReport report = network.pingAll();
-    progress.accept(
-        "%s: %d of %d answered, %d at the first try"
-            .formatted(what, report.received(), report.sent(), report.firstTry()));
-    return report.lossPercent();
+    checkState(
+        report.received() == report.sent(),
+        "%s of %s pings were not answered, for example %s",
+        report.sent() - report.received(),
+        report.sent(),
+        report.unanswered().stream().limit(3).collect(joining(", ")));
+    long retried = report.sent() - report.firstTry();
+    transcript.say(
+        "All %d pings were answered%s.",
+        report.sent(), retried == 0 ? "" : ", " + retried + " of them at the second attempt");
+    return report;
   }
 
-  /** Returns for how many milliseconds each move held commands. */
-  private List<Double> moveEveryLeadership() throws IOException {
-    List<Double> pauses = new ArrayList<>();
-    for (JsonNode each : cluster.rest().get(0, "/api/v1/partitions").path("partitions")) {
-      String partition = each.path("id").asText();
-      int switches = each.path("switches").asInt();
-      String contents = switches == 0 ? "cluster settings" : switches + " switches";
-      int from = cluster.leaderOf(partition, 0);
-      int to = (from + 1) % cluster.rest().replicas();
-      double pause = cluster.lead(partition, to);
-      pauses.add(pause);
-      progress.accept(
-          "leadership of %s (%s) moved from %s to %s, commands held for %.1f ms"
-              .formatted(partition, contents, name(from), name(to), pause));
+  /** Returns the partition with the most hosts. The pings have made the hosts known. */
+  private Region largestRegion() throws IOException {
+    ClusterProcesses.await(
+        "the controller to know all hosts",
+        TIMEOUT,
+        () ->
+            list("hosts").stream().filter(host -> ipv4(host).isPresent()).count()
+                >= network.size().hosts());
+    Map<String, List<String>> switches =
+        list("devices").stream()
+            .collect(
+                groupingBy(
+                    device -> device.path("partition").asText(),
+                    TreeMap::new,
+                    mapping(device -> device.path("id").asText(), toList())));
+    List<JsonNode> hosts = list("hosts");
+    List<Region> regions = new ArrayList<>();
+    switches.forEach((partition, ids) -> regions.add(new Region(partition, ids, at(ids, hosts))));
+    return Collections.max(regions, Comparator.comparingInt(each -> each.hosts.size()));
+  }
+
+  private static List<InetAddress> at(List<String> switches, List<JsonNode> hosts) {
+    return hosts.stream()
+        .filter(host -> switches.contains(host.at("/location/device").asText()))
+        .flatMap(host -> ipv4(host).stream())
+        .toList();
+  }
+
+  private static Optional<InetAddress> ipv4(JsonNode host) {
+    return host.path("addresses")
+        .valueStream()
+        .map(JsonNode::asText)
+        .filter(address -> address.contains("."))
+        .findFirst()
+        .map(InetAddresses::forString);
+  }
+
+  private List<JsonNode> list(String kind) throws IOException {
+    return cluster.rest().get(0, "/api/v1/" + kind).path(kind).valueStream().toList();
+  }
+
+  private DemoReport.Move showSeer(CommandLoad rules) throws IOException, InterruptedException {
+    ResponseTimer timer = new ResponseTimer(network, region.hosts);
+    transcript.step("Measure the response time, while clients add flow rules");
+    double normal = measureUnderOneLeader(timer);
+    int from = leader();
+    transcript.say(
+        "%s leads partition %s (%d switches) and answers a packet-in in %.0f ms.",
+        name(from), region.partition, region.switches.size(), normal);
+
+    transcript.step("Add a delay of %d ms in %s", DELAY_MILLIS, site(from));
+    long start = System.nanoTime();
+    wan.wan().delay(from, DELAY_MILLIS);
+    double delayed = measureUntilReplaced(from, timer);
+    double reaction = (System.nanoTime() - start) / 1e6;
+    transcript.say("The response time rose to %.0f ms.", delayed);
+
+    transcript.step("SEER reacts by itself");
+    String reason = awaitSeersReason(from, start);
+    int to = leader();
+    transcript.say("After %.1f s, SEER moved the leader to %s.", reaction / 1e3, name(to));
+    transcript.say("Its reason: \"%s\".", reason);
+    double moved = timer.measure(MEASUREMENT);
+    checkState(moved < delayed, "the response time did not fall, but is %s ms", Math.round(moved));
+    checkState(rules.retries() == 0, "%s requests for flow rules failed", rules.retries());
+    transcript.say("The response time fell to %.0f ms, and no request failed.", moved);
+    return new DemoReport.Move(
+        region.partition,
+        id(from),
+        id(to),
+        reason,
+        reaction,
+        normal,
+        delayed,
+        moved,
+        timer.requests() + rules.acknowledgedCount());
+  }
+
+  /**
+   * Repeats the measurement if the leader changes, because SEER also corrects the first election.
+   */
+  private double measureUnderOneLeader(ResponseTimer timer) throws InterruptedException {
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      int leader = leader();
+      double millis = timer.measure(MEASUREMENT);
+      if (leader() == leader) {
+        return millis;
+      }
+      checkState(System.nanoTime() < end, "the leader of %s keeps changing", region.partition);
     }
-    return pauses;
   }
 
-  private String name(int replica) {
+  /** Returns the median response time until a replica has lost the leadership. */
+  private double measureUntilReplaced(int leader, ResponseTimer timer)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    List<Double> samples = new ArrayList<>(List.of(timer.sample()));
+    for (double millis = timer.sample(); leader(other(leader)) == leader; millis = timer.sample()) {
+      samples.add(millis);
+      if (System.nanoTime() > end) {
+        throw new IllegalStateException(
+            "SEER did not move the leader within %d s. It says: %s"
+                .formatted(TIMEOUT.toSeconds(), explanation().at("/decision/reason").asText()));
+      }
+    }
+    return Quantiles.median().compute(samples);
+  }
+
+  /** Returns why SEER moved the leader, and fails if an election has replaced it instead. */
+  private String awaitSeersReason(int from, long sinceNanos) {
+    List<JsonNode> found = new ArrayList<>();
+    ClusterProcesses.await(
+        "SEER to report the move",
+        TIMEOUT,
+        () -> {
+          JsonNode moves = explanation().path("moves");
+          // The move may have been ordered just before the delay began.
+          double window = (System.nanoTime() - sinceNanos + MEASUREMENT.toNanos()) / 1e6;
+          moves
+              .valueStream()
+              .filter(move -> move.path("msAgo").asDouble() <= window)
+              .map(move -> move.path("decision"))
+              .filter(decision -> decision.path("from").asText().equals(id(from)))
+              .forEach(found::add);
+          return !found.isEmpty();
+        });
+    String reason = found.get(0).path("reason").asText();
+    checkState(found.get(0).path("expectedGainMs").isNumber(), "the leader was moved %s", reason);
+    return reason;
+  }
+
+  private JsonNode explanation() throws IOException {
+    return cluster.rest().get(0, "/api/v1/seer/partitions/" + region.partition);
+  }
+
+  /** Returns the longest time for which a client waited, in milliseconds. */
+  private double kill(int leader, CommandLoad rules) throws InterruptedException {
+    transcript.step("Kill the leader, %s, and remove the delay", name(leader));
+    rules.takeLongestGapMillis();
+    cluster.kill(leader);
+    wan.wan().reset();
+    ClusterProcesses.await("a new leader", TIMEOUT, () -> leader(other(leader)) != leader);
+    TimeUnit.SECONDS.sleep(1); // so that every client has had an answer from the new leader
+    double gap = rules.takeLongestGapMillis();
+    transcript.say(
+        "%s took over. Clients waited for at most %.1f s.", name(leader(other(leader))), gap / 1e3);
+    return gap;
+  }
+
+  private int leader() {
+    return leader(0);
+  }
+
+  private int leader(int askedReplica) {
+    return cluster.leaderOf(region.partition, askedReplica);
+  }
+
+  private int other(int replica) {
+    return (replica + 1) % cluster.replicas().size();
+  }
+
+  private String id(int replica) {
     return cluster.replicas().get(replica).id();
   }
 
-  private double kill(int failed, CommandLoad load) throws InterruptedException {
-    load.takeLongestGapMillis();
-    cluster.kill(failed);
-    TimeUnit.MILLISECONDS.sleep(AFTER_KILL.toMillis());
-    double gap = load.takeLongestGapMillis();
-    progress.accept(
-        "%s, leader of p1, killed with SIGKILL: commands stalled for %.0f ms"
-            .formatted(name(failed), gap));
-    return gap;
+  private String site(int replica) {
+    return wan.site(replica);
+  }
+
+  private String name(int replica) {
+    return id(replica) + " in " + site(replica);
   }
 }

@@ -1,97 +1,122 @@
 package io.vantage.testbed.demo;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.server.cli.ApiClient;
+import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.NodeProcess;
+import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
-import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
 import io.vantage.testbed.lab.MininetNetwork;
-import io.vantage.testbed.topology.Places;
+import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
+import io.vantage.testbed.wan.WanEmulator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code vantage demo}. */
+/** {@code vantage demo}: sets up the replicas and the network on which {@link Demo} runs. */
 @Command(
     name = "demo",
     description = {
-      "Shows the main features from end to end: starts replicas and a network, pings,"
-          + " moves leaderships, kills a leader, pings again, and checks that no acknowledged"
-          + " update is lost.",
-      "As root on Debian or Ubuntu, it uses Open vSwitch in Mininet, and installs them if"
-          + " they are missing. Otherwise, or with --embedded, it emulates the switches."
+      "Shows in one minute how SEER moves a leader, and how the network survives a crash.",
+      "It starts replicas at different sites of an emulated wide-area network, delays the site of"
+          + " one leader, and measures the response time until SEER has moved that leader. Then it"
+          + " kills the new leader.",
+      "As root, it uses Open vSwitch in Mininet, which it installs on Debian and Ubuntu if"
+          + " necessary. Without root, it emulates the switches.",
+      "Example: sudo ./vantage demo --topology internet2 --keep"
     })
 public final class DemoCommand extends LocalCommand {
   private static final Path HOME = Path.of(System.getProperty("vantage.home", ""));
   private static final long INSTALL_MINUTES = 10;
 
+  private static final String NEXT =
+      """
+      What to try next:
+        vantage demo --keep    runs the demo again, and leaves it running with its web UI
+        vantage run            starts a controller for your own network (docs/quick-start.md)\
+      """;
+
   @Option(
       names = "--topology",
       paramLabel = "NAME|FILE",
       description =
-          "internet2 (default), fattree,4, ring,6, torus,3,3, linear,3, tree,3,2 or a GraphML file.")
-  private String topology = "internet2";
+          "The network: abilene (default), internet2, fattree,4, ring,6, torus,3,3, linear,3,"
+              + " tree,3,2 or a GraphML file.")
+  private String topology = "abilene";
 
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas (default: 3).")
   private int replicas = 3;
 
-  @Option(names = "--embedded", description = "Uses emulated switches.")
+  @Option(names = "--embedded", description = "Emulates the switches, even as root.")
   private boolean embedded;
 
   @Option(
-      names = "--duration",
-      paramLabel = "S",
-      description = "Keeps everything running for this many seconds at the end.")
-  private int durationSeconds;
+      names = "--keep",
+      description = "Keeps the network and the web UI running at the end, until you press Ctrl-C.")
+  private boolean keep;
 
   @Option(names = "--json", description = "Prints the summary as JSON.")
   private boolean json;
 
-  private final long started = System.nanoTime();
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    TopologySpec wanted = checked(this::wanted);
-    boolean real = !embedded && hasOpenVSwitch();
-    say(real ? "mode: Open vSwitch in Mininet" : "mode: emulated switches");
-    long start = System.nanoTime();
+    Sites sites = checked(() -> new Sites(Topologies.of(topology)));
+    int[] places = checked(() -> places(sites));
+    sites.topology().warnings().forEach(err()::println);
+    boolean emulated = embedded || !hasOpenVSwitch();
+    Transcript transcript = new Transcript(err());
+    transcript.step("Start %d replicas", replicas);
     try (Scratch scratch = Scratch.onDisk("vantage-demo");
-        ClusterProcesses cluster = startReplicas(scratch.path());
-        LabNetwork network = build(real, wanted, cluster, scratch.path())) {
-      cluster.configure(Places.of(wanted, new int[0])); // for the map on the web page
-      DemoReport report =
-          new Demo(cluster, network, this::say).run(start, real ? "ovs" : "embedded");
-      String summary = json ? new ObjectMapper().writeValueAsString(report) : report.table();
-      out().println(summary);
-      if (durationSeconds > 0) {
-        say("running for another " + durationSeconds + " s");
-        TimeUnit.SECONDS.sleep(durationSeconds);
-      } else {
-        say("next: docs/quick-start.md; 'vantage demo --duration 600' leaves time to look around");
+        WanEmulator wan = new WanEmulator(sites, places);
+        ClusterProcesses cluster = startReplicas(scratch.path(), wan, transcript);
+        LabNetwork network = startNetwork(emulated, sites.topology(), cluster, wan, transcript)) {
+      LabNetwork.Size size = network.size();
+      cluster.awaitNetwork(size);
+      transcript.say("Vantage found %d switches and %d links.", size.switches(), size.links());
+      Demo demo = new Demo(cluster, wan, network, transcript);
+      DemoReport report = demo.run();
+      out().println(json ? new ObjectMapper().writeValueAsString(report) : "\n" + report.summary());
+      err().println();
+      if (keep) {
+        keepRunning(demo, cluster);
       }
-      return report.isGood(replicas + 1) ? 0 : 1;
+      err().println(asTyped(NEXT));
+      return ExitCode.OK;
+    } catch (IOException | RuntimeException e) {
+      err().printf("%nThe demo failed in %s:%n  %s%n", transcript.currentStep(), e.getMessage());
+      LocalCluster.logs().ifPresent(logs -> err().println("The logs are in " + logs + "."));
+      return ExitCode.FAILED;
     }
   }
 
-  private TopologySpec wanted() {
+  private int[] places(Sites sites) {
     checkArgument(
-        replicas >= 3 && replicas % 2 == 1,
-        "--replicas must be odd and at least 3, not %s: the demo kills one and continues with a"
-            + " majority",
+        replicas >= 3 && replicas <= LocalCluster.MAX_REPLICAS && replicas % 2 == 1,
+        "--replicas must be an odd number from 3 to %s, not %s, because the demo kills one replica"
+            + " and needs a majority to go on",
+        LocalCluster.MAX_REPLICAS,
         replicas);
-    return Topologies.of(topology);
+    checkArgument(
+        sites.size() >= replicas,
+        "--topology %s needs at least %s switches, because each replica has its own site",
+        topology,
+        replicas);
+    return sites.median(replicas);
   }
 
   /**
@@ -100,7 +125,7 @@ public final class DemoCommand extends LocalCommand {
    */
   private boolean hasOpenVSwitch() throws IOException, InterruptedException {
     if (!System.getProperty("user.name").equals("root")) {
-      say("Open vSwitch needs root; emulating switches (run with sudo for real ones)");
+      err().println("The switches are emulated. Run the demo with sudo to use Open vSwitch.");
       return false;
     }
     Process install =
@@ -114,43 +139,58 @@ public final class DemoCommand extends LocalCommand {
     }
     boolean installed = ended && install.exitValue() == 0;
     if (!installed) {
-      say("Open vSwitch and Mininet could not be installed; emulating switches");
+      err().println("The switches are emulated, because Open vSwitch could not be installed.");
     }
     return installed;
   }
 
-  private ClusterProcesses startReplicas(Path directory) {
-    say("starting " + replicas + " replicas");
-    long start = System.nanoTime();
-    ClusterProcesses cluster =
-        new ClusterProcesses(
-            directory, new LocalClusterPlan(replicas, replicas, List.of("forwarding"), "text"));
-    say("replicas ready after " + (System.nanoTime() - start) / 1_000_000 + " ms");
-    say("web page, while this runs: " + ApiClient.pageOf(cluster.replicas().get(0).url()));
-    return cluster;
+  private ClusterProcesses startReplicas(Path directory, WanEmulator wan, Transcript transcript) {
+    transcript.say(
+        "Their sites are %s.",
+        IntStream.range(0, replicas)
+            .mapToObj(replica -> wan.site(replica) + " (r" + (replica + 1) + ")")
+            .collect(joining(", ")));
+    LocalClusterPlan plan =
+        new LocalClusterPlan(replicas, replicas, List.of("dhcp", "forwarding"), "text");
+    return new ClusterProcesses(directory, plan.throughRelay(), NodeProcess.QUICK_COMPILER);
   }
 
-  private LabNetwork build(
-      boolean real, TopologySpec wanted, ClusterProcesses cluster, Path directory) {
-    say("building " + topology + ": " + wanted.switches().size() + " switches");
-    wanted.warnings().forEach(this::say);
-    if (real) {
-      return new MininetNetwork(
-          HOME.resolve("mininet-topologies"),
-          Files.isRegularFile(Path.of(topology))
-              ? "zoo," + Path.of(topology).toAbsolutePath()
-              : topology,
-          cluster.replicas().stream()
-              .map(r -> r.host() + ":" + LocalReplica.OPENFLOW_PORT)
-              .toList(),
-          "OpenFlow13",
-          directory.resolve("mininet.log"));
+  private LabNetwork startNetwork(
+      boolean emulated,
+      TopologySpec spec,
+      ClusterProcesses cluster,
+      WanEmulator wan,
+      Transcript transcript)
+      throws IOException {
+    cluster.rest().put(0, "/api/v1/apps/dhcp/settings", ResponseTimer.DHCP_SETTINGS);
+    String switches = emulated ? "emulated switches" : "Open vSwitch in Mininet";
+    transcript.step("Build the network %s with %s", spec.name(), switches);
+    if (emulated) {
+      return new EmulatedNetwork(spec, wan::controllers);
     }
-    return new EmulatedNetwork(wanted, cluster.controllers());
+    Path file = Path.of(topology).toAbsolutePath();
+    return new MininetNetwork(
+        HOME.resolve("mininet-topologies"),
+        Files.isRegularFile(file) ? "zoo," + file : topology,
+        cluster.replicas(),
+        cluster.replicas().get(0).logFile().resolveSibling("mininet.log"),
+        "--over-wan");
   }
 
-  private void say(String what) {
-    double seconds = (System.nanoTime() - started) / 1e9;
-    err().printf("[%5.1f s] %s%n", seconds, what);
+  private void keepRunning(Demo demo, ClusterProcesses cluster) throws InterruptedException {
+    demo.restartKilledReplica();
+    err().println("\nThe web UI is at " + ApiClient.pageOf(cluster.replicas().get(0).url()));
+    err().println(asTyped(demo.thingsToTry()));
+    err().println("Press Ctrl-C to stop the demo.");
+    demo.sendRequestsForever();
+  }
+
+  /**
+   * Spells the indented commands of a text as this user must type them, with sudo or in a clone.
+   */
+  private static String asTyped(String text) {
+    String sudo = LocalCluster.sudoUser().isPresent() ? "sudo " : "";
+    String folder = Files.exists(HOME.resolve("pom.xml")) ? "./" : "";
+    return text.replace("  vantage ", "  " + sudo + folder + "vantage ");
   }
 }

@@ -1,52 +1,65 @@
 package io.vantage.testbed.demo;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.server.cli.JsonText;
-
 /**
- * The results of the demo.
+ * The results of a demo in which every step succeeded. {@code --json} prints these fields.
  *
- * @param links undirected links that the cluster found
- * @param readyMs time from the start of the first replica until every switch has a master and every
- *     link is known, including the time to build the network
- * @param pingLossPercent loss over all pairs of hosts, the worse of before and after the failure
- * @param transfers leaderships moved on request
- * @param transferPauseMs longest time for which a transfer held commands
- * @param failoverMs longest time that a client went without an acknowledged command while a leader
- *     was killed
- * @param lostUpdates acknowledged updates that were missing on some replica at the end
- * @param mode {@code ovs} or {@code embedded}
+ * @param emulated whether the switches were emulated instead of Open vSwitch
+ * @param links number of links between switches
+ * @param pings number of pings before and after the crash, all of which were answered
+ * @param retriedPings number of those that needed a second attempt
+ * @param failoverMs longest time for which a client waited after the leader was killed
+ * @param flowRules number of acknowledged flow rules, all of which survived the crash
  */
 record DemoReport(
+    boolean emulated,
     int switches,
     int links,
     int hosts,
-    long readyMs,
-    double pingLossPercent,
-    int transfers,
-    double transferPauseMs,
+    long pings,
+    long retriedPings,
+    Move move,
     double failoverMs,
-    int lostUpdates,
-    String mode) {
-  boolean isGood(int expectedTransfers) {
-    return pingLossPercent == 0 && lostUpdates == 0 && transfers == expectedTransfers;
+    int flowRules) {
+  private static final int BAR_WIDTH = 40;
+
+  /**
+   * SEER's move of a leader, with the median response times around it.
+   *
+   * @param reason SEER's own explanation
+   * @param reactionMs time from the start of the delay until the new leader was in place
+   * @param requests number of packet-ins and flow rules meanwhile, none of which failed
+   */
+  record Move(
+      String partition,
+      String from,
+      String to,
+      String reason,
+      double reactionMs,
+      double normalMs,
+      double delayedMs,
+      double movedMs,
+      int requests) {}
+
+  /** Returns the summary for people. */
+  String summary() {
+    return """
+    The controller's response time:
+    %s
+    %s
+    %s
+    SEER moved the leader by itself, and none of %d requests failed.
+    The network survived the crash of a leader, and lost no ping and no flow rule.\
+    """
+        .formatted(
+            bar("at the start", move.normalMs),
+            bar("with the delay", move.delayedMs),
+            bar("after SEER's move", move.movedMs),
+            move.requests);
   }
 
-  /** Returns the results for people. */
-  String table() {
-    return JsonText.fill(
-        """
-          switches             {switches} ({mode})
-          links                {links}
-          hosts                {hosts}
-          network ready after  {readyMs} ms
-          ping loss            {pingLossPercent %.1f} %
-          leaderships moved    {transfers}
-          longest pause        {transferPauseMs %.1f} ms
-          fail-over            {failoverMs %.1f} ms
-          updates lost         {lostUpdates}
-        """
-            .stripTrailing(),
-        new ObjectMapper().valueToTree(this));
+  private String bar(String label, double millis) {
+    double longest = Math.max(move.delayedMs, move.normalMs);
+    int length = (int) Math.ceil(BAR_WIDTH * millis / longest);
+    return "  %-18s %4.0f ms  %s".formatted(label, millis, "#".repeat(length));
   }
 }

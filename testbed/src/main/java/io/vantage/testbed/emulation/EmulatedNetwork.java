@@ -13,6 +13,7 @@ import io.vantage.testbed.emulation.datapath.Frame;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
 import io.vantage.testbed.topology.TopologySpec;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,11 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -190,33 +189,53 @@ public final class EmulatedNetwork implements LabNetwork {
   /** Pings from every host to every other, with one echo request each. */
   @Override
   public PingReport pingAll() {
-    Queue<Supplier<CompletableFuture<Void>>> pings = new ConcurrentLinkedQueue<>();
+    Queue<Ping> pings = new ConcurrentLinkedQueue<>();
     for (EmulatedHost from : hosts) {
-      hosts.stream()
-          .filter(to -> to != from)
-          .forEach(to -> pings.add(() -> from.ping(to.address(), PATIENT_PING)));
+      hosts.stream().filter(to -> to != from).forEach(to -> pings.add(new Ping(from, to)));
     }
     int sent = pings.size();
-    AtomicInteger answered = new AtomicInteger();
+    Queue<String> unanswered = new ConcurrentLinkedQueue<>();
     CompletableFuture<?>[] queues =
-        Stream.generate(() -> pingNext(pings, answered))
+        Stream.generate(() -> pingNext(pings, unanswered))
             .limit(PARALLEL_PINGS)
             .toArray(CompletableFuture[]::new);
     CompletableFuture<Void> all = CompletableFuture.allOf(queues);
     ClusterProcesses.await("the pings", SWEEP_DEADLINE, all::isDone);
     all.join();
-    return new PingReport(sent, answered.get(), answered.get());
+    int answered = sent - unanswered.size();
+    return new PingReport(sent, answered, answered, List.copyOf(unanswered));
+  }
+
+  private record Ping(EmulatedHost from, EmulatedHost to) {
+    @Override
+    public String toString() {
+      return from.address().getHostAddress() + " -> " + to.address().getHostAddress();
+    }
   }
 
   /** Sends one ping after the other until none is left. */
-  private static CompletableFuture<Void> pingNext(
-      Queue<Supplier<CompletableFuture<Void>>> pings, AtomicInteger answered) {
-    Supplier<CompletableFuture<Void>> next = pings.poll();
+  private static CompletableFuture<Void> pingNext(Queue<Ping> pings, Queue<String> unanswered) {
+    Ping next = pings.poll();
     return next == null
         ? CompletableFuture.completedFuture(null)
-        : next.get()
-            .handle((done, failure) -> failure == null ? answered.incrementAndGet() : 0)
-            .thenCompose(any -> pingNext(pings, answered));
+        : next.from
+            .ping(next.to.address(), PATIENT_PING)
+            .handle((done, failure) -> failure == null || unanswered.add(next.toString()))
+            .thenCompose(any -> pingNext(pings, unanswered));
+  }
+
+  @Override
+  public List<Duration> timeArpRequests(
+      List<InetAddress> askers, InetAddress wanted, Duration timeout) {
+    long start = System.nanoTime();
+    List<CompletableFuture<Optional<Duration>>> replies =
+        hosts.stream()
+            .filter(host -> askers.contains(host.address()))
+            .map(host -> host.inquire(wanted, timeout))
+            .map(reply -> reply.thenApply(done -> Duration.ofNanos(System.nanoTime() - start)))
+            .map(reply -> reply.handle((took, late) -> Optional.ofNullable(took)))
+            .toList();
+    return replies.stream().flatMap(reply -> reply.join().stream()).toList();
   }
 
   @Override

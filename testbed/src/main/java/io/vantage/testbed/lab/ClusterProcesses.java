@@ -39,7 +39,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   private static final long LONG_PAUSE = 400_000_000;
 
-  private static final Duration ANSWER = Duration.ofSeconds(10);
+  private static final Duration ANSWER = Duration.ofSeconds(30);
   private static final Duration STOP = Duration.ofSeconds(10);
 
   private final List<String> jvmOptions;

@@ -1,5 +1,9 @@
 package io.vantage.testbed.lab;
 
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+
 /**
  * A data plane under control: real Open vSwitch in Mininet, or emulated switches. Methods block up
  * to a deadline of their own; not thread-safe.
@@ -10,6 +14,14 @@ public interface LabNetwork extends AutoCloseable {
 
   /** Pings between every ordered pair of hosts, with up to two attempts. */
   PingReport pingAll();
+
+  /**
+   * Sends one ARP request from each of the given hosts, all at once, and waits for the replies.
+   *
+   * @param askers the addresses of the hosts
+   * @return the round-trip time of each request that was answered within the timeout
+   */
+  List<Duration> timeArpRequests(List<InetAddress> askers, InetAddress wanted, Duration timeout);
 
   /** Removes everything that was built. */
   @Override
@@ -23,10 +35,12 @@ public interface LabNetwork extends AutoCloseable {
   record Size(int switches, int links, int hosts) {}
 
   /**
-   * @param firstTry pairs answered at the first attempt; equal to {@code received} where there is
-   *     only one
+   * The result of {@link #pingAll}.
+   *
+   * @param firstTry number of pairs that were answered at the first attempt
+   * @param unanswered some of the pairs that were never answered, such as {@code h1 -> h2}
    */
-  record PingReport(long sent, long received, long firstTry) {
+  record PingReport(long sent, long received, long firstTry, List<String> unanswered) {
     public double lossPercent() {
       return sent == 0 ? 0 : 100.0 * (sent - received) / sent;
     }

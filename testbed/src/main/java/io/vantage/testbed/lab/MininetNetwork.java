@@ -4,14 +4,18 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.concurrent.Async;
+import io.vantage.server.local.LocalReplica;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -40,25 +44,22 @@ public class MininetNetwork implements LabNetwork {
    *
    * @param scripts directory of the Mininet scripts
    * @param topology as for {@code mn --topo} with these scripts
-   * @param replicas {@code host:port} of each replica's OpenFlow port
-   * @param protocols {@code OpenFlow10} or {@code OpenFlow13}
+   * @param options further options of the script, such as {@code --over-wan}
    * @param log file for the scripts' progress and the errors of Open vSwitch
    */
   public MininetNetwork(
-      Path scripts, String topology, List<String> replicas, String protocols, Path log) {
+      Path scripts, String topology, List<LocalReplica> replicas, Path log, String... options) {
     this.log = log;
+    List<String> addresses =
+        replicas.stream().map(each -> each.host() + ":" + LocalReplica.OPENFLOW_PORT).toList();
+    // Without -B, Python would leave files of root in the user's checkout.
+    List<String> command = new ArrayList<>(List.of("/usr/bin/python3", "-B"));
+    command.addAll(List.of(scripts.resolve("scenario.py").toString(), "--topo", topology));
+    command.addAll(List.of("--replicas-at", String.join(",", addresses)));
+    command.addAll(List.of(options));
     try {
       process =
-          new ProcessBuilder(
-                  "/usr/bin/python3",
-                  "-B", // root's files would stay in the user's folder
-                  scripts.resolve("scenario.py").toString(),
-                  "--topo",
-                  topology,
-                  "--replicas-at",
-                  String.join(",", replicas),
-                  "--protocols",
-                  protocols)
+          new ProcessBuilder(command)
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
               .start();
     } catch (IOException e) {
@@ -89,10 +90,34 @@ public class MininetNetwork implements LabNetwork {
   public PingReport pingAll() {
     // As long as Mininet's own pingall waits: a slow machine is not a lost packet.
     JsonNode answer = run(Map.of("cmd", "pingall", "timeout", 10, "attempts", 2, "deadline", 110));
+    return pingReport(answer);
+  }
+
+  /** Reads the script's answer to {@code pingall}. */
+  protected static PingReport pingReport(JsonNode answer) {
     return new PingReport(
         answer.path("sent").asLong(),
         answer.path("received").asLong(),
-        answer.path("firstTryReceived").asLong());
+        answer.path("firstTryReceived").asLong(),
+        answer
+            .path("lost")
+            .valueStream()
+            .map(pair -> pair.path(0).asText() + " -> " + pair.path(1).asText())
+            .toList());
+  }
+
+  @Override
+  public List<Duration> timeArpRequests(
+      List<InetAddress> askers, InetAddress wanted, Duration timeout) {
+    ObjectNode command = JSON.createObjectNode().put("cmd", "arpTimes");
+    command.put("address", wanted.getHostAddress()).put("timeout", timeout.toMillis() / 1e3);
+    askers.forEach(asker -> command.withArray("from").add(asker.getHostAddress()));
+    return run(command)
+        .path("ms")
+        .valueStream()
+        .filter(JsonNode::isNumber)
+        .map(millis -> Duration.ofNanos((long) (millis.asDouble() * 1e6)))
+        .toList();
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.vantage.testbed.lab;
 
+import static java.util.function.Predicate.not;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.server.cli.ClientCredentials;
@@ -37,6 +39,11 @@ public record RestClient(List<String> urls, Duration timeout) {
 
   public int replicas() {
     return urls.size();
+  }
+
+  /** Returns a client for all replicas but one, for example one that was killed. */
+  public RestClient without(int replica) {
+    return new RestClient(urls.stream().filter(not(urls.get(replica)::equals)).toList(), timeout);
   }
 
   public JsonNode get(int replica, String path) throws IOException {

@@ -38,11 +38,11 @@ final class GraphMlTopology {
     this.file = file;
   }
 
-  /** Returns the Internet2 OS3E network: 34 cities, 42 links. */
-  static TopologySpec internet2() {
-    try (InputStream in = GraphMlTopology.class.getResourceAsStream("internet2.graphml")) {
+  /** Reads one of the networks in {@code mininet-topologies}, such as {@code abilene}. */
+  static TopologySpec builtIn(String name) {
+    try (InputStream in = GraphMlTopology.class.getResourceAsStream(name + ".graphml")) {
       String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return new GraphMlTopology("internet2").topology("internet2", text);
+      return new GraphMlTopology(name).topology(name, text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -50,7 +50,8 @@ public final class Topologies {
 
   private TopologySpec topology() {
     return switch (words.remove(0)) {
-      case "internet2" -> GraphMlTopology.internet2();
+      case "abilene" -> GraphMlTopology.builtIn("abilene");
+      case "internet2" -> GraphMlTopology.builtIn("internet2");
       case "minimal" -> single(2);
       case "single" -> single(next("k", 2, 1, MAX_NODES / 2));
       case "linear" -> linear(next("k", 2, 1, MAX_NODES / 2));
@@ -61,7 +62,7 @@ public final class Topologies {
       default ->
           throw bad(
               "must be single,N linear,N ring,N tree,DEPTH,FANOUT fattree,K torus,X,Y"
-                  + " internet2 or the path of a GraphML file");
+                  + " abilene internet2 or the path of a GraphML file");
     };
   }
 

@@ -101,6 +101,11 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     return wan;
   }
 
+  /** Returns the name of the site of a replica (numbered from 0), for example Chicago. */
+  public String site(int replica) {
+    return sites.label(places[replica]);
+  }
+
   /** Returns the addresses at which a switch reaches the replicas, by their number. */
   public List<InetSocketAddress> controllers(SwitchNode device) {
     int from = end(name(device));

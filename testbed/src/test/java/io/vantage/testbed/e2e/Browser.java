@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,7 +30,6 @@ import org.openqa.selenium.logging.LogType;
 /** Chrome or Chromium without a window, with one page, driven by Selenium. For one thread. */
 final class Browser implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration START = Duration.ofSeconds(60);
 
   private final ChromeDriver driver;
   private final List<String> requests = new ArrayList<>();
@@ -135,7 +135,7 @@ final class Browser implements AutoCloseable {
     JsonNode[] seen = {NullNode.instance};
     ClusterProcesses.await(
         selector + " to be there for a click",
-        START,
+        TIMEOUT,
         () -> {
           JsonNode before = seen[0];
           seen[0] = evaluate(middle);

@@ -40,6 +40,6 @@ public final class EmulatedPings {
         PATIENCE.multipliedBy(2),
         () -> timer.isTerminated() && pings.stream().allMatch(CompletableFuture::isDone));
     long received = pings.stream().filter(ping -> !ping.isCompletedExceptionally()).count();
-    return new PingReport(pings.size(), received, received);
+    return new PingReport(pings.size(), received, received, List.of());
   }
 }

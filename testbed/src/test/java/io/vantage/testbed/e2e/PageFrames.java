@@ -13,17 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures how fluid the page is with 1,000 switches, to {@code testbed/target/frames.txt}. Takes
  * two minutes and runs only when asked for by name.
  */
-@Tag("e2e")
-@Timeout(200)
 class PageFrames {
   private static final int SWITCHES = 1000;
   private static final Duration START = Duration.ofSeconds(120);

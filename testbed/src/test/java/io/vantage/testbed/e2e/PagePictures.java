@@ -15,17 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Takes the pictures of the documentation, to {@code testbed/target/pictures}: five replicas across
  * Internet2, and a delay at a leader. Takes three minutes and runs only when asked for by name.
  */
-@Tag("e2e")
-@Timeout(200)
 class PagePictures {
   private static final Path PICTURES = Path.of("target", "pictures");
   private static final int REPLICAS = 5;

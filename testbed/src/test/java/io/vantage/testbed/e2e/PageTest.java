@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,7 +9,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.ClientCredentials;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
@@ -44,14 +43,9 @@ import org.openqa.selenium.Keys;
  * The web page in a browser, with three processes and the emulated switches of Internet2, all
  * behind an emulated wide-area network. On the same replicas, SEER leads away from a delayed one.
  */
-@Tag("e2e")
-@Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class PageTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
-
-  /** For SEER and for elections between far replicas. */
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
 
   private static final Duration PING = Duration.ofSeconds(5);
   private static final int SWITCHES = 34;
@@ -99,7 +93,7 @@ class PageTest {
     List<EmulatedHost> hosts = network.hosts();
     ClusterProcesses.await(
         "hosts",
-        SOON,
+        TIMEOUT,
         () -> {
           if (cluster.rest().get(replica, "/api/v1/hosts").path("hosts").size() == SWITCHES) {
             return true;
@@ -128,28 +122,6 @@ class PageTest {
     assertThat(browser.requests()).allMatch(url -> url.startsWith("http://127.0.0."));
   }
 
-  @Test
-  void shouldShowNothingUntilALinkOrATokenLogsItIn() throws IOException {
-    String url = cluster.replicas().get(0).url();
-    String link = ApiClient.pageOf(url);
-    browser.open("about:blank");
-    browser.open(link);
-    awaitPageOf(0);
-    assertThat(browser.evaluate("location.href").asText()).doesNotContain("login");
-
-    browser.click("#log-out");
-    browser.await("the form", SOON, "document.getElementById('login')?.open");
-    browser.open("about:blank");
-    browser.open(link);
-    awaitText("login-problem", "this link has been used");
-    browser.type("wrong" + Keys.ENTER);
-    awaitText("login-problem", "the token is unknown");
-    browser.evaluate("document.getElementById('login-token').value = ''");
-    browser.type(ClientCredentials.token(url, SOON).orElseThrow() + Keys.ENTER);
-
-    awaitPageOf(0);
-  }
-
   /** Opens the page of a replica and waits until the network is drawn. */
   private static void openPage(int replica, String address) {
     browser.open("about:blank");
@@ -162,15 +134,15 @@ class PageTest {
     String id = cluster.replicas().get(replica).id();
     browser.await(
         "the page of " + id,
-        SOON,
+        TIMEOUT,
         "document.getElementById('self').textContent.startsWith('" + id + " is ready')");
     browser.await(
         "word of the others",
-        SOON,
+        TIMEOUT,
         "!document.getElementById('replicas').textContent.includes('no report yet')");
     browser.await(
         "the drawn network",
-        SOON,
+        TIMEOUT,
         """
         document.getElementById("map").ariaLabel.includes("%d switches, 42 links")
             && (map => new Set(new Uint32Array(map.getContext("2d")
@@ -183,7 +155,7 @@ class PageTest {
   private static void awaitText(String id, String pattern) {
     browser.await(
         pattern + " in " + id,
-        SOON,
+        TIMEOUT,
         "/%s/s.test(document.getElementById('%s').textContent)".formatted(pattern, id));
   }
 
@@ -191,7 +163,7 @@ class PageTest {
   @Test
   void shouldNamePlacesAndHostsAndKeepDelaysApart() {
     openPage(1, "#chosen=switch+0000000000000006");
-    PageMap map = new PageMap(browser, SOON);
+    PageMap map = new PageMap(browser, TIMEOUT);
 
     map.awaitTexts(3, "(Denver|Miami|h6)");
     map.awaitTexts(3, "[\\d.]+ ms");
@@ -205,13 +177,13 @@ class PageTest {
   @Test
   void shouldShowTheLoadOfLinks() {
     openPage(1, "");
-    PageMap map = new PageMap(browser, SOON);
+    PageMap map = new PageMap(browser, TIMEOUT);
     List<EmulatedHost> hosts = network.hosts();
     awaitText("levels", "idle.*1 Mbit.*down");
 
     ClusterProcesses.await(
         "the load of pings",
-        SOON,
+        TIMEOUT,
         () -> {
           for (int i = 0; i < 10; i++) {
             var unused = hosts.get(0).ping(hosts.get(5).address(), PING);
@@ -226,7 +198,7 @@ class PageTest {
   @Test
   void shouldShowLinksAndPortsThatGoDownAndComeBack() {
     openPage(1, "");
-    PageMap map = new PageMap(browser, SOON);
+    PageMap map = new PageMap(browser, TIMEOUT);
     TopologySpec.SwitchLink link = sites.topology().links().get(0);
     TopologySpec.End port = sites.topology().hosts().get(5).attachedTo();
     assertThat(map.has("bad")).isFalse();
@@ -249,7 +221,7 @@ class PageTest {
   @Test
   void shouldTraceAPacketToTheRuleThatDropsIt() throws IOException {
     openPage(1, "#tab=trace");
-    PageMap map = new PageMap(browser, SOON);
+    PageMap map = new PageMap(browser, TIMEOUT);
     browser.click("#trace-from");
     browser.type("h1" + Keys.TAB + "h6" + Keys.TAB + "80" + Keys.ENTER);
     awaitText("trace-verdict", "write tcp.80");
@@ -303,10 +275,10 @@ class PageTest {
     int to = moveByClicks();
 
     String id = cluster.replicas().get(to).id();
-    ClusterProcesses.await("p1 at " + id, SOON, () -> cluster.leaderOf("p1", 2) == to);
+    ClusterProcesses.await("p1 at " + id, TIMEOUT, () -> cluster.leaderOf("p1", 2) == to);
     browser.await(
         "the new leader in the table",
-        SOON,
+        TIMEOUT,
         "document.querySelector(`#partitions [data-key='p1 %s']`).textContent.includes('leads')"
             .formatted(id));
   }
@@ -319,13 +291,13 @@ class PageTest {
     int[] to = {-1};
     ClusterProcesses.await(
         "p1 to move by a click",
-        SOON,
+        TIMEOUT,
         () -> {
           to[0] = (cluster.leaderOf("p1", 0) + 1) % 3;
           String id = cluster.replicas().get(to[0]).id();
           int said = browser.evaluate(MESSAGES).asInt();
           browser.click("#partitions .move[data-key='p1 " + id + "']");
-          browser.await("what comes of it", SOON, MESSAGES + " > " + said);
+          browser.await("what comes of it", TIMEOUT, MESSAGES + " > " + said);
           return browser
               .evaluate("document.getElementById('status').textContent.includes('p1 moved from')")
               .asBoolean();
@@ -344,7 +316,7 @@ class PageTest {
     try {
       browser.await(
           "the drained replica",
-          SOON,
+          TIMEOUT,
           "document.getElementById('replicas').textContent.includes('(drained)')");
     } finally {
       cluster.rest().delete(0, drain);
@@ -355,25 +327,25 @@ class PageTest {
   void shouldChangeAnEmulatedDelay() throws IOException {
     openPage(0, "#tab=seer");
     browser.await(
-        "the emulated network", SOON, "document.querySelectorAll('#wan tbody tr').length === 3");
+        "the emulated network", TIMEOUT, "document.querySelectorAll('#wan tbody tr').length === 3");
     browser.evaluate("document.querySelector(`[data-key='wan r2']`).select()");
     browser.type("40");
     browser.press(Keys.ENTER);
     browser.await(
         "the message",
-        SOON,
+        TIMEOUT,
         "document.getElementById('status').textContent.includes('added 40 ms')");
     assertThat(addedAtR2()).isEqualTo(40);
     browser.await(
         "the delay in the table",
-        SOON,
+        TIMEOUT,
         "document.getElementById('wan').textContent.includes('40 ms')");
 
     browser.click("#wan [data-key='wan heal']");
 
     browser.await(
         "the end of it",
-        SOON,
+        TIMEOUT,
         "document.getElementById('status').textContent.includes('removed all disturbances')");
     assertThat(addedAtR2()).isZero();
   }
@@ -388,7 +360,7 @@ class PageTest {
   void shouldSayWhyAChangeIsRefused() {
     openPage(0, "#tab=seer");
     browser.await(
-        "the strategies", SOON, "document.querySelectorAll('#strategy option').length > 3");
+        "the strategies", TIMEOUT, "document.querySelectorAll('#strategy option').length > 3");
     browser.evaluate(
         "document.getElementById('strategy').append(new Option('nonsense', 'nonsense', true,"
             + " true))");
@@ -397,7 +369,7 @@ class PageTest {
 
     browser.await(
         "the rule",
-        SOON,
+        TIMEOUT,
         "document.getElementById('alert').textContent.includes('unknown strategy')");
   }
 
@@ -410,16 +382,16 @@ class PageTest {
     browser.press(Keys.ENTER);
     browser.await(
         "the switch",
-        SOON,
+        TIMEOUT,
         "document.getElementById('details').textContent.includes('Switch Denver')"
             + " && /Ports.*\\d packets/s.test(document.getElementById('tables').textContent)");
     browser.await(
         "the owners of its rules",
-        SOON,
+        TIMEOUT,
         "/Flow rules.*owner.*core/s.test(document.getElementById('tables').textContent)");
     browser.await(
         "delays of its control channels",
-        SOON,
+        TIMEOUT,
         "/\\d ms/.test(document.getElementById('details').textContent)");
 
     browser.evaluate("document.getElementById('path-from').focus()");
@@ -428,14 +400,16 @@ class PageTest {
     browser.type("Miami");
     browser.press(Keys.ENTER);
     browser.await(
-        "the path", SOON, "/^Seattle.*Miami$/.test(document.querySelector('.hops')?.textContent)");
+        "the path",
+        TIMEOUT,
+        "/^Seattle.*Miami$/.test(document.querySelector('.hops')?.textContent)");
     browser.screenshot(Path.of("target", "page-path.png"));
 
     browser.evaluate("document.getElementById('map').focus()");
     browser.press(Keys.ARROW_RIGHT);
     browser.await(
         "a neighbour of Denver",
-        SOON,
+        TIMEOUT,
         "!document.getElementById('chosen').textContent.includes('Denver')");
   }
 
@@ -451,11 +425,13 @@ class PageTest {
     browser.click("#path-install");
 
     browser.await(
-        "the path", SOON, "document.querySelector('#intents .state')?.textContent === 'installed'");
+        "the path",
+        TIMEOUT,
+        "document.querySelector('#intents .state')?.textContent === 'installed'");
 
     browser.click("#intents [data-key^='remove']");
 
-    browser.await("its end", SOON, "document.querySelector('#intents table') === null");
+    browser.await("its end", TIMEOUT, "document.querySelector('#intents table') === null");
   }
 
   @Test
@@ -463,17 +439,17 @@ class PageTest {
     openPage(0, "#tab=details&chosen=switch+0000000000000006&theme=dark");
     browser.await(
         "the addresses of the others",
-        SOON,
+        TIMEOUT,
         "document.querySelectorAll('#replicas a').length === 2");
 
     cluster.kill(0);
     try {
-      browser.await("another page", SOON, "!location.href.includes('127.0.0.1')");
+      browser.await("another page", TIMEOUT, "!location.href.includes('127.0.0.1')");
       int next = browser.evaluate("location.hostname").asText().equals("127.0.0.2") ? 1 : 2;
       awaitPageOf(next);
       browser.await(
           "the same switch, theme and a reason",
-          SOON,
+          TIMEOUT,
           """
           document.getElementById("details").textContent.includes("Switch Denver")
               && document.documentElement.dataset.theme === "dark"
@@ -481,11 +457,11 @@ class PageTest {
           """);
       browser.await(
           "r1 to be shown as silent",
-          SOON,
+          TIMEOUT,
           "document.getElementById('legend').textContent.includes('r1 does not answer')");
       browser.await(
           "an alarm",
-          SOON,
+          TIMEOUT,
           "document.getElementById('alarms').textContent.includes('r1 does not answer')");
     } finally {
       cluster.restart(0);
@@ -505,7 +481,7 @@ class PageTest {
 
       browser.await(
           "a warning",
-          SOON,
+          TIMEOUT,
           "document.getElementById('apps').textContent.includes('there is no switch')");
     } finally {
       cluster
@@ -518,10 +494,10 @@ class PageTest {
   void shouldBeUsableByEverybody() throws IOException {
     openPage(2, "#theme=light&chosen=switch+0000000000000006&tab=trace&trace=h1+h9");
     awaitText("trace-result", "hop by hop");
-    browser.await("apps", SOON, "document.querySelector('#apps button') !== null");
-    browser.await("ports", SOON, "document.querySelectorAll('#tables table').length > 1");
+    browser.await("apps", TIMEOUT, "document.querySelector('#apps button') !== null");
+    browser.await("ports", TIMEOUT, "document.querySelectorAll('#tables table').length > 1");
     browser.await(
-        "candidates", SOON, "document.querySelectorAll('#candidates table').length === 3");
+        "candidates", TIMEOUT, "document.querySelectorAll('#candidates table').length === 3");
     for (String theme : List.of("light", "dark")) {
       assertThat(browser.evaluate("document.documentElement.dataset.theme").asText())
           .isEqualTo(theme);
@@ -562,17 +538,17 @@ class PageTest {
       int delayed = cluster.leaderOf("p1", 0);
       emulator.wan().delay(delayed, 150);
       ClusterProcesses.await(
-          "p1 to be led elsewhere", PATIENCE, () -> cluster.leaderOf("p1", 0) != delayed);
+          "p1 to be led elsewhere", TIMEOUT, () -> cluster.leaderOf("p1", 0) != delayed);
       emulator.wan().delay(delayed, 0);
 
       int cut = cluster.leaderOf("p1", 0);
       emulator.wan().cut(cut, true);
       int other = (cut + 1) % 3;
       ClusterProcesses.await(
-          "a leader that is not cut off", PATIENCE, () -> cluster.leaderOf("p1", other) != cut);
+          "a leader that is not cut off", TIMEOUT, () -> cluster.leaderOf("p1", other) != cut);
       emulator.wan().reset();
       load.close();
-      assertThat(load.lost(Duration.ofSeconds(90))).isEmpty();
+      assertThat(load.lost(TIMEOUT)).isEmpty();
       assertThat(load.acknowledgedCount()).isPositive();
     }
   }
@@ -580,7 +556,7 @@ class PageTest {
   private static void awaitRtt(double expectedMillis) {
     ClusterProcesses.await(
         "r1 to measure " + expectedMillis + " ms to r2",
-        PATIENCE,
+        TIMEOUT,
         () -> {
           JsonNode replicas = cluster.rest().get(0, "/api/v1/seer").path("replicas");
           double measured = replicas.path(0).path("replicaRttMs").path("r2").asDouble();

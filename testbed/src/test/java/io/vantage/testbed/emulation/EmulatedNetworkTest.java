@@ -1,5 +1,6 @@
 package io.vantage.testbed.emulation;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.FlowRule;
@@ -14,11 +15,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class EmulatedNetworkTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private TestController controller;
 
@@ -48,7 +46,7 @@ class EmulatedNetworkTest {
     try (EmulatedNetwork network = flooding("linear,3")) {
       PingReport report = network.pingAll();
 
-      assertThat(report).isEqualTo(new PingReport(6, 6, 6));
+      assertThat(report).isEqualTo(new PingReport(6, 6, 6, List.of()));
       assertThat(network.stormDrops.sum()).isZero();
     }
   }
@@ -58,9 +56,9 @@ class EmulatedNetworkTest {
     try (EmulatedNetwork network = flooding("torus,3,3")) {
       EmulatedHost host = network.hosts().get(0);
 
-      host.inquire(host.address(), PATIENCE);
+      host.inquire(host.address(), TIMEOUT);
 
-      Awaitility.await().atMost(PATIENCE).until(() -> network.stormDrops.sum() > 0);
+      Awaitility.await().until(() -> network.stormDrops.sum() > 0);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.vantage.testbed.emulation;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,10 +41,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Everything a channel can do, with an emulated switch of four ports. */
-@Timeout(60)
 class EmulatedSwitchTest {
   private static final DatapathId DEVICE = new DatapathId(42);
   private static final byte[] FRAME = new byte[60];
@@ -91,7 +91,7 @@ class EmulatedSwitchTest {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(20, TimeUnit.SECONDS);
+    return resultOf(future);
   }
 
   private String refusal(SwitchMessage message) throws Exception {
@@ -189,7 +189,7 @@ class EmulatedSwitchTest {
     TestController.install(channel, rule);
 
     receive(3);
-    assertThat(sent.poll(20, TimeUnit.SECONDS)).isEqualTo(2);
+    assertThat(sent.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(2);
 
     assertThat(get(channel.groupIds())).containsExactly(9);
     assertThat(get(channel.meterIds())).containsExactly(3);

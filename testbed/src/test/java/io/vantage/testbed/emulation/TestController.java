@@ -1,5 +1,7 @@
 package io.vantage.testbed.emulation;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+
 import io.vantage.model.FlowRule;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
@@ -22,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Vantage's own OpenFlow server, and a listener that keeps what switches tell. */
 final class TestController implements SwitchListener, AutoCloseable {
-  private static final int PATIENCE_SECONDS = 20;
 
   private final OpenFlowServer server;
   private final InetSocketAddress address;
@@ -55,7 +56,7 @@ final class TestController implements SwitchListener, AutoCloseable {
    */
   <T> T next(Class<T> kind) throws InterruptedException {
     while (true) {
-      Object next = told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      Object next = told.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       if (next == null) {
         throw new AssertionError("no " + kind.getSimpleName());
       } else if (kind.isInstance(next)) {
@@ -70,7 +71,7 @@ final class TestController implements SwitchListener, AutoCloseable {
         List.<FlowRule>of(rules).stream()
             .map(rule -> (SwitchMessage) new FlowMod(FlowMod.Command.ADD, rule, true))
             .toList();
-    var errors = channel.sendAndConfirm(messages).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    var errors = channel.sendAndConfirm(messages).get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     if (!errors.isEmpty()) {
       throw new AssertionError(errors);
     }

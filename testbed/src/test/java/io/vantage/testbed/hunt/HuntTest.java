@@ -14,12 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class HuntTest {
   private static final List<Integer> SIZES = List.of(3, 5);
 
@@ -56,7 +57,7 @@ class HuntTest {
     assertThat(outcomes.stream().flatMap(outcome -> outcome.story().stream()))
         .as("events that say what they affect")
         .noneMatch(event -> event.endsWith(" "));
-    assertThat(other.waitFor(3, TimeUnit.MINUTES)).isTrue();
+    assertThat(other.waitFor()).isZero();
     List<String> lines = Files.readAllLines(answer); // logs of the tests may stand before it
     JsonNode there = JSON.readTree(lines.get(lines.size() - 1));
     assertThat(there.path("trace").asText())

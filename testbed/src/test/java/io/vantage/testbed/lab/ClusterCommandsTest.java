@@ -1,5 +1,7 @@
 package io.vantage.testbed.lab;
 
+import static io.vantage.Timeouts.TIMEOUT;
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,16 +19,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vantage cluster} as people with different homes type it on one machine. */
+@Tag("slow")
 class ClusterCommandsTest {
   @TempDir private Path directory;
 
@@ -57,7 +60,9 @@ class ClusterCommandsTest {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("HOME", Files.createDirectories(directory.resolve(user)).toString());
     Process process = builder.redirectOutput(said.toFile()).start();
-    assertThat(process.waitFor(200, TimeUnit.SECONDS)).as("ends: " + command).isTrue();
+    assertThat(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+        .as("ends: " + command)
+        .isTrue();
     return new Said(process.exitValue(), Files.readString(said));
   }
 
@@ -113,16 +118,17 @@ class ClusterCommandsTest {
       assertThat(type("ann", "cluster", "start", "--partitions=1", "--apps=", PATIENCE).code())
           .isZero();
 
-      assertThat(type("ann", "leader", "transfer", "p1", "r1").code()).isZero();
+      makeFirstReplicaLead();
       assertThat(run("cp", "/dev/zero", disk + "/filler")).isFalse();
       IntStream.range(0, 20).forEach(ClusterCommandsTest::write); // more than a log file
       awaitOutput(small, "MB free");
       Files.delete(Path.of(disk, "filler"));
       awaitEntries(small, 20);
 
-      assertThat(type("ann", "leader", "transfer", "p1", "r1").code()).isZero();
+      makeFirstReplicaLead();
       assertThat(run("umount", "--lazy", disk)).isTrue();
-      awaitOutput(small, "vote is gone"); // without a write
+      // The replica notices this without a write, at whichever of its files it checks first.
+      awaitOutput(small, " is gone");
       write(20);
       awaitEntries(small, 21);
     } finally {
@@ -134,26 +140,27 @@ class ClusterCommandsTest {
     return new ProcessBuilder(command).start().waitFor() == 0;
   }
 
-  /** Writes 20 kB at r2; fails if that takes half of a proposal's deadline. */
+  /** Writes 20 kB at r2, again if the request fails while the leader is being replaced. */
   private static void write(int key) {
-    new ApiClient(List.of("http://127.0.0.2:8181"), Duration.ofSeconds(5))
-        .request(
-            "POST",
-            ENTRIES,
-            JsonText.object().put("key", "k" + key).put("value", "x".repeat(20_000)));
+    ApiClient api = new ApiClient(List.of("http://127.0.0.2:8181"), TIMEOUT);
+    var entry = JsonText.object().put("key", "k" + key).put("value", "x".repeat(20_000));
+    ClusterProcesses.await("a write", TIMEOUT, () -> api.request("POST", ENTRIES, entry) != null);
+  }
+
+  /** A transfer is refused while its target lags, so this tries until one succeeds. */
+  private void makeFirstReplicaLead() {
+    ClusterProcesses.await(
+        "r1 to lead p1", TIMEOUT, () -> type("ann", "leader", "transfer", "p1", "r1").code() == 0);
   }
 
   private static void awaitOutput(LocalReplica replica, String text) {
     Path output = replica.directory().resolve("../../logs/" + replica.id() + ".out");
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(() -> assertThat(output).content().contains(text));
+    await().untilAsserted(() -> assertThat(output).content().contains(text));
   }
 
   private static void awaitEntries(LocalReplica replica, int count) {
-    ApiClient api = new ApiClient(List.of(replica.url()), Duration.ofSeconds(5));
+    ApiClient api = new ApiClient(List.of(replica.url()), TIMEOUT);
     await()
-        .atMost(Duration.ofMinutes(1))
         .ignoreExceptions()
         .until(
             () ->

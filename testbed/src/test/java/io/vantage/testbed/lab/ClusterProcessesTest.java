@@ -1,5 +1,6 @@
 package io.vantage.testbed.lab;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,14 +10,12 @@ import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that a bench or an experiment has started. */
 class ClusterProcessesTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   @TempDir private Path directory;
 
@@ -26,19 +25,18 @@ class ClusterProcessesTest {
         new LocalCluster(directory)
             .setUp(new LocalClusterPlan(1, 1, List.of("forwarding"), "text"))
             .get(0);
-    RestClient client = new RestClient(List.of(replica.url()), SOON);
+    RestClient client = new RestClient(List.of(replica.url()), TIMEOUT);
     Process user = new ProcessBuilder("sleep", "600").start();
     try {
       ProcessHandle process =
           replica.start(NodeProcess.commandWith(user.toHandle(), replica, List.of()));
       await()
-          .atMost(SOON)
           .ignoreExceptions()
           .untilAsserted(
               () -> assertThat(client.get(0, "/health").path("ready").asBoolean()).isTrue());
       assertThat(process.isAlive()).isTrue();
       user.destroyForcibly();
-      assertThat(process.onExit()).succeedsWithin(SOON);
+      assertThat(process.onExit()).succeedsWithin(TIMEOUT);
     } finally {
       user.destroyForcibly();
       replica.kill();

@@ -2,6 +2,7 @@ package io.vantage.testbed.lab;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vantage.server.local.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +21,7 @@ class MininetNetworkTest {
                 new MininetNetwork(
                     scripts,
                     "linear,2",
-                    List.of("127.0.0.1:6653"),
-                    "OpenFlow13",
+                    List.of(new LocalReplica(1, scripts)),
                     scripts.resolve("log")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("Mininet ended: no bridge for you");

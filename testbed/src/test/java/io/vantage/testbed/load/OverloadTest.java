@@ -1,5 +1,7 @@
 package io.vantage.testbed.load;
 
+import static io.vantage.Timeouts.TIMEOUT;
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,11 +59,11 @@ import org.junit.jupiter.api.io.TempDir;
  * another client adds rules there. Prints what that costs. {@code -Dreplicas=3} tries it in a
  * cluster.
  */
+@Tag("slow")
 class OverloadTest {
   private static final int REPLICAS = Integer.getInteger("replicas", 1);
   private static final int RULES = 100_000;
   private static final int MIB = 1 << 20;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   /** The heap, and as much for code, threads and the buffers of the network. */
   private static final int MAX_RESIDENT_MIB = 1024;
@@ -89,7 +92,7 @@ class OverloadTest {
       List<?> body =
           IntStream.range(first, first + 1000).mapToObj(BenchRestartCommand::rule).toList();
       String path = "/api/v1/devices/" + devices.get(first / 1000 % devices.size()) + "/flows";
-      ClusterProcesses.await("rules", PATIENCE, () -> cluster.rest().post(0, path, body) != null);
+      ClusterProcesses.await("rules", TIMEOUT, () -> cluster.rest().post(0, path, body) != null);
     }
   }
 
@@ -101,14 +104,13 @@ class OverloadTest {
 
   @BeforeEach
   void startOthers() {
-    RestClient attacked =
-        new RestClient(cluster.rest().urls().subList(0, 1), Duration.ofSeconds(20));
+    RestClient attacked = new RestClient(cluster.rest().urls().subList(0, 1), TIMEOUT);
     others = new CommandLoad(attacked, devices, 1, Duration.ofMillis(20));
   }
 
   private void awaitUpdates(int count) {
     int wanted = others.acknowledgedCount() + count;
-    ClusterProcesses.await("more updates", PATIENCE, () -> others.acknowledgedCount() >= wanted);
+    ClusterProcesses.await("more updates", TIMEOUT, () -> others.acknowledgedCount() >= wanted);
   }
 
   @AfterEach
@@ -140,7 +142,7 @@ class OverloadTest {
     Socket socket = new Socket();
     sockets.add(socket);
     socket.setReceiveBufferSize(4096);
-    socket.setSoTimeout((int) PATIENCE.toMillis());
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.connect(new InetSocketAddress("127.0.0.1", port));
     return socket;
   }
@@ -176,7 +178,7 @@ class OverloadTest {
     for (Future<T> each :
         senders.invokeAll(
             IntStream.range(0, count).mapToObj(sender).toList(),
-            PATIENCE.toSeconds(),
+            TIMEOUT.toSeconds(),
             TimeUnit.SECONDS)) {
       results.add(each.get());
     }
@@ -229,9 +231,9 @@ class OverloadTest {
         .contains(200)
         .isSubsetOf(0, 200, 503);
 
-    RestClient patient = new RestClient(cluster.rest().urls(), PATIENCE);
+    RestClient patient = new RestClient(cluster.rest().urls(), TIMEOUT);
     ClusterProcesses.await(
-        "all rules", PATIENCE, () -> patient.get(0, "/api/v1/flows").path("flows").size() >= RULES);
+        "all rules", TIMEOUT, () -> patient.get(0, "/api/v1/flows").path("flows").size() >= RULES);
   }
 
   @Test

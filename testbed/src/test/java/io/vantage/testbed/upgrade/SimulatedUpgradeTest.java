@@ -26,10 +26,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of this release and of the one before in one cluster, in virtual time. */
+@Tag("slow")
 class SimulatedUpgradeTest {
   private static final List<String> IDS = List.of("r1", "r2", "r3");
   private static final Duration LOAD = Duration.ofMillis(1500);

@@ -1,5 +1,6 @@
 package io.vantage.testbed.upgrade;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,12 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A rolling upgrade of real processes, as docs/upgrade.md describes it. Prints the pauses. */
+@Tag("slow")
 class UpgradeTest {
-  private static final Duration SOON = Duration.ofSeconds(120);
   private static final Path CURRENT = Path.of(System.getProperty("vantage.home"));
 
   @TempDir private Path directory;
@@ -44,7 +46,7 @@ class UpgradeTest {
     replicas =
         new LocalCluster(directory)
             .setUp(new LocalClusterPlan(3, 2, List.of("forwarding"), "text"));
-    rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), SOON);
+    rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), TIMEOUT);
     for (LocalReplica replica : replicas) {
       start(replica, old);
     }
@@ -54,7 +56,7 @@ class UpgradeTest {
             .map(replica -> new InetSocketAddress(replica.host(), LocalReplica.OPENFLOW_PORT))
             .toList();
     try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4"), controllers)) {
-      ClusterProcesses.await("switches", SOON, () -> devices().size() == 4);
+      ClusterProcesses.await("switches", TIMEOUT, () -> devices().size() == 4);
       try (CommandLoad load = new CommandLoad(rest, devices(), 2, Duration.ofMillis(20))) {
         replace(0, CURRENT, load);
         assertThatThrownBy(() -> rest.post(0, "/api/v1/upgrade/finish", Map.of()))
@@ -70,16 +72,16 @@ class UpgradeTest {
         report("level raised", load);
         for (LocalReplica replica : replicas) {
           ClusterProcesses.await(
-              "TLS only", SOON, () -> Files.exists(replica.data().resolve("tls-only")));
+              "TLS only", TIMEOUT, () -> Files.exists(replica.data().resolve("tls-only")));
         }
         load.close();
         assertThat(compared.findValues("hash")).hasSize(9).allMatch(JsonNode::isTextual);
         assertThat(compared.findValuesAsText("equal")).containsOnly("true");
         assertThat(load.acknowledgedCount()).isGreaterThan(100);
-        assertThat(load.lost(SOON)).isEmpty();
+        assertThat(load.lost(TIMEOUT)).isEmpty();
         assertThat(rest.get(0, "/api/v1/alarms").findValuesAsText("what"))
             .noneMatch(what -> what.startsWith("partition"));
-        ClusterProcesses.await("pings", SOON, () -> network.pingAll().lossPercent() == 0);
+        ClusterProcesses.await("pings", TIMEOUT, () -> network.pingAll().lossPercent() == 0);
       }
     }
   }
@@ -94,12 +96,12 @@ class UpgradeTest {
     rest.put(number, drain, Map.of());
     ClusterProcesses.await(
         "the drain",
-        SOON,
+        TIMEOUT,
         () ->
             !rest.get(number, "/api/v1/partitions")
                 .findValuesAsText("leader")
                 .contains(replica.id()));
-    assertThat(replica.stop(SOON)).isTrue();
+    assertThat(replica.stop(TIMEOUT)).isTrue();
     start(replica, release);
     awaitReady(replica);
     rest.delete(number, drain);
@@ -121,6 +123,6 @@ class UpgradeTest {
 
   private void awaitReady(LocalReplica replica) {
     ClusterProcesses.await(
-        replica.id(), SOON, () -> rest.get(replica.number() - 1, "/health") != null);
+        replica.id(), TIMEOUT, () -> rest.get(replica.number() - 1, "/health") != null);
   }
 }

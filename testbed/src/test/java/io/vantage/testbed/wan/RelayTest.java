@@ -1,5 +1,6 @@
 package io.vantage.testbed.wan;
 
+import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,9 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class RelayTest {
   private static final int A = 0;
   private static final int B = 1;
@@ -61,7 +60,7 @@ class RelayTest {
         .ignoreExceptions()
         .until(() -> opened(new Socket(listen.getAddress(), listen.getPort())) != null);
     Socket socket = (Socket) open.get(0);
-    socket.setSoTimeout(5000);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
     return socket;
   }
@@ -71,7 +70,7 @@ class RelayTest {
     caller.getOutputStream().write('!');
     while (true) {
       Socket socket = opened(target.accept());
-      socket.setSoTimeout(5000);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.setTcpNoDelay(true);
       if (socket.getInputStream().read() == '!') {
         return socket;
@@ -94,7 +93,7 @@ class RelayTest {
     } catch (SocketTimeoutException e) {
       return true;
     } finally {
-      socket.setSoTimeout(5000);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
     }
   }
 

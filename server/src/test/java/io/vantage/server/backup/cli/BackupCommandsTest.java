@@ -33,7 +33,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -298,7 +297,6 @@ class BackupCommandsTest {
       assertThat(Maps.difference(state(api).entries(), state(other).entries()).entriesInCommon())
           .hasSize(10);
       await()
-          .atMost(Duration.ofSeconds(20))
           .untilAsserted(
               () ->
                   assertThat(other.get("/api/v1/apps/mine/settings"))

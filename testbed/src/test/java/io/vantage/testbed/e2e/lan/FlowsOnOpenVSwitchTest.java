@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,14 +16,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vantage flows --json} and {@code ovs-ofctl} tell the same of every rule of a switch. */
+@Tag("slow")
 class FlowsOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DEVICE = "0000000000000001";
@@ -34,18 +36,16 @@ class FlowsOnOpenVSwitchTest {
   /** Two of discovery, one for priority tags, and the misses of all tables. */
   private static final int BASE_RULES = 3 + Stage.values().length;
 
-  /** A switch is looked through every five seconds; on a busy machine the rest takes longer. */
-  private static final Duration SOON = Duration.ofSeconds(60);
-
   @TempDir Path directory;
 
   @Test
   void shouldAgreeWithTheSwitchWhateverHappensToIt() throws Exception {
     try (Laboratory lab = new Laboratory(directory, "linear,2", "OpenFlow13", "forwarding")) {
-      lab.awaitTopology(Duration.ofSeconds(90));
+      lab.awaitTopology(TIMEOUT);
 
       long start = System.nanoTime();
-      String path = "/api/v1/devices/" + DEVICE + "/flows?wait=ADDED&timeoutMs=" + SOON.toMillis();
+      String path =
+          "/api/v1/devices/" + DEVICE + "/flows?wait=ADDED&timeoutMs=" + TIMEOUT.toMillis();
       patient(lab).post(1, path, rules());
       long millis = (System.nanoTime() - start) / 1_000_000;
       System.out.printf("%d rules in one request are ADDED after %d ms%n", RULES, millis);
@@ -69,7 +69,7 @@ class FlowsOnOpenVSwitchTest {
   /** Waits longer for an answer than the answer may wait for the switch. */
   private static RestClient patient(Laboratory lab) {
     List<String> urls = lab.cluster().replicas().stream().map(LocalReplica::url).toList();
-    return new RestClient(urls, SOON.multipliedBy(2));
+    return new RestClient(urls, TIMEOUT.multipliedBy(2));
   }
 
   private static ObjectNode command(String name) {
@@ -114,7 +114,6 @@ class FlowsOnOpenVSwitchTest {
   private void awaitAgreement(Laboratory lab, String when) {
     long start = System.nanoTime();
     Awaitility.await("agreement of the cluster and the switches " + when)
-        .atMost(SOON)
         .untilAsserted(
             () -> {
               assertThat(added(flows(1))).isEqualTo(RULES + RULES_FOR_FRAGMENTS + BASE_RULES);
@@ -201,7 +200,6 @@ class FlowsOnOpenVSwitchTest {
     lab.cluster().rest().post(0, "/api/v1/devices/" + DEVICE + "/flows", rule);
     JsonNode failed =
         Awaitility.await("the refused rule to be FAILED")
-            .atMost(SOON)
             .ignoreExceptions()
             .until(() -> lab.flows(DEVICE, "?state=FAILED"), found -> found.size() == 1);
     assertThat(failed.path(0).path("reason").asText()).contains("OFPBAC_BAD_OUT_GROUP");

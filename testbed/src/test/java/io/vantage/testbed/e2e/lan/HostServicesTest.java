@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,11 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosts get their addresses, and hear of each other's, from the cluster, whoever leads it; so do
  * people of ports that go up and down again and again.
  */
+@Tag("slow")
 class HostServicesTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   /** What udhcpc calls; Debian's own would change the name servers of this machine. */
   private static final String SCRIPT =
@@ -45,7 +46,7 @@ class HostServicesTest {
   void shouldKnowAddressesAndAlarmsAfterTheLeaderHasDied() throws Exception {
     String[] apps = {"dhcp", "proxy-arp", "statistics", "learning-switch"};
     try (Laboratory lab = new Laboratory(directory, "linear,3", "OpenFlow13", apps)) {
-      lab.awaitTopology(SOON);
+      lab.awaitTopology(TIMEOUT);
       configure(
           "dhcp",
           "subnet=10.20.0.0/24",
@@ -94,7 +95,7 @@ class HostServicesTest {
   private static void awaitAnswer(Laboratory lab, String address) {
     ClusterProcesses.await(
         "an answer of " + address,
-        SOON,
+        TIMEOUT,
         () ->
             exec(lab, "h1", "ping", "-c", "1", "-W", "10", address).path("exitCode").asInt() == 0);
   }
@@ -113,7 +114,7 @@ class HostServicesTest {
       lab.network().run(change);
       ClusterProcesses.await(
           "port " + port + " to be " + state,
-          SOON,
+          TIMEOUT,
           () -> ofSwitch(lab, replica, "ports", port).path("up").asBoolean() == state.equals("up"));
     }
   }
@@ -134,7 +135,7 @@ class HostServicesTest {
   private static void awaitAlarms(Laboratory lab, int replica, Integer... ports) {
     ClusterProcesses.await(
         "alarms about ports " + List.of(ports),
-        SOON,
+        TIMEOUT,
         () -> {
           List<String> found = new ArrayList<>();
           for (JsonNode alarm :
@@ -151,7 +152,7 @@ class HostServicesTest {
       int replica = i;
       ClusterProcesses.await(
           "counters of port 1 at replica " + (replica + 1),
-          SOON,
+          TIMEOUT,
           () -> {
             JsonNode port = ofSwitch(lab, replica, "ports/counters", 1);
             return port.path("receivedPackets").asInt() > 0 && port.path("sentBytes").asInt() > 0;
@@ -207,7 +208,6 @@ class HostServicesTest {
   /** Asks until so many answer, and so many hear it, within its second: the machine may be busy. */
   private static JsonNode ask(Laboratory lab, ObjectNode request, int answers, int hearers) {
     return Awaitility.await(request + ": " + answers + " answers, heard by " + hearers)
-        .atMost(SOON)
         .until(
             () -> lab.network().run(request),
             answer ->
@@ -227,7 +227,7 @@ class HostServicesTest {
     String[] leader = {""};
     ClusterProcesses.await(
         "a leader of " + device,
-        SOON,
+        TIMEOUT,
         () -> {
           leader[0] = lab.get("devices/" + device).path("master").asText("");
           return leader[0].startsWith("r");

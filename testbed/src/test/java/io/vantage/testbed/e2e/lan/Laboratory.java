@@ -3,7 +3,6 @@ package io.vantage.testbed.e2e.lan;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
 import java.io.IOException;
@@ -42,9 +41,7 @@ final class Laboratory implements AutoCloseable {
         new Mininet(
             HOME.resolve("mininet-topologies"),
             topology,
-            cluster.replicas().stream()
-                .map(replica -> replica.host() + ":" + LocalReplica.OPENFLOW_PORT)
-                .toList(),
+            cluster.replicas(),
             protocols,
             directory.resolve("mininet.log"));
     network = Optional.of(built);

@@ -1,6 +1,7 @@
 package io.vantage.testbed.e2e.lan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.LabNetwork.PingReport;
 import io.vantage.testbed.lab.MininetNetwork;
 import java.nio.file.Path;
@@ -11,8 +12,8 @@ import java.util.stream.IntStream;
 
 /** A network with the commands of the script that only tests need. */
 final class Mininet extends MininetNetwork {
-  Mininet(Path scripts, String topology, List<String> replicas, String protocols, Path log) {
-    super(scripts, topology, replicas, protocols, log);
+  Mininet(Path scripts, String topology, List<LocalReplica> replicas, String protocols, Path log) {
+    super(scripts, topology, replicas, log, "--protocols", protocols);
   }
 
   /**
@@ -29,8 +30,7 @@ final class Mininet extends MininetNetwork {
     double seconds = timeout.toNanos() / 1e9;
     JsonNode answer =
         run(Map.of("cmd", "pingall", "timeout", seconds, "attempts", 1, "deadline", 110));
-    long received = answer.path("received").asLong();
-    return new PingReport(answer.path("sent").asLong(), received, received);
+    return pingReport(answer);
   }
 
   /** Starts pings between a few pairs of distant hosts, every {@code interval}. */

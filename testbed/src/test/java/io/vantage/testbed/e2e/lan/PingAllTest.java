@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,11 +10,11 @@ import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every host reaches every other, on Open vSwitch, with three replicas. One cluster meets all
  * topologies, and has to forget each before the next: the switches have the same numbers.
  */
+@Tag("slow")
 class PingAllTest {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   @TempDir static Path directory;
 
@@ -42,7 +43,7 @@ class PingAllTest {
 
   @AfterEach
   void forget() {
-    lab.forgetNetwork(SOON);
+    lab.forgetNetwork(TIMEOUT);
   }
 
   @ParameterizedTest
@@ -71,7 +72,7 @@ class PingAllTest {
 
   private static void pingAll(String topology, String protocols) {
     LabNetwork network = lab.connect(topology, protocols);
-    lab.awaitTopology(SOON);
+    lab.awaitTopology(TIMEOUT);
 
     LabNetwork.PingReport report = network.pingAll();
 
@@ -84,7 +85,7 @@ class PingAllTest {
   private static void awaitHosts() {
     Laboratory.await(
         "every host to be known with its address",
-        SOON,
+        TIMEOUT,
         () -> {
           int known = 0;
           for (JsonNode host : lab.list("hosts")) {
@@ -105,7 +106,7 @@ class PingAllTest {
     for (LocalReplica replica : lab.cluster().replicas()) {
       ClusterProcesses.await(
           app + " to be " + state + " at " + replica.id(),
-          SOON,
+          TIMEOUT,
           () ->
               lab.get("apps/" + app)
                   .path("replicas")

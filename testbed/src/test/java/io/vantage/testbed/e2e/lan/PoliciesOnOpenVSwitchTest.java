@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
  * An access list, a limit, a mirror, segments and a load balancer on a ring of four switches with
  * two hosts each: h1 and h2 are at s1, h3 and h4 at s2, and so on.
  */
+@Tag("slow")
 class PoliciesOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration SOON = Duration.ofSeconds(90);
   private static final int PINGS = 60;
 
   /** Seconds after which an answer is lost, and not only that of a busy machine. */
@@ -49,9 +51,8 @@ class PoliciesOnOpenVSwitchTest {
     String[] apps = {"acl", "limits", "mirror", "segments", "balancer", "forwarding"};
     try (Laboratory started = new Laboratory(directory, "ring,4,2", "OpenFlow13", apps)) {
       lab = started;
-      lab.awaitTopology(SOON);
+      lab.awaitTopology(TIMEOUT);
       Awaitility.await()
-          .atMost(SOON)
           .untilAsserted(() -> assertThat(lab.network().pingAll().lossPercent()).isZero());
 
       denyAPort();
@@ -78,7 +79,6 @@ class PoliciesOnOpenVSwitchTest {
 
   private static void awaitDatagrams(LargeDatagrams datagrams, boolean answered) {
     Awaitility.await("large datagrams to be answered: " + answered)
-        .atMost(SOON)
         .until(() -> datagrams.isAnswered("h1", "10.0.0.5", 5000) == answered);
   }
 
@@ -129,7 +129,6 @@ class PoliciesOnOpenVSwitchTest {
   private void awaitHearers(String host, String... hearers) {
     ObjectNode request = command("arp").put("from", host).put("address", "10.0.0.200");
     Awaitility.await("a request of " + host + " to be heard where it may")
-        .atMost(SOON)
         .untilAsserted(() -> assertThat(hearersOf(request)).containsExactlyInAnyOrder(hearers));
   }
 
@@ -195,14 +194,14 @@ class PoliciesOnOpenVSwitchTest {
   private void awaitMirror(boolean wanted) {
     ClusterProcesses.await(
         "the mirror to " + (wanted ? "come" : "go"),
-        SOON,
+        TIMEOUT,
         () -> rules(wanted ? "?state=ADDED" : "").contains("\"mirror\"") == wanted);
   }
 
   private void awaitLimit(int kbps) {
     Laboratory.await(
         "a limit of " + kbps + " kbit/s and its rules",
-        SOON,
+        TIMEOUT,
         () ->
             ofctl("dump-meters", "s1").contains("rate=" + kbps)
                 && rules("?state=ADDED").contains("\"meter\":"),
@@ -237,7 +236,7 @@ class PoliciesOnOpenVSwitchTest {
       configure("balancer", "services", "dst=" + SERVICE + WEB);
       awaitServers(web, "h3", "h5", "h7");
       web.stay("h1", SERVICE, "h3");
-      ClusterProcesses.await("an answer", SOON, () -> !web.answersToWhoStayed().isEmpty());
+      ClusterProcesses.await("an answer", TIMEOUT, () -> !web.answersToWhoStayed().isEmpty());
 
       web.stop("h3");
       awaitServers(web, "h5", "h7");
@@ -269,7 +268,6 @@ class PoliciesOnOpenVSwitchTest {
 
   private static void awaitServers(WebServers web, String... names) {
     Awaitility.await("connections to reach " + List.of(names))
-        .atMost(SOON)
         .pollInterval(Duration.ofSeconds(1)) // each time three hosts start a program
         .untilAsserted(
             () ->
@@ -312,7 +310,7 @@ class PoliciesOnOpenVSwitchTest {
     }
     ClusterProcesses.await(
         "settings of " + app,
-        SOON,
+        TIMEOUT,
         () -> {
           lab.cluster().rest().put(witness, "/api/v1/apps/" + app + "/settings", settings);
           return true;
@@ -321,14 +319,11 @@ class PoliciesOnOpenVSwitchTest {
 
   private void awaitDenial(String from, String to) {
     Awaitility.await(from + " to reach " + to + " no more")
-        .atMost(SOON)
         .until(() -> answered(from, to, 3) == 0 && answered(to, from, 3) == 0);
   }
 
   private void awaitAnswers(String from, String to) {
-    Awaitility.await(to + " to answer " + from)
-        .atMost(SOON)
-        .until(() -> answered(from, to, 3) == 3);
+    Awaitility.await(to + " to answer " + from).until(() -> answered(from, to, 3) == 3);
   }
 
   private int answered(String from, String to, int pings) {

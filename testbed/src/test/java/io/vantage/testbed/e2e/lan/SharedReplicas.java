@@ -1,5 +1,7 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
@@ -16,7 +18,6 @@ import java.util.Optional;
  * alive, with its own apps, and without a trace of another network. For one thread.
  */
 final class SharedReplicas {
-  private static final Duration SOON = Duration.ofSeconds(90);
 
   /** The app that runs whatever a configuration lists. */
   private static final String FRAGMENTS = "fragments";
@@ -68,8 +69,8 @@ final class SharedReplicas {
         cluster.restart(replica);
       }
     }
-    ClusterProcesses.await("no intent and no app to be left", SOON, this::removeIntentsAndApps);
-    forgetNetwork(cluster, SOON);
+    ClusterProcesses.await("no intent and no app to be left", TIMEOUT, this::removeIntentsAndApps);
+    forgetNetwork(cluster, TIMEOUT);
   }
 
   /** Asks for what is still to go; returns whether that was nothing. */
@@ -98,18 +99,18 @@ final class SharedReplicas {
   private void start(String app) {
     ClusterProcesses.await(
         app + " to be started",
-        SOON,
+        TIMEOUT,
         () -> {
           ask(app, "running");
           return true;
         });
     ClusterProcesses.await(
         app + " to run at every replica",
-        SOON,
+        TIMEOUT,
         () -> isEverywhere(cluster.rest().get(0, path(app)), "running"));
     ClusterProcesses.await(
         app + " to forget its settings",
-        SOON,
+        TIMEOUT,
         () -> {
           try {
             cluster.rest().put(0, path(app) + "/settings", Map.of());

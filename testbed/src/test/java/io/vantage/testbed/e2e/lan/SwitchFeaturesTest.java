@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -13,13 +14,13 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * What users do to single switches, from the command line, at replicas that are not their master.
  * In a ring of four, port 1 of each switch has a host.
  */
+@Tag("slow")
 class SwitchFeaturesTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
 
   @TempDir static Path directory;
   private static Laboratory lab;
@@ -36,7 +37,7 @@ class SwitchFeaturesTest {
   @BeforeAll
   static void start() {
     lab = new Laboratory(directory, "ring,4", "OpenFlow10,OpenFlow13", "forwarding");
-    lab.awaitTopology(SOON);
+    lab.awaitTopology(TIMEOUT);
   }
 
   @AfterAll
@@ -183,7 +184,7 @@ class SwitchFeaturesTest {
       lab.network().setLink(neighbour, "s3", false);
       awaitPings("h1", "h3");
       lab.network().setLink(neighbour, "s3", true);
-      lab.awaitTopology(SOON);
+      lab.awaitTopology(TIMEOUT);
     }
     lab.cluster().rest().put(0, "/api/v1/apps/forwarding/settings", Map.of());
   }
@@ -191,7 +192,7 @@ class SwitchFeaturesTest {
   private static void speak(String protocols, String version) {
     root("ovs-vsctl set bridge s2 protocols=" + protocols);
     eventually(() -> assertThat(lab.get("devices/2").path("openflow").asText()).isEqualTo(version));
-    lab.awaitTopology(SOON);
+    lab.awaitTopology(TIMEOUT);
   }
 
   private static void awaitPings(String from, String to) {
@@ -199,7 +200,7 @@ class SwitchFeaturesTest {
   }
 
   private static void eventually(ThrowingRunnable check) {
-    Awaitility.await().atMost(SOON).untilAsserted(check);
+    Awaitility.await().untilAsserted(check);
   }
 
   /** Runs a command of Open vSwitch, which works in any host. */

@@ -1,5 +1,6 @@
 package io.vantage.testbed.e2e.lan;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,15 +15,16 @@ import io.vantage.testbed.topology.Topologies;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Every switch is moved through all partitions, and then every replica is killed, on emulated
  * switches and three processes.
  */
+@Tag("slow")
 class SwitchMoveTest {
   private static final int SWITCHES = 4;
-  private static final Duration SOON = Duration.ofSeconds(60);
 
   /**
    * Of each client between two requests: a replica that comes back has to catch up with the others,
@@ -57,10 +59,9 @@ class SwitchMoveTest {
         }
         load.close();
 
-        assertThat(load.lost(Duration.ofSeconds(90))).isEmpty();
+        assertThat(load.lost(TIMEOUT)).isEmpty();
         cluster.awaitNetwork(network.size());
         Awaitility.await()
-            .atMost(SOON)
             .untilAsserted(() -> assertThat(network.pingAll().lossPercent()).isZero());
       }
     }
@@ -69,7 +70,7 @@ class SwitchMoveTest {
   private static void awaitProgress(CommandLoad load) {
     int before = load.acknowledgedCount();
     ClusterProcesses.await(
-        "updates", SOON.multipliedBy(2), () -> load.acknowledgedCount() > before + 100);
+        "updates", TIMEOUT.multipliedBy(2), () -> load.acknowledgedCount() > before + 100);
   }
 
   /**
@@ -82,14 +83,14 @@ class SwitchMoveTest {
     ObjectNode wish = JsonNodeFactory.instance.objectNode().put("partition", partition);
     ClusterProcesses.await(
         "switch " + device + " to move to " + partition,
-        SOON,
+        TIMEOUT,
         () -> {
           JsonNode answer = cluster.rest().put(replica, path + "/partition", wish);
           return List.of("moved", "already-there").contains(answer.path("outcome").asText());
         });
     ClusterProcesses.await(
         "the leader of " + partition + " to be the master of switch " + device,
-        SOON,
+        TIMEOUT,
         () -> {
           JsonNode seen = cluster.rest().get(replica, path);
           JsonNode leader =

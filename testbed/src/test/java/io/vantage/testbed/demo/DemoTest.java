@@ -1,0 +1,79 @@
+package io.vantage.testbed.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.server.cli.Main;
+import io.vantage.server.local.LocalReplica;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** {@code vantage demo} with replicas in processes of their own. */
+class DemoTest {
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  private int demo(String options) {
+    CommandLine command = Main.commandLine();
+    command.setOut(new PrintWriter(out, true));
+    command.setErr(new PrintWriter(err, true));
+    return command.execute(("demo " + options).strip().split(" "));
+  }
+
+  @Test
+  void shouldShowThatSeerMovesADelayedLeaderOnOpenVSwitch() {
+    assertThat(demo("")).as("%s", err).isZero();
+
+    assertThat(err.toString())
+        .contains("abilene with Open vSwitch", "11 switches and 14 links", "All 110 pings")
+        .containsPattern("Its reason: \"r\\d saves [\\d.]+ ms")
+        .contains("took over", "vantage demo --keep");
+    assertThat(out.toString()).containsPattern("after SEER's move +\\d+ ms +#");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldShowTheSameOnEmulatedSwitchesAsJson() throws IOException {
+    assertThat(demo("--embedded --topology ring,5 --json")).as("%s", err).isZero();
+
+    DemoReport report = new ObjectMapper().readValue(out.toString(), DemoReport.class);
+    assertThat(report.emulated()).isTrue();
+    assertThat(report.pings()).isEqualTo(2 * 5 * 4);
+    assertThat(report.move().to()).isNotEqualTo(report.move().from());
+    assertThat(report.move().delayedMs()).isGreaterThan(100);
+    assertThat(report.flowRules()).isPositive();
+  }
+
+  @Test
+  void shouldSayWhichStepFailedAndWhyAndWhereTheLogsAre() throws IOException {
+    InetAddress second = InetAddress.getByName("127.0.0.2");
+    try (ServerSocket taken = new ServerSocket(LocalReplica.OPENFLOW_PORT, 1, second)) {
+      assertThat(demo("--embedded")).isEqualTo(1);
+
+      assertThat(err.toString())
+          .contains("failed in step 1 (Start 3 replicas)", "The logs are in")
+          .contains(String.valueOf(taken.getLocalPort()));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--replicas 4 | must be an odd number",
+        "--topology linear,2 | needs at least 3 switches",
+        "--topology mars | abilene internet2"
+      })
+  void shouldNameAnOptionThatIsWrong(String options, String message) {
+    assertThat(demo(options)).isEqualTo(2);
+    assertThat(err.toString()).contains(message);
+  }
+}
