@@ -55,11 +55,11 @@ record CommandCheck(CommandLine vantage) {
       CommandLine next = command.getSubcommands().get(bare);
       if (next != null) {
         command = next;
+      } else if (OWN.contains(bare)) {
+        break; // the launcher runs this command, and has its options
       } else if (bare.startsWith("--") && command.getCommandSpec().findOption(bare) == null) {
         return Optional.of("there is no option " + bare);
-      } else if (!command.getSubcommands().isEmpty()
-          && bare.matches("[a-z].*")
-          && !OWN.contains(bare)) {
+      } else if (!command.getSubcommands().isEmpty() && bare.matches("[a-z].*")) {
         return Optional.of("there is no command " + bare);
       }
     }

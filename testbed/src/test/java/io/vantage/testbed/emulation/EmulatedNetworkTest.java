@@ -9,6 +9,7 @@ import io.vantage.southbound.SwitchChannel;
 import io.vantage.testbed.lab.LabNetwork.PingReport;
 import io.vantage.testbed.topology.Topologies;
 import java.time.Duration;
+import java.util.List;
 import java.util.HashSet;
 import java.util.Set;
 import org.awaitility.Awaitility;
