@@ -44,8 +44,7 @@ class FlowsOnOpenVSwitchTest {
       lab.awaitTopology(TIMEOUT);
 
       long start = System.nanoTime();
-      String path =
-          "/api/v1/devices/" + DEVICE + "/flows?wait=ADDED&timeoutMs=" + TIMEOUT.toMillis();
+      String path = "/api/v1/devices/" + DEVICE + "/flows?wait=ADDED&timeoutMs=120000";
       patient(lab).post(1, path, rules());
       long millis = (System.nanoTime() - start) / 1_000_000;
       System.out.printf("%d rules in one request are ADDED after %d ms%n", RULES, millis);
