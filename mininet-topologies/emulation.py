@@ -11,12 +11,13 @@ from typing import Any
 
 from cluster import Replica, Replicas
 from leftovers import LEDGER
+from links import VantageLink, has_netem, has_wirefilter, milliseconds
 from mininet.log import lg
 from mininet.net import Mininet
 from mininet.node import Node
 from mininet.topo import Topo
 from mininet.util import specialClass
-from network import VantageLink, VantageSwitch, default_datapath, has_netem
+from network import VantageSwitch, default_datapath
 from openvswitch import controller_states
 
 
@@ -157,7 +158,7 @@ class Emulation:
         net = self.net
         return {
             "datapath": default_datapath(),
-            "delaysApplied": any(link.delay_ms is not None for link in net.links) and has_netem(),
+            "delaysApplied": any(link.delay for link in net.links) and (has_netem() or has_wirefilter()),
             "switches": [_switch(s, s.name not in self._stopped) for s in net.switches],
             "links": [
                 link
@@ -172,7 +173,7 @@ class Emulation:
         a, b = first.node, second.node
         info = {"a": a.name, "aPort": a.ports[first], "b": b.name, "bPort": b.ports[second]}
         up = (a.name, b.name) not in self._down and not {a.name, b.name} & self._stopped
-        return {**info, "up": up, "delayMs": link.delay_ms}
+        return {**info, "up": up, "delayMs": milliseconds(link.delay) if link.delay else None}
 
     def _data_interfaces(self, switch: Node) -> list[Any]:
         return [intf for intf in switch.intfList() if intf.link is not None]

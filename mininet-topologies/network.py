@@ -1,4 +1,4 @@
-"""Switches and links that work with the kernel datapath of Open vSwitch and with its userspace datapath.
+"""Switches that work with the kernel datapath of Open vSwitch and with its userspace datapath.
 
 Everything is recorded in the ledger before it is created. All switches of a network start in one
 ovs-vsctl transaction.
@@ -15,7 +15,7 @@ from typing import Any, Protocol
 
 import mininet.net
 from leftovers import LEDGER
-from mininet.link import Intf, Link, TCIntf
+from mininet.link import Intf
 from mininet.log import warn
 from mininet.node import Node, OVSSwitch, Switch
 from openvswitch import RUN_KEY, OpenVSwitchError, controller_states, ensure_open_vswitch, vsctl
@@ -39,21 +39,6 @@ class Endpoint(Protocol):
 def default_datapath() -> str:
     """Returns 'kernel' if the kernel module is loaded, else 'user'."""
     return "kernel" if KERNEL_DATAPATH.is_dir() else "user"
-
-
-def has_netem() -> bool:
-    """Returns whether this kernel can delay packets; tested once, in a separate network namespace."""
-    global _netem
-    if _netem is None:
-        command = ["unshare", "-n", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
-        try:
-            _netem = subprocess.run(command, capture_output=True, timeout=10, check=False).returncode == 0
-        except (OSError, subprocess.TimeoutExpired):
-            _netem = False
-    return _netem
-
-
-_netem: bool | None = None
 
 
 class VantageSwitch(OVSSwitch):
@@ -158,11 +143,11 @@ class VantageSwitch(OVSSwitch):
                 warn(f"*** {peer.node.name} can ping, but TCP will not work: {error.strip()}\n")
 
     def connected(self) -> bool:
-        """Returns whether a controller is connected; one query serves all switches for 0.2 s."""
+        """Returns whether a controller is connected, or there is none to wait for. One query serves for 0.2 s."""
         cls = VantageSwitch
         if time.monotonic() - cls._connected_at > 0.2:
             states = controller_states()
-            cls._connected = {name: any(c["connected"] for c in rows) for name, rows in states.items()}
+            cls._connected = {name: not rows or any(c["connected"] for c in rows) for name, rows in states.items()}
             cls._connected_at = time.monotonic()
         return cls._connected.get(self.name, False) or self.failMode == "standalone"
 
@@ -180,29 +165,21 @@ def _await_iperf(client: Node, server: str, port: int) -> bool:
 mininet.net.waitListening = _await_iperf
 
 
+def duplicate_dpids(switches: Any) -> list[str]:
+    """Describes each group of switches with the same datapath ID, which a controller cannot tell apart."""
+    names: dict[int, list[str]] = {}
+    for switch in switches:
+        names.setdefault(int(switch.dpid, 16), []).append(switch.name)
+    return [
+        f"The switches {' and '.join(same)} have the same datapath ID, {dpid:016x}, so Vantage serves only one of them."
+        " Mininet takes that ID from the first number in a switch's name. Rename a switch, or give it its own ID:"
+        f" addSwitch('{same[-1]}', dpid='{max(names) + 1:x}')"
+        for dpid, same in names.items()
+        if len(same) > 1
+    ]
+
+
 def links_between(switches: Any) -> int:
     """Returns the number of links between these switches."""
     ends = [i.link for s in switches for i in s.intfList() if i.link]
     return sum(all(i.node in switches for i in (link.intf1, link.intf2)) for link in ends) // 2
-
-
-class VantageLink(Link):
-    """A veth pair with the given `delay`, or without it if the kernel cannot delay packets."""
-
-    def __init__(self, node1: Node, node2: Node, **params: Any) -> None:
-        params.pop("km", None)
-        delay = params.pop("delay", None)
-        if delay is not None and has_netem():
-            params.update(intf=TCIntf, delay=delay)
-        super().__init__(node1, node2, **params)
-        self.delay_ms = milliseconds(delay)
-
-
-def milliseconds(delay: str | None) -> float | None:
-    """Returns 5.3 for '5.3ms'."""
-    if delay is None:
-        return None
-    match = re.fullmatch(r"([0-9.]+)ms", delay)
-    if not match:
-        raise ValueError(f"a link's delay is written like 5.3ms, got {delay!r}")
-    return float(match.group(1))

@@ -11,6 +11,7 @@ Controller: vantage[,N][,at=auto][,apps=a+b][,dir=DIRECTORY]   N replicas (defau
 Topologies: abilene[,HOSTS] internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE.graphml[,HOSTS]
             and Mininet's own linear, tree, single, minimal
 Switch:     default, or vantage,protocols=OpenFlow10 | datapath=user | ...
+Link:       bw, delay, jitter, loss and max_queue_size apply, with or without '--link tc'. Scripts import VantageLink
 
 Everything that a run creates is removed when it ends, or at the next start if it was killed with SIGKILL.
 """
@@ -22,8 +23,6 @@ import signal
 import sys
 
 from mininet.link import OVSLink as _OVSLink
-from mininet.link import TCLink as _TCLink
-from mininet.link import TCULink as _TCULink
 from mininet.log import info as _info
 from mininet.log import warn as _warn
 
@@ -44,8 +43,8 @@ def _modules_beside_this(*names):
 
 
 sys.dont_write_bytecode = True  # Root's files would stay in the user's folder.
-_cluster, _graphs, _leftovers, _network, _openvswitch, _topologies = _modules_beside_this(
-    "cluster", "graphs", "leftovers", "network", "openvswitch", "topologies"
+_cluster, _graphs, _leftovers, _links, _network, _openvswitch, _topologies = _modules_beside_this(
+    "cluster", "graphs", "leftovers", "links", "network", "openvswitch", "topologies"
 )
 
 EXPECTED = (
@@ -101,7 +100,10 @@ class VantageSwitch(_network.VantageSwitch):
         first = cluster.replicas[0] if cluster else _network.VantageSwitch.controller
         # With another port, it is not the replica whose API has the usual one.
         address = first.IP() if first and first.port == _cluster.OPENFLOW_PORT else None
-        if switches and address:
+        duplicates = _network.duplicate_dpids(switches)
+        for duplicate in duplicates:
+            _warn(f"\n*** {duplicate}\n")
+        if switches and address and not duplicates:
             links = _network.links_between(switches)
             _info(f"\n*** Waiting for the controller to find {len(switches)} switches and {links} links\n")
             lacking = _cluster.await_network(address, len(switches), links)
@@ -110,6 +112,9 @@ class VantageSwitch(_network.VantageSwitch):
             else:
                 _cluster.store_places(address, switches)
         return started
+
+
+VantageLink = _links.VantageLink
 
 
 def validate(options):
@@ -148,4 +153,4 @@ topos = {name: _one_line(build) for name, build in _topologies.TOPOLOGIES.items(
 controllers = {"vantage": VantageCluster, "default": VantageCluster}
 switches = {name: VantageSwitch for name in ("vantage", "default", "ovs", "ovsk")}
 # mn ignores `links` in a custom file (a comma is missing in its list), but adopts the file's globals.
-LINKS = {"default": _network.VantageLink, "tc": _TCLink, "tcu": _TCULink, "ovs": _OVSLink}
+LINKS = {"default": VantageLink, "tc": VantageLink, "tcu": _links.VantageUserLink, "ovs": _OVSLink}

@@ -15,7 +15,7 @@ from cluster import ClusterError, replicas_at
 from commands import Field, arguments_of
 from echoes import Echo
 from emulation import CommandError
-from network import milliseconds
+from links import milliseconds, wirefilter_options
 
 
 def echo(sent: float, rtt: float | None) -> Echo:
@@ -114,9 +114,15 @@ class ArgumentsTest(unittest.TestCase):
                 replicas_at(wrong)
 
     def test_should_read_a_delay(self) -> None:
-        self.assertEqual(milliseconds("5.30ms"), 5.3)
-        self.assertIsNone(milliseconds(None))
-        self.assertRaises(ValueError, milliseconds, "5s")
+        for text, wanted in (("5.30ms", 5.3), ("1s", 1000), ("2sec", 2000), ("250us", 0.25), (500, 0.5)):
+            self.assertEqual(milliseconds(text), wanted)
+        self.assertRaises(ValueError, milliseconds, "soon")
+
+    def test_should_translate_the_parameters_of_a_link_for_wirefilter(self) -> None:
+        options = wirefilter_options("RL", {"delay": "1s", "jitter": "5ms", "loss": 2, "bw": 10})
+        self.assertEqual(options, ["-d", "RL1000.000000+5.000000", "-l", "RL2"])
+        for wrong in ({"jitter": "1ms"}, {"loss": 101}, {"delay": "1h"}):
+            self.assertRaises(ValueError, wirefilter_options, "LR", wrong)
 
 
 if __name__ == "__main__":

@@ -182,6 +182,19 @@ class MnTest(LiveTest):
                 self.assertNotIn("Traceback", run.said)
                 self.nothing_remains()
 
+    def test_should_name_switches_with_the_same_datapath_id(self) -> None:
+        with tempfile.NamedTemporaryFile("w", suffix=".py") as file:
+            file.write(
+                "from mininet.topo import Topo\n"
+                "class Same(Topo):\n"
+                "    def build(self): self.addLink(self.addSwitch('s1'), self.addSwitch('core1'))\n"
+                "topos = {'same': Same}\n"
+            )
+            file.flush()
+            run = Program(["mn", "--custom", f"{VANTAGE},{file.name}", "--topo", "same", "--controller", "remote"])
+            run.expect("core1 and s1 have the same datapath ID, 0000000000000001")
+            self.assertEqual(run.end(), 0)
+
     def test_should_fail_when_the_replicas_do_not_start(self) -> None:
         run = self.mn("--topo", "linear,2", "--controller", "vantage,3,apps=fail", "--test", "pingall")
         self.assertEqual(run.end(), 1)

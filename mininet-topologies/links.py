@@ -1,0 +1,162 @@
+"""Links that accept Mininet's parameters (bw, delay, jitter, loss, max_queue_size, ...) on any kernel.
+
+Mininet needs the kernel's netem for delay, jitter and loss. Where netem is missing, as in many containers and
+cloud machines, VDE's wirefilter applies them in userspace. A parameter that cannot be applied gets a warning.
+"""
+
+from __future__ import annotations
+
+import functools
+import itertools
+import os
+import re
+import shutil
+import subprocess
+import time
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from mininet.link import Link, TCIntf
+from mininet.log import warn
+from mininet.node import Node
+
+NETEM_PARAMETERS = ("delay", "jitter", "loss")
+TC_PARAMETERS = (*NETEM_PARAMETERS, "bw", "max_queue_size")
+MILLISECONDS_OF_UNIT = {"s": 1000.0, "ms": 1.0, "us": 0.001, "": 0.001}
+WIRE_START_SECONDS = 60
+
+
+@functools.cache
+def has_netem() -> bool:
+    """Returns whether this kernel can delay packets. The test runs once, in a network namespace of its own."""
+    command = ["unshare", "-n", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
+    try:
+        return subprocess.run(command, capture_output=True, timeout=60, check=False).returncode == 0
+    except (OSError, subprocess.TimeoutExpired):
+        return False
+
+
+def has_wirefilter() -> bool:
+    """Returns whether links can be delayed in userspace."""
+    return bool(shutil.which("wirefilter") and shutil.which("vde_switch") and os.path.exists("/dev/net/tun"))
+
+
+def milliseconds(time_text: object) -> float:
+    """Reads a time as tc does, for example '5ms', '1s' or '250us'. A plain number is in microseconds."""
+    match = re.fullmatch(r"(\d+\.?\d*|\.\d+)(?:([mu]?s)(?:ecs?)?)?", str(time_text).strip().lower())
+    if not match:
+        raise ValueError(f"{time_text!r} is not a time such as '5ms' or '1s'")
+    return float(match[1]) * MILLISECONDS_OF_UNIT[match[2] or ""]
+
+
+def wirefilter_options(direction: str, params: Mapping[str, Any]) -> list[str]:
+    """Translates the parameters of one interface. The direction is LR for a link's first one, and RL for the other."""
+    options = []
+    if params.get("delay"):
+        # Like netem, wirefilter draws the jitter from a uniform distribution.
+        delay, jitter = milliseconds(params["delay"]), milliseconds(params.get("jitter") or 0)
+        options += ["-d", f"{direction}{delay:f}+{jitter:f}"]
+    elif params.get("jitter"):
+        raise ValueError("jitter needs a delay")
+    if params.get("loss"):
+        if not 0 <= float(params["loss"]) <= 100:
+            raise ValueError(f"loss is a percentage from 0 to 100, not {params['loss']!r}")
+        options += ["-l", f"{direction}{params['loss']}"]
+    return options
+
+
+class Wire:
+    """Two tap devices with wirefilter between them. Its processes end when it is closed, or with this process."""
+
+    _numbers = itertools.count(1)
+
+    def __init__(self, options: list[str]) -> None:
+        name = f"vw{os.getpid():x}-{next(self._numbers):x}"
+        self.taps = (f"{name}a", f"{name}b")
+        self._processes: list[subprocess.Popen[bytes]] = []
+        # wirefilter opens only its second end as a tap, so the first one needs a hub.
+        hub = Path("/run", name)
+        self._start(["vde_switch", "--hub", "--tap", self.taps[0], "--sock", str(hub)], hub / "ctl")
+        self._start(["wirefilter", "-v", f"{hub}:tap://{self.taps[1]}", *options], Path("/sys/class/net", self.taps[1]))
+
+    def _start(self, command: list[str], ready: Path) -> None:
+        """Both programs end at the end of their input. Their own session keeps Ctrl-C at Mininet's prompt away."""
+        quiet = subprocess.DEVNULL
+        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=quiet, stderr=quiet, start_new_session=True)
+        self._processes.append(process)
+        deadline = time.monotonic() + WIRE_START_SECONDS
+        while not ready.exists():
+            if process.poll() is not None or time.monotonic() > deadline:
+                self.close()
+                raise OSError(f"'{' '.join(command)}' did not start")
+            time.sleep(0.002)
+
+    def close(self) -> None:
+        """Ends the processes, which removes the tap devices."""
+        for process in reversed(self._processes):
+            process.terminate()
+            process.communicate()
+        self._processes.clear()
+
+
+class ShapedIntf(TCIntf):
+    """Mininet's TCIntf for a kernel without netem. It still limits the bandwidth and the queue."""
+
+    def delayCmds(self, parent: str, max_queue_size: int | None = None, **netem: Any) -> tuple[list[str], str]:
+        """Returns the tc commands that follow those for the bandwidth."""
+        if any(netem.values()):
+            warn(f"*** {self}: delay, jitter and loss cannot be changed later, because this kernel has no netem\n")
+        queue = f"%s qdisc add dev %s {parent} handle 10: pfifo limit {max_queue_size}"
+        return [] if max_queue_size is None else [queue], parent
+
+
+class VantageLink(Link):
+    """A link that applies the parameters of Mininet's TCLink. Without any, it is a plain veth pair."""
+
+    def __init__(self, node1: Node, node2: Node, params1: Any = None, params2: Any = None, **params: Any) -> None:
+        shared = {key: params.pop(key) for key in TC_PARAMETERS if key in params}
+        ends = [{**(own or {}), **shared} for own in (params1, params2)]
+        self.delay = ends[0].get("delay")
+        self._wire: Wire | None = None
+        if not has_netem():
+            self._start_wire(f"{node1}-{node2}", ends)
+            ends = [{key: value for key, value in end.items() if key not in NETEM_PARAMETERS} for end in ends]
+        if any(end.get(key) is not None for end in ends for key in TC_PARAMETERS) or "txo" in params:
+            shaped = TCIntf if has_netem() else ShapedIntf
+            params = {"cls1": shaped, "cls2": shaped, **params}
+        if self._wire:
+            params["fast"] = True  # so that makeIntfPair is told the nodes
+        super().__init__(node1, node2, params1=ends[0], params2=ends[1], **params)
+
+    def _start_wire(self, name: str, ends: list[dict[str, Any]]) -> None:
+        try:
+            options = wirefilter_options("LR", ends[0]) + wirefilter_options("RL", ends[1])
+            if options and not has_wirefilter():
+                raise OSError("this kernel has no netem. To do without it: apt-get install vde-switch vde-wirefilter")
+            self._wire = Wire(options) if options else None
+        except (ValueError, OSError) as error:
+            warn(f"*** The link {name} gets no delay, jitter or loss: {error}\n")
+
+    def makeIntfPair(self, name1: str, name2: str, mac1: Any = None, mac2: Any = None, *nodes: Node, **more: Any) -> Any:
+        """Gives the two ends of the wire to the nodes, in place of a veth pair."""
+        if not self._wire:
+            return super().makeIntfPair(name1, name2, mac1, mac2, *nodes, **more)
+        for tap, name, mac, node in zip(self._wire.taps, (name1, name2), (mac1, mac2), nodes):
+            address = ["address", mac] if mac else []
+            subprocess.run(["ip", "link", "set", tap, "down"], check=True)
+            subprocess.run(["ip", "link", "set", tap, "netns", str(node.pid), "name", name, *address], check=True)
+        return None
+
+    def delete(self) -> None:
+        """Removes the link."""
+        if self._wire:
+            self._wire.close()
+        super().delete()
+
+
+class VantageUserLink(VantageLink):
+    """The same without checksum offload, like Mininet's TCULink."""
+
+    def __init__(self, node1: Node, node2: Node, **params: Any) -> None:
+        super().__init__(node1, node2, **{**params, "txo": False, "rxo": False})
