@@ -145,14 +145,19 @@ export class Details {
       ? element("p", { class: "note" }, `No ${name.toLowerCase()}.`)
       : table(`${name}${more}`, heads, list.map(row));
     const notShown = parts => parts ? ` (not shown: ${parts.join(", ")})` : "";
+    const lines = (...texts) => element("ul", { class: "wrapped" }, texts.map(text => element("li", {}, text)));
+    const instructionText = flow => [
+      flow.meter === undefined ? [] : `meter:${flow.meter}`, flow.actions,
+      flow.gotoTable === undefined ? [] : `goto_table:${flow.gotoTable}`].flat().join(", ");
     const more = flows.total > flows.flows.length ? `, first ${flows.flows.length} of ${flows.total}` : ` (${flows.total})`;
     return [
       part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
-      part("Flow rules", flows.flows, ["priority", "table", "match", "actions", "state", "packets", "owner"], flow => [
-        flow.priority, flow.table, matchText(flow.match) + notShown(flow.unknownFields),
-        flow.actions.join(", ") + notShown(flow.unknownActions) || "drop",
-        state(flow), flow.packets ?? "–",
-        flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app"], more),
+      part("Flow rules", flows.flows, ["table", "priority", "rule", "state"], flow => [
+        flow.table, flow.priority,
+        lines(matchText(flow.match) + notShown(flow.unknownFields),
+          `→ ${instructionText(flow) + notShown(flow.unknownActions) || "drop"}`),
+        lines(state(flow), `${flow.packets ?? "–"} packets`,
+          flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app")], more),
       part("Groups", groups.groups, ["group", "type", "buckets", "state", "packets", "by bucket"], group =>
         [group.id, group.type, group.buckets.length, state(group), group.packets ?? "–", group.bucketPackets?.join(", ") ?? "–"]),
       part("Meters", meters.meters, ["meter", "rate", "state", "packets", "dropped"], meter =>

@@ -388,7 +388,12 @@ class PageTest {
     browser.await(
         "the owners of its rules",
         TIMEOUT,
-        "/Flow rules.*owner.*core/s.test(document.getElementById('tables').textContent)");
+        "/Flow rules.*core/s.test(document.getElementById('tables').textContent)");
+    awaitText("tables", "goto_table:1");
+    String rules = "document.querySelector(`[data-key='table Flow rules']`)";
+    assertThat(browser.evaluate(rules + ".scrollWidth - " + rules + ".clientWidth").asInt())
+        .as("pixels of the rules that are out of view")
+        .isZero();
     browser.await(
         "delays of its control channels",
         TIMEOUT,
