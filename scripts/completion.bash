@@ -2096,7 +2096,7 @@ function _picocli_vantage_cluster_start() {
 
   local commands=""
   local flag_opts="'--clean' '--over-wan' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--dir' '--replicas' '--partitions' '--apps' '--log-format' '--timeout'"
+  local arg_opts="'--dir' '--replicas' '--partitions' '--apps' '--log-format' '--restore' '--timeout'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2117,6 +2117,9 @@ function _picocli_vantage_cluster_start() {
       return
       ;;
     '--log-format')
+      return
+      ;;
+    '--restore')
       return
       ;;
     '--timeout')

@@ -85,7 +85,7 @@ public final class Controller implements AutoCloseable {
   /** Configuration keys that the API neither shows nor changes. */
   static final Predicate<String> HIDDEN_KEYS =
       key ->
-          Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY).contains(key)
+          Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY, Backups.RESTORED_KEY).contains(key)
               || key.startsWith(Tokens.KEY_PREFIX);
 
   private final NodeSettings settings;

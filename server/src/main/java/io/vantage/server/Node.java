@@ -18,6 +18,7 @@ import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
 import io.vantage.openflow.reach.Reach;
 import io.vantage.server.backup.BackupResource;
+import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.TlsSettings;
 import io.vantage.server.rest.ApiContext;
@@ -55,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
   private static final int REFRESH_SECONDS = 2;
+  private static final int RESTORE_POLL_MILLIS = 100;
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
 
   private final NodeSettings settings;
@@ -227,7 +229,13 @@ public final class Node implements AutoCloseable {
         settings.dataDirectory());
     try {
       controller.start().whenComplete(this::joined);
-      openflowAddress = Optional.of(switches.start());
+      if (settings.openflow().awaitsRestore()) {
+        LOG.info(
+            "openflow.await-restore is set, so switches are accepted only after 'vantage restore'");
+        files.execute(this::listenOnceRestored);
+      } else {
+        openflowAddress = Optional.of(switches.start());
+      }
       rest =
           Optional.of(
               new RestServer(backend, identity, new BackupResource(backend, controller.backups())));
@@ -236,6 +244,23 @@ public final class Node implements AutoCloseable {
     } catch (CompletionException | UncheckedIOException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IllegalStateException(String.valueOf(cause.getMessage()), e);
+    }
+  }
+
+  private boolean awaitsRestore() {
+    return settings.openflow().awaitsRestore()
+        && !controller.network().view().configuration().containsKey(Backups.RESTORED_KEY);
+  }
+
+  private void listenOnceRestored() {
+    if (awaitsRestore()) {
+      files.schedule(this::listenOnceRestored, RESTORE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      return;
+    }
+    try {
+      openflowAddress = Optional.of(switches.start());
+    } catch (UncheckedIOException e) {
+      LOG.error("{}", e.getCause().getMessage());
     }
   }
 
@@ -250,7 +275,7 @@ public final class Node implements AutoCloseable {
   }
 
   public Health health() {
-    return Health.of(controller.cluster(), openflowAddress.isPresent());
+    return Health.of(controller.cluster(), openflowAddress.isPresent() || awaitsRestore());
   }
 
   /** Completes when every partition has a leader and this replica is up to date. */

@@ -55,6 +55,9 @@ public record Backups(
     Predicate<String> isInternalOwner,
     Predicate<String> isInternalKey) {
 
+  /** The configuration key that a cluster has once a restore into it has been completed. */
+  public static final String RESTORED_KEY = "backup.restored";
+
   /** Longer than the cluster's own deadlines. */
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
@@ -156,6 +159,9 @@ public record Backups(
     if (!dryRun) {
       backup.jars().forEach(jar -> await(apps.jars.share(jar), DEADLINE, NO_MAJORITY));
       apply(difference);
+      if (!view.configuration().containsKey(RESTORED_KEY)) {
+        commit(List.of(new NetworkCommand.SetConfiguration(RESTORED_KEY, "true")), INTERRUPTED);
+      }
     }
     return difference;
   }

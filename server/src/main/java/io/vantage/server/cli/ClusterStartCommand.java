@@ -1,5 +1,7 @@
 package io.vantage.server.cli;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
@@ -8,6 +10,7 @@ import io.vantage.server.local.RelayAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +59,12 @@ final class ClusterStartCommand extends LocalCommand {
   private boolean clean;
 
   @Option(
+      names = "--restore",
+      paramLabel = "FILE",
+      description = "Restores this backup before the replicas accept any switch.")
+  private Optional<Path> backup = Optional.empty();
+
+  @Option(
       names = "--over-wan",
       description = {
         "Connects the replicas through the network that 'vantage wan run' emulates, with timers for"
@@ -88,6 +97,10 @@ final class ClusterStartCommand extends LocalCommand {
     try {
       cluster.exclusively(() -> launch(cluster, plan, started));
       awaitReady(started, timeoutSeconds, out());
+      int restored = backup.map(file -> restore(file, started.get(0))).orElse(ExitCode.OK);
+      if (restored != ExitCode.OK) {
+        return restored;
+      }
       if (!cluster.makeCurrent()) {
         err().println("no home directory: pass --dir to later commands");
       }
@@ -105,7 +118,19 @@ final class ClusterStartCommand extends LocalCommand {
     LocalClusterPlan plan =
         new LocalClusterPlan(replicas, partitions.orElse(replicas), apps, logFormat);
     plan.check();
+    if (backup.isPresent()) {
+      checkArgument(Files.isReadable(backup.get()), "--restore: cannot read %s", backup.get());
+      plan = plan.awaitingRestore();
+    }
     return overWan ? plan.throughRelay() : plan;
+  }
+
+  /** Runs {@code vantage restore}, which prints its own result, and returns its exit code. */
+  private int restore(Path file, LocalReplica at) {
+    return Main.commandLine()
+        .setOut(out())
+        .setErr(err())
+        .execute("restore", "--url", at.url(), file.toString());
   }
 
   private int launch(LocalCluster cluster, LocalClusterPlan plan, List<LocalReplica> started)
@@ -133,7 +158,7 @@ final class ClusterStartCommand extends LocalCommand {
    * option asks for a new start.
    */
   private boolean hasCrashed(LocalCluster cluster) throws IOException {
-    return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "over-wan")
+    return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "restore", "over-wan")
             .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption)
         && !cluster.stopped().isEmpty()
         && (cluster.isCurrent() || cluster.hasChanged() || !cluster.running().isEmpty());

@@ -5,6 +5,7 @@ import static io.vantage.server.cli.JsonText.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.HostAndPort;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.local.LocalCluster;
@@ -12,8 +13,10 @@ import io.vantage.server.local.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -114,6 +117,38 @@ final class MemberCommand {
       if (!has(get(PATH), "members", name)) {
         throw CliException.failed("adding %s was cancelled", name);
       }
+      explainHowToConnectSwitches(name);
+    }
+
+    /**
+     * Switches have a fixed list of controllers, so they never find a new replica by themselves.
+     */
+    private void explainHowToConnectSwitches(String added) {
+      List<JsonNode> switches = get("devices").path("devices").valueStream().toList();
+      long unaware = switches.stream().filter(each -> !has(each, "replicas", added)).count();
+      if (unaware == 0) {
+        return;
+      }
+      JsonNode roster = get(PATH);
+      String controllers =
+          get("replicas")
+              .path("replicas")
+              .valueStream()
+              .filter(each -> has(roster, "members", each.path("id").asText()))
+              .map(
+                  each ->
+                      "tcp:"
+                          + HostAndPort.fromParts(
+                              each.path("host").asText(), LocalReplica.OPENFLOW_PORT))
+              .collect(Collectors.joining(" "));
+      note(
+          """
+          %d of %d switches are not connected to %s, because they do not know its address. Until they do,
+          the other replicas relay their messages. With Open vSwitch, type this for each bridge (with ssl:
+          instead of tcp:, or another port, if your replicas use that):
+            sudo ovs-vsctl set-controller BRIDGE %s\
+          """
+              .formatted(unaware, switches.size(), added, controllers));
     }
 
     /** Returns the cluster, if 'vantage cluster' has started the replica that answers. */

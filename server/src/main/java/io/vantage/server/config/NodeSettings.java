@@ -65,7 +65,8 @@ public record NodeSettings(
       int port,
       int maxConnections,
       Duration echoInterval,
-      Optional<TlsSettings> tls) {}
+      Optional<TlsSettings> tls,
+      boolean awaitsRestore) {}
 
   /**
    * PEM files for TLS.

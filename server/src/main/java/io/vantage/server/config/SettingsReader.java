@@ -267,7 +267,8 @@ public final class SettingsReader {
         values.integer("port", 0, 65535),
         values.integer("max-connections", 1, 65535),
         values.duration("echo-interval", Duration.ofMillis(20), MINUTE),
-        tls);
+        tls,
+        values.choice("await-restore", FLAGS));
   }
 
   private Optional<TlsSettings> tls(ConfigValues values) {

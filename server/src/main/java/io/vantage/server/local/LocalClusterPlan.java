@@ -50,6 +50,13 @@ public record LocalClusterPlan(
     return new LocalClusterPlan(replicas, partitions, apps, overWan, settings);
   }
 
+  /** Returns this plan with replicas that accept switches only after a backup has been restored. */
+  public LocalClusterPlan awaitingRestore() {
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("openflow.await-restore", "true");
+    return new LocalClusterPlan(replicas, partitions, apps, overWan, settings);
+  }
+
   /**
    * Returns this plan with the replicas connected through the emulated network, and timers for
    * round-trip times of 100 ms and more.

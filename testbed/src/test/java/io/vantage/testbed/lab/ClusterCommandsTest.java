@@ -15,8 +15,11 @@ import io.vantage.server.cli.Main;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.topology.Topologies;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +39,8 @@ class ClusterCommandsTest {
   /** Replicas start slowly on a machine that does much else. */
   private static final String PATIENCE = "--timeout=180";
 
+  private static final InetSocketAddress FIRST =
+      new InetSocketAddress("127.0.0.1", LocalReplica.OPENFLOW_PORT);
   private static final String ENTRIES = "apps/test/maps/big/entries";
 
   private record Said(int code, String text) {}
@@ -185,6 +190,49 @@ class ClusterCommandsTest {
     assertThat(type("ann", "apps").text())
         .containsPattern("learning-switch .*running")
         .containsPattern("forwarding .*stopped");
+  }
+
+  @Test
+  void shouldSayHowSwitchesFindANewReplica() throws Exception {
+    assertThat(type("ann", "cluster", "start", "--replicas=1", PATIENCE).code()).isZero();
+    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("linear,2"), List.of(FIRST))) {
+      String last = "s" + network.size().switches();
+      await().until(() -> type("ann", "devices", "--json").text().contains(last));
+
+      assertThat(type("ann", "member", "add", PATIENCE).text())
+          .contains("2 of 2 switches are not connected to r2")
+          .contains("set-controller BRIDGE tcp:127.0.0.1:6653 tcp:127.0.0.2:6653");
+    }
+  }
+
+  @Test
+  void shouldAcceptNoSwitchBeforeItsBackupIsRestored() throws Exception {
+    String backup = directory.resolve("backup").toString();
+    type("ann", "cluster", "start", "--replicas=1", PATIENCE);
+    type("ann", "app", "start", "acl");
+    assertThat(type("ann", "backup", backup).code()).isZero();
+    type("ann", "cluster", "stop", "--clean");
+
+    LocalClusterPlan plan = new LocalClusterPlan(1, 1, List.of(), "text").awaitingRestore();
+    try (ClusterProcesses cluster = new ClusterProcesses(directory.resolve("new"), plan)) {
+      assertThat(acceptsSwitches()).isFalse();
+      String url = cluster.replicas().get(0).url();
+      assertThat(type("ann", "restore", "--url", url, backup).code()).isZero();
+      await().until(ClusterCommandsTest::acceptsSwitches);
+    }
+
+    Said started = type("ann", "cluster", "start", "--replicas=1", "--restore", backup, PATIENCE);
+    assertThat(started.code()).as(started.text()).isZero();
+    await().until(ClusterCommandsTest::acceptsSwitches);
+    assertThat(type("ann", "apps").text()).containsPattern("acl .*running");
+  }
+
+  private static boolean acceptsSwitches() {
+    try (Socket socket = new Socket(FIRST.getAddress(), FIRST.getPort())) {
+      return socket.isConnected();
+    } catch (IOException refused) {
+      return false;
+    }
   }
 
   @Test
