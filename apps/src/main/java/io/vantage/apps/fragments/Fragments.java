@@ -9,6 +9,7 @@ import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.model.Action;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
@@ -43,16 +44,22 @@ public final class Fragments implements App {
                 return DesiredRules.of(List.of());
               }
               List<FlowRule> others =
-                  DesiredRules.rulesOn(
-                          context.network(),
-                          device.id(),
-                          rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
+                  context.network().flows(device.id(), Fragments::isInForce).stream()
+                      .map(FlowEntry::rule)
+                      .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
                       .toList();
               return DesiredRules.of(
                   new FragmentRules(device, Stage.FORWARDING, NAME).beside(others));
             });
     Datagrams datagrams = new Datagrams(context::nanoTime);
     context.guard((packet, from) -> relay(packet, from, datagrams));
+  }
+
+  /**
+   * A rule that the switch has refused gets no fragment rule, because that would be refused too.
+   */
+  private static boolean isInForce(FlowEntry entry) {
+    return entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD;
   }
 
   private static boolean mayConcern(NetworkEvent event) {

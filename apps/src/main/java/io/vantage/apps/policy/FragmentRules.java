@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import io.vantage.model.Action;
 import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
@@ -79,12 +80,35 @@ public record FragmentRules(Device device, Stage stage, String owner) {
       if (!device.canResubmit()) {
         closing(rule).filter(drop -> closed.add(drop.match())).ifPresent(rules::add);
       } else if (missesFragments(rule.match())) {
-        rules.add(twin(rule, List.of(Label.matching(rule.match()))));
+        rules.addAll(labelled(rule));
         fragmentsOf(rule.match()).forEach(each -> rules.add(toController(rule.match(), each)));
       }
     }
     Set<FlowKey> taken = others.stream().map(FlowRule::key).collect(Collectors.toSet());
     return rules.stream().filter(rule -> !taken.contains(rule.key())).toList();
+  }
+
+  /**
+   * Returns the rules that treat labelled fragments as a rule treats whole packets. A switch lets a
+   * rule rewrite a port only if it matches the protocol (OpenFlow 1.3, section 7.2.3.6). Later
+   * fragments of IPv6 have another protocol, but no port to rewrite either.
+   */
+  private List<FlowRule> labelled(FlowRule rule) {
+    MatchField label = Label.matching(rule.match());
+    List<Action> onLater =
+        rule.actions().stream().filter(action -> !needsProtocol(action)).toList();
+    if (onLater.equals(rule.actions())) {
+      return List.of(twin(rule, List.of(label)));
+    }
+    FlowRule first = twin(rule, List.of(label, rule.match().get(Field.IP_PROTO).orElseThrow()));
+    FlowRule later = twin(rule.toBuilder().actions(onLater).build(), List.of(label, LATER.get(0)));
+    return isIpv6(rule.match()) ? List.of(first, later) : List.of(first);
+  }
+
+  private static boolean needsProtocol(Action action) {
+    return action instanceof Action.SetField set
+        && set.field().field() != Field.METADATA
+        && (PORTS.contains(set.field().field()) || BEYOND_LABELS.contains(set.field().field()));
   }
 
   /** Returns a rule that drops all fragments that a denial may concern; empty if it needs none. */
