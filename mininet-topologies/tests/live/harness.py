@@ -99,9 +99,10 @@ def host_process(name: str) -> str:
 
 @contextlib.contextmanager
 def controllers(launcher: str = FAKE_LAUNCHER, *options: str) -> Iterator[None]:
-    """Three controllers: the learning switches of Open vSwitch, or Vantage replicas."""
+    """Three controllers, unless the options name a number: the learning switches of Open vSwitch, or Vantage replicas."""
     directory = tempfile.mkdtemp(prefix="controllers-")
-    start = [launcher, "cluster", "start", "--replicas", "3", "--dir", directory, *options]
+    three = [] if "--replicas" in options else ["--replicas", "3"]
+    start = [launcher, "cluster", "start", *three, "--dir", directory, *options]
     subprocess.run(start, check=True, timeout=DEADLINE_SECONDS)
     try:
         yield

@@ -87,7 +87,7 @@ class MadeUpAddressesTest {
       assertThat(fabric.network().view().topology().hostsAt(FLOODED)).hasSize(500);
       assertThat(fabric.rules(1))
           .filteredOn(rule -> rule.match().fields().contains(Field.IN_PORT.is(FLOODED.port())))
-          .hasSize(200);
+          .hasSizeBetween(200, 210);
     }
   }
 

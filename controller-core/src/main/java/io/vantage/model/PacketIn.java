@@ -22,6 +22,11 @@ public record PacketIn(
     return new PacketIn(device, inPort, NO_BUFFER, reason, table, cookie, data);
   }
 
+  /** Returns another frame, as if it had arrived at the same port. */
+  public PacketIn withData(byte[] frame) {
+    return new PacketIn(device, inPort, NO_BUFFER, reason, table, cookie, frame);
+  }
+
   public ConnectPoint receivedAt() {
     return new ConnectPoint(device, inPort);
   }

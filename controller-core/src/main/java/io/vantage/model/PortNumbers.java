@@ -40,6 +40,11 @@ public final class PortNumbers {
     return port != 0 && Integer.compareUnsigned(port, MAX) <= 0;
   }
 
+  /** Returns whether a host can be at this port: an ordinary port, or the switch's own (LOCAL). */
+  public static boolean mayHaveHost(int port) {
+    return isOrdinary(port) || port == LOCAL;
+  }
+
   /** Returns whether this is the name of a reserved port, such as {@code flood}. */
   public static boolean isName(String text) {
     return NAMES.containsValue(text);

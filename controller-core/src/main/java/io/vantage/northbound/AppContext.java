@@ -76,6 +76,12 @@ public interface AppContext {
   boolean isEdge(ConnectPoint port);
 
   /**
+   * Returns whether the port's links cross an unmanaged switch, which learns addresses by itself.
+   * Known only for the switches that this replica leads; false for all others.
+   */
+  boolean isShared(ConnectPoint port);
+
+  /**
    * Returns whether this replica leads the switch's partition; only the leader should act on it.
    * False until this replica has caught up in all partitions after its start: half a network
    * misleads.
@@ -157,12 +163,18 @@ public interface AppContext {
   /** Removes a host from the network's state, unless it has since been seen elsewhere. */
   void forget(Host host);
 
-  /** Sends a frame out of a port anywhere in the network, through the leader of its switch. */
+  /**
+   * Sends a frame out of a port anywhere in the network, through the leader of its switch. The
+   * frame passes no flow table of that switch.
+   */
   void send(ConnectPoint port, byte[] frame);
 
   /**
-   * Sends a frame out of every edge port of the network but one. Each host gets it once; no link
-   * carries it, so no loop can multiply it.
+   * Sends a frame that the app has created, such as an ARP probe, directly out of edge ports. It
+   * crosses no link and no flow table, so use {@link Switch#flood} for the frames of hosts.
+   *
+   * @param except the frame leaves by all other edge ports in the broadcast domain of this port.
+   *     With {@link ConnectPoint#NOWHERE}, it leaves by the edge ports of all switches
    */
   void broadcast(byte[] frame, ConnectPoint except);
 

@@ -30,10 +30,34 @@ public interface Switch {
   boolean packetOut(byte[] frame, List<Action> actions);
 
   /**
-   * Sends a packet-in out of the ports that flood without a loop: edge ports and the ports of the
-   * spanning tree, except the ingress port and ports on which discovery has not settled.
+   * Floods a packet-in on this switch without a loop. It leaves by all edge ports and all ports of
+   * the spanning tree, except its ingress port. A packet from a link outside the tree is dropped,
+   * because it is a copy. A port that has just come up gets the packet once discovery has settled.
+   *
+   * @return false if the packet is lost, as for {@link #packetOut(PacketIn, List)}
    */
   boolean flood(PacketIn packet);
+
+  /**
+   * Floods a broadcast or multicast packet like {@link #flood}. If more such packets follow within
+   * a second, the switch gets a rule that floods them by itself, so the apps no longer see them.
+   * ARP, neighbour solicitations and DHCP requests get no rule.
+   */
+  void floodMulticast(PacketIn packet);
+
+  /**
+   * Starts to flood a unicast packet whose destination is unknown. An app that otherwise sends
+   * packets along shortest paths needs this and {@link #continueFlood}, because the destination may
+   * become known while copies are on their way, and would then get several of them.
+   */
+  void floodUnicast(PacketIn packet);
+
+  /**
+   * Floods a packet further if it is a copy that {@link #floodUnicast} has sent from any switch.
+   *
+   * @return false if it is no such copy, so that the caller must handle it
+   */
+  boolean continueFlood(PacketIn packet);
 
   /**
    * Installs a rule immediately, on this switch only. It is <em>ephemeral</em>: not replicated, not

@@ -15,6 +15,11 @@ public record Path(ConnectPoint from, ConnectPoint to, List<Link> links) {
     links = List.copyOf(links);
   }
 
+  /** Returns the port by which a packet leaves the first switch. */
+  public ConnectPoint firstOutput() {
+    return links.isEmpty() ? to : links.get(0).from();
+  }
+
   /** Returns the path back over the same cables. */
   public Path reversed() {
     return new Path(to, from, Lists.reverse(Lists.transform(links, Link::reversed)));

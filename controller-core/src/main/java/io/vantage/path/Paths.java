@@ -1,24 +1,25 @@
 package io.vantage.path;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.model.Port;
-import io.vantage.model.PortNumbers;
 import io.vantage.network.Topology;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jgrapht.alg.util.UnionFind;
 import org.jgrapht.graph.MaskSubgraph;
 import org.jgrapht.traverse.BreadthFirstIterator;
 
@@ -92,18 +93,20 @@ public final class Paths {
             <= betweenHosts(place, port).map(path -> path.links().size()).orElse(0);
   }
 
-  /**
-   * Returns the up ports of a switch on which a flooded frame may leave: ports of the spanning tree
-   * (of each connected component, rooted at its smallest datapath ID) and ports without a link.
-   * Excludes reserved ports and ports whose link is known in one direction only.
-   */
-  public Set<Integer> floodPorts(DatapathId device) {
-    return routes().floodPorts(device);
-  }
-
   /** Returns the path that a flooded frame takes between two ports, if it gets there. */
   public Optional<Path> flooded(ConnectPoint from, ConnectPoint to) {
     return routes().floodTree.get().mesh.shortest(from, to);
+  }
+
+  /** Returns the link ports that carry floods, as the same instance until the topology changes. */
+  public SpanningTree spanningTree() {
+    return routes().spanningTree.get();
+  }
+
+  /** Returns whether links join two switches, so that their hosts share a broadcast domain. */
+  public boolean areJoined(DatapathId one, DatapathId other) {
+    Map<DatapathId, DatapathId> networks = routes().networks.get();
+    return networks.getOrDefault(one, one).equals(networks.getOrDefault(other, other));
   }
 
   /** Returns whether no link starts or ends at the port. */
@@ -127,8 +130,12 @@ public final class Paths {
     private final Topology topology;
     private final Mesh mesh;
     private final Map<ConnectPoint, SortedSet<ConnectPoint>> media = new HashMap<>();
-    private final ConcurrentHashMap<DatapathId, Set<Integer>> floods = new ConcurrentHashMap<>();
     private final Supplier<Routes> floodTree = Suppliers.memoize(this::floodTree);
+    private final Supplier<SpanningTree> spanningTree = Suppliers.memoize(this::spanningTree);
+
+    /** For each switch with a link, one switch that stands for its whole network. */
+    private final Supplier<Map<DatapathId, DatapathId>> networks =
+        Suppliers.memoize(this::networks);
 
     Routes(Topology topology) {
       this.topology = topology;
@@ -157,18 +164,29 @@ public final class Paths {
               && topology.devices() == other.devices();
     }
 
-    Set<Integer> floodPorts(DatapathId device) {
-      return floods.computeIfAbsent(
-          device,
-          id ->
-              topology.portsOf(id).stream()
-                  .filter(port -> port.up() && PortNumbers.isOrdinary(port.number()))
-                  .map(Port::connectPoint)
-                  .filter(
-                      place ->
-                          !media.containsKey(place) || floodTree.get().media.containsKey(place))
-                  .map(ConnectPoint::port)
-                  .collect(Collectors.toUnmodifiableSet()));
+    private Map<DatapathId, DatapathId> networks() {
+      Set<DatapathId> linked =
+          media.keySet().stream().map(ConnectPoint::device).collect(Collectors.toSet());
+      UnionFind<DatapathId> networks = new UnionFind<>(linked);
+      topology.links().forEach(link -> networks.union(link.from().device(), link.to().device()));
+      return Maps.toMap(linked, networks::find);
+    }
+
+    /** A link to a disconnected switch gets no leaf, because that switch may still flood. */
+    private SpanningTree spanningTree() {
+      Set<ConnectPoint> tree = floodTree.get().media.keySet();
+      Set<ConnectPoint> leaves = new HashSet<>();
+      media.forEach(
+          (port, medium) -> {
+            List<ConnectPoint> managed =
+                medium.stream().filter(each -> mesh.has(each.device())).toList();
+            if (managed.size() > 1
+                && managed.get(0).equals(port)
+                && Collections.disjoint(tree, medium)) {
+              leaves.add(port);
+            }
+          });
+      return new SpanningTree(Sets.union(tree, leaves).immutableCopy(), Set.copyOf(leaves));
     }
 
     /**

@@ -47,6 +47,9 @@ public final class Dispatcher implements AutoCloseable {
   final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
   final PacketInterceptors interceptors = new PacketInterceptors();
   final PacketRouter router;
+  final FloodTree floodTree;
+  final FloodRules floodRules;
+  final UnicastFloods unicastFloods;
   final HostProbes probes;
   final Apps apps = new Apps(this);
   final HostLearning hosts;
@@ -74,6 +77,9 @@ public final class Dispatcher implements AutoCloseable {
     this.settings = settings;
     this.timer = time.threads().apply(task -> Async.daemon("dispatch", task));
     this.router = new PacketRouter(this);
+    this.floodTree = new FloodTree(paths::spanningTree, this::areAllPartitionsLed, nanoTime);
+    this.floodRules = new FloodRules(this);
+    this.unicastFloods = new UnicastFloods(this);
     this.hosts = new HostLearning(this);
     this.probes = new HostProbes(this);
     this.watch = new HostWatch(this);
@@ -94,11 +100,23 @@ public final class Dispatcher implements AutoCloseable {
     view.subscribe((partition, index, event) -> followEgress(event));
     router.start();
     probes.start();
+    unicastFloods.start();
+    every(RETRY_MILLIS, "follow the spanning tree", this::followSpanningTree);
     every(RETRY_MILLIS, "place packets that wait", router::retry);
     every(RETRY_MILLIS, "watch the memory", this::watchMemory);
     every(LET_GO_MILLIS, "let go of packets", apps::letGo);
     every(WATCH_MILLIS, "look after hosts", watch::tick);
     every(WATCH_MILLIS, "limit the hosts of ports", hosts::trim);
+  }
+
+  private boolean areAllPartitionsLed() {
+    return cluster.partitions().values().stream()
+        .allMatch(log -> log.leadership().leader().isPresent());
+  }
+
+  private void followSpanningTree() {
+    var unused = floodTree.open();
+    floodRules.removeOutdated();
   }
 
   private void followEgress(NetworkEvent event) {

@@ -4,6 +4,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.Topology;
 import io.vantage.path.Paths;
+import io.vantage.path.SpanningTree;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 record Edges(Supplier<Topology> topology, Paths paths, PortKnowledge discovery) {
   /**
    * Returns whether the port is up and discovery has settled on it without a link. Of the ports
-   * that an unmanaged switch joins, one is an edge port: multicast passes only there.
+   * that an unmanaged switch joins, one is an edge port: its hosts are learned there.
    */
   boolean isEdge(ConnectPoint place) {
     return isUp(place)
@@ -38,12 +39,21 @@ record Edges(Supplier<Topology> topology, Paths paths, PortKnowledge discovery) 
     return isUp(place) && discovery.isSettled(place) && !isEdge(place);
   }
 
-  /** Returns whether the port is up and without a link, but discovery may still find one. */
+  /** Returns whether the port is up, but discovery does not know yet what is attached to it. */
   boolean isUndecided(ConnectPoint place) {
-    return isUp(place) && paths.isEdge(place) && !discovery.isSettled(place);
+    return isUp(place) && !discovery.isSettled(place);
+  }
+
+  /** Returns whether flooded frames pass the port, given the open ports of the spanning tree. */
+  boolean floods(ConnectPoint place, SpanningTree tree) {
+    return isUp(place)
+        && discovery.isSettled(place)
+        && (paths.isEdge(place)
+            || (tree.ports().contains(place)
+                && (!tree.leaves().contains(place) || isShared(place))));
   }
 
   private boolean isUp(ConnectPoint place) {
-    return topology.get().isUp(place) && PortNumbers.isOrdinary(place.port());
+    return topology.get().isUp(place) && PortNumbers.mayHaveHost(place.port());
   }
 }

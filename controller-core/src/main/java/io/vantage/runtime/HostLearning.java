@@ -206,6 +206,12 @@ final class HostLearning {
           dispatcher.view.topology().hostsWith(address).stream()
               .filter(
                   other -> other.vlan() == claimant.vlan() && !other.mac().equals(claimant.mac()))
+              .filter(
+                  other ->
+                      dispatcher
+                          .edges
+                          .paths()
+                          .areJoined(other.location().device(), claimant.location().device()))
               .limit(MAX_RIVALS)
               .toList();
       if (!others.isEmpty() && claims.add(new Claim(HostKey.of(claimant), address))) {

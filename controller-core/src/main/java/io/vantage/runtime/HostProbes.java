@@ -10,6 +10,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
@@ -191,7 +192,8 @@ final class HostProbes {
         && searches.spend(silent.location())
         && searched.add(silent)) {
       dispatcher.router.broadcast(
-          Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()), ConnectPoint.NOWHERE);
+          Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()),
+          new ConnectPoint(silent.location().device(), PortNumbers.ANY));
     }
   }
 

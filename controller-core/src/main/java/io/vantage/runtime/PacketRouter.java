@@ -58,13 +58,16 @@ final class PacketRouter {
 
   /**
    * Multicast frames that arrived on a port where discovery cannot tell yet whether there is a
-   * link. A link must not carry them and a host must not miss them, so they wait until it is known,
-   * about a second after the port came up.
+   * link. They must not enter a loop, and a host must not miss them, so they wait until it is
+   * known, about a second after the port came up.
    */
   private final Backlog arrived;
 
   /** Broadcasts that are to leave by such a port. */
   private final Backlog leaving;
+
+  /** Flooded frames that are to leave by such a port. */
+  private final Backlog flooding;
 
   /** Requests to other replicas. */
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
@@ -77,6 +80,7 @@ final class PacketRouter {
     this.broadcasts = new Backlog(dispatcher);
     this.arrived = new Backlog(dispatcher);
     this.leaving = new Backlog(dispatcher);
+    this.flooding = new Backlog(dispatcher);
   }
 
   void start() {
@@ -119,10 +123,27 @@ final class PacketRouter {
     arrived.add(waiting(new Arrival(packet), HOLD_UNDECIDED, OtherLeaderAction.CARRY));
   }
 
+  /** Takes the copy of a flooded frame for a port on which discovery has not settled. */
+  void floodWhenDecided(ConnectPoint port, byte[] frame) {
+    flooding.add(waiting(new Departure(port, frame), HOLD_UNDECIDED, OtherLeaderAction.DROP));
+  }
+
+  /** If the tree has changed meanwhile, the other end of a link may have had the frame already. */
+  private void floodLate(Waiting waiting) {
+    ConnectPoint port = waiting.forwarded().place();
+    long floodedAt = waiting.deadlineNanos() - HOLD_UNDECIDED.toNanos();
+    if (dispatcher.edges.floods(port, dispatcher.floodTree.open())
+        && (dispatcher.edges.paths().isEdge(port)
+            || !dispatcher.floodTree.hasChangedSince(floodedAt))) {
+      take(waiting.forwarded(), OtherLeaderAction.DROP);
+    }
+  }
+
   /** Tries again to deliver waiting packets; drops those that have waited too long. */
   void retry() {
     arrived.retry(this::isUndecided, waiting -> take(waiting.forwarded(), OtherLeaderAction.CARRY));
     leaving.retry(this::isUndecided, this::leave);
+    flooding.retry(this::isUndecided, this::floodLate);
     packets.retry(each -> lacksLeader(each.device()), this::placeOrKeep);
     broadcasts.retry(each -> lacksLeader(each.device()), this::placeOrKeep);
   }
@@ -175,7 +196,7 @@ final class PacketRouter {
     return Throwables.getRootCause(error) instanceof TimeoutException;
   }
 
-  /** Sends a frame out of the edge ports of all switches, whichever replicas lead them. */
+  /** See {@link io.vantage.northbound.AppContext#broadcast}. */
   void broadcast(byte[] frame, ConnectPoint except) {
     Broadcast broadcast = new Broadcast(except, frame);
     emitAtEdges(broadcast);
@@ -223,17 +244,22 @@ final class PacketRouter {
 
   private void emitAtEdges(Broadcast broadcast) {
     for (SwitchHandle handle : switches.values()) {
-      if (handle.acts()) {
+      if (handle.acts() && reaches(broadcast, handle.id())) {
         emitAtEdges(handle, broadcast);
       }
     }
     for (DatapathId device : dispatcher.view.topology().connected()) {
-      if (!device.equals(broadcast.device()) && lacksLeader(device)) {
+      if (!device.equals(broadcast.device()) && lacksLeader(device) && reaches(broadcast, device)) {
         ConnectPoint anyPort = new ConnectPoint(device, PortNumbers.ANY);
         // Every replica has the broadcast.
         take(new Broadcast(anyPort, broadcast.frame()), OtherLeaderAction.DROP);
       }
     }
+  }
+
+  private boolean reaches(Broadcast broadcast, DatapathId device) {
+    return broadcast.place().equals(ConnectPoint.NOWHERE)
+        || dispatcher.edges.paths().areJoined(broadcast.device(), device);
   }
 
   private void emitAtEdges(SwitchHandle handle, Broadcast broadcast) {

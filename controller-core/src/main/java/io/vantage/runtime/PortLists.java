@@ -6,12 +6,13 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.Topology;
+import io.vantage.path.SpanningTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -23,13 +24,26 @@ import java.util.stream.Collectors;
 final class PortLists {
   private final DatapathId device;
   private final Edges edges;
+  private final Supplier<SpanningTree> openTree;
 
   /** Null until the first use: when many switches connect, the paths change with each. */
   private volatile Ports newest;
 
-  PortLists(DatapathId device, Edges edges) {
+  PortLists(DatapathId device, Edges edges, Supplier<SpanningTree> openTree) {
+    this.openTree = openTree;
     this.device = device;
     this.edges = edges;
+  }
+
+  /** Returns outputs to all ports that flood without a loop. */
+  List<Action> flood() {
+    return flood(PortNumbers.ANY);
+  }
+
+  /** Returns whether flooded frames that arrive at a port are copies from outside the tree. */
+  boolean blocks(int inPort) {
+    ConnectPoint ingress = new ConnectPoint(device, inPort);
+    return !edges.paths().isEdge(ingress) && !edges.floods(ingress, openTree.get());
   }
 
   /** Returns outputs that flood without a loop, except to the ingress port. */
@@ -63,7 +77,7 @@ final class PortLists {
     return outputs;
   }
 
-  /** Returns ports that may turn out to be edge ports, except the given one. */
+  /** Returns the ports on which discovery has not settled, except the given one. */
   List<ConnectPoint> undecided(ConnectPoint except) {
     return current().undecided.stream().filter(port -> !port.equals(except)).toList();
   }
@@ -73,6 +87,7 @@ final class PortLists {
     // A topology is one instance until it changes.
     if (known == null
         || known.version != edges.discovery().version()
+        || known.tree != openTree.get()
         || known.topology != edges.topology().get()) {
       known = new Ports();
       newest = known;
@@ -82,20 +97,17 @@ final class PortLists {
 
   /** Ports of the switch for one topology and one state of discovery. */
   private final class Ports {
-    // These two first: the lists may be newer, never older.
+    // These three first: the lists may be newer, never older.
     private final long version = edges.discovery().version();
     private final Topology topology = edges.topology().get();
+    private final SpanningTree tree = openTree.get();
     private final List<ConnectPoint> undecided = those(edges::isUndecided);
     private final Supplier<Map<Boolean, List<ConnectPoint>>> edgeByShared =
         Suppliers.memoize(
             () ->
                 those(edges::isEdge).stream().collect(Collectors.partitioningBy(edges::isShared)));
-    private final Supplier<List<ConnectPoint>> flooded = Suppliers.memoize(this::flooded);
-
-    private List<ConnectPoint> flooded() {
-      Set<Integer> tree = edges.paths().floodPorts(device); // once: two may make a loop
-      return those(port -> tree.contains(port.port()) && edges.discovery().isSettled(port));
-    }
+    private final Supplier<List<ConnectPoint>> flooded =
+        Suppliers.memoize(() -> those(port -> edges.floods(port, tree)));
 
     private List<ConnectPoint> those(Predicate<ConnectPoint> which) {
       return topology.portsOf(device).stream().map(Port::connectPoint).filter(which).toList();

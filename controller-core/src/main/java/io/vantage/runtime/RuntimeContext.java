@@ -150,6 +150,11 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
+  public boolean isShared(ConnectPoint port) {
+    return dispatcher.edges.isShared(port);
+  }
+
+  @Override
   public boolean isEdge(ConnectPoint place) {
     return dispatcher.edges.isEdge(place);
   }

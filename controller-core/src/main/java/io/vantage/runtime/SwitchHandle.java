@@ -6,6 +6,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
@@ -63,7 +64,7 @@ final class SwitchHandle implements Switch {
     this.dispatcher = dispatcher;
     this.channel = channel;
     this.log = dispatcher.cluster.partition(confirmed.partition());
-    this.ports = new PortLists(channel.device(), dispatcher.edges);
+    this.ports = new PortLists(channel.device(), dispatcher.edges, dispatcher.floodTree::open);
     this.senders = new Senders(dispatcher, packet -> dispatcher.offer(packet, this));
     this.term = confirmed.term();
   }
@@ -169,7 +170,57 @@ final class SwitchHandle implements Switch {
 
   @Override
   public boolean flood(PacketIn packet) {
-    return packetOut(packet, ports.flood(packet.inPort()));
+    if (ports.blocks(packet.inPort())) {
+      return packetOut(packet, List.of()); // frees the switch's buffer
+    }
+    boolean sent = packetOut(packet, ports.flood(packet.inPort()));
+    if (sent) {
+      ports
+          .undecided(packet.receivedAt())
+          .forEach(port -> dispatcher.router.floodWhenDecided(port, packet.data()));
+    }
+    return sent;
+  }
+
+  @Override
+  public void floodMulticast(PacketIn packet) {
+    if (floodOrHandOver(packet)) {
+      dispatcher.floodRules.note(packet, this);
+    }
+  }
+
+  @Override
+  public void floodUnicast(PacketIn packet) {
+    dispatcher.unicastFloods.announce(packet, () -> floodOrHandOver(packet));
+  }
+
+  @Override
+  public boolean continueFlood(PacketIn packet) {
+    ConnectPoint ingress = packet.receivedAt();
+    boolean getsCopies =
+        !dispatcher.edges.paths().isEdge(ingress)
+            && (!ports.blocks(packet.inPort()) || dispatcher.edges.isShared(ingress));
+    boolean isCopy = getsCopies && dispatcher.unicastFloods.takeCopy(packet);
+    if (isCopy) {
+      floodOrHandOver(packet);
+    }
+    return isCopy;
+  }
+
+  /** Gives the packet to the switch's next master if the leadership has just moved. */
+  private boolean floodOrHandOver(PacketIn packet) {
+    boolean flooded = flood(packet);
+    if (!flooded && !acts()) {
+      dispatcher.redeliver(packet);
+    }
+    return flooded;
+  }
+
+  /** Returns whether a rule may apply these actions: they are few, and no interceptor objects. */
+  boolean fitsInRule(byte[] frame, List<Action> actions) {
+    List<Action> wanted = egress().apply(actions);
+    return actions.size() <= MOST_ACTIONS
+        && dispatcher.interceptors.leaving(id(), frame, wanted).filter(wanted::equals).isPresent();
   }
 
   @Override

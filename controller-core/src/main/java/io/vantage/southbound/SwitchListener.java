@@ -18,6 +18,13 @@ public interface SwitchListener {
 
   void packetIn(SwitchChannel channel, PacketIn packet);
 
+  /**
+   * Called when the switch has refused a packet-out, because another replica has become its master.
+   *
+   * @param packet the packet-in that the packet-out was to forward
+   */
+  default void packetOutRefused(SwitchChannel channel, PacketIn packet) {}
+
   /** Called when a port was added or changed. */
   void portChanged(SwitchChannel channel, Port port);
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.model.PortNumbers;
-import io.vantage.network.TestNetwork;
 import io.vantage.network.Topology;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jgrapht.alg.shortestpath.DijkstraShortestPath;
 import org.jgrapht.graph.DefaultEdge;
 import org.jgrapht.graph.SimpleDirectedGraph;
@@ -62,17 +62,13 @@ class PathsTest {
   }
 
   @Test
-  void shouldNotFloodThroughReservedOrDownPortsNorAHalfKnownLink() {
+  void shouldNotFloodThroughAHalfKnownLink() {
     TopologyBuilder builder = new TopologyBuilder(2);
     Link half = builder.oneWay(1, 2);
     DatapathId one = new DatapathId(1);
-    ConnectPoint down = builder.free(one);
-    builder.ports.put(down, TestNetwork.port(one, down.port(), false));
-    ConnectPoint local = new ConnectPoint(one, PortNumbers.LOCAL);
-    builder.ports.put(local, TestNetwork.port(one, PortNumbers.LOCAL, true));
     Paths paths = builder.paths();
 
-    assertThat(paths.floodPorts(one)).containsExactly(HOST_PORT);
+    assertThat(floodPorts(paths, one)).containsExactly(HOST_PORT);
     assertThat(paths.isEdge(half.from())).isFalse();
     assertThat(paths.isEdge(half.to())).isFalse();
     assertThat(paths.isEdge(host(1))).isTrue();
@@ -92,7 +88,7 @@ class PathsTest {
     assertThat(paths.shortest(host(1), host(4)).map(Path::links)).contains(List.of(from1, to4));
     assertThat(paths.shortest(host(1), host(2))).isEmpty();
     assertThat(paths.isEdge(through2.from())).isFalse();
-    assertThat(paths.floodPorts(new DatapathId(1)))
+    assertThat(floodPorts(paths, new DatapathId(1)))
         .containsExactlyInAnyOrder(HOST_PORT, from1.from().port());
   }
 
@@ -159,13 +155,13 @@ class PathsTest {
     Collections.shuffle(order, new Random(repetition.getCurrentRepetition()));
     for (DatapathId from : order) {
       other.shortest(new ConnectPoint(from, HOST_PORT), host(1));
-      other.floodPorts(from);
+      floodPorts(other, from);
     }
 
     for (DatapathId from : topology.devices().keySet()) {
       ConnectPoint start = new ConnectPoint(from, HOST_PORT);
       assertThat(other.shortest(start, host(1))).isEqualTo(one.shortest(start, host(1)));
-      assertThat(other.floodPorts(from)).isEqualTo(one.floodPorts(from));
+      assertThat(floodPorts(other, from)).isEqualTo(floodPorts(one, from));
     }
   }
 
@@ -186,7 +182,7 @@ class PathsTest {
         assertThat(way.isPresent()).isEqualTo(arrivals.containsKey(end));
         way.ifPresent(path -> assertConnected(path, topology));
         assertThat(way.stream().flatMap(path -> path.links().stream()))
-            .allMatch(link -> paths.floodPorts(link.from().device()).contains(link.from().port()));
+            .allMatch(link -> floodPorts(paths, link.from().device()).contains(link.from().port()));
       }
     }
   }
@@ -199,7 +195,7 @@ class PathsTest {
     while (!frames.isEmpty() && arrivals.values().stream().allMatch(count -> count == 1)) {
       ConnectPoint in = frames.remove();
       arrivals.merge(in.device(), 1, Integer::sum);
-      for (int port : paths.floodPorts(in.device())) {
+      for (int port : floodPorts(paths, in.device())) {
         ConnectPoint out = new ConnectPoint(in.device(), port);
         if (!out.equals(in)) {
           topology.links().stream()
@@ -260,5 +256,16 @@ class PathsTest {
       }
     }
     return builder.build();
+  }
+
+  /** Returns the port for hosts and the ports of the spanning tree, without its leaves. */
+  private static Set<Integer> floodPorts(Paths paths, DatapathId device) {
+    SpanningTree tree = paths.spanningTree();
+    return Stream.concat(
+            Stream.of(HOST_PORT),
+            tree.ports().stream()
+                .filter(port -> port.device().equals(device) && !tree.leaves().contains(port))
+                .map(ConnectPoint::port))
+        .collect(Collectors.toSet());
   }
 }

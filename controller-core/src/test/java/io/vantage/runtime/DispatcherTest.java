@@ -435,7 +435,7 @@ class DispatcherTest {
     dispatcher.start(List.of(recorder));
     network.cluster().lead(P1, Optional.empty());
     byte[] frame = packet(1, 5).data();
-    recorder.context.broadcast(frame, new ConnectPoint(new DatapathId(9), 1));
+    recorder.context.broadcast(frame, ConnectPoint.NOWHERE);
 
     network.cluster().lead(P1, Optional.of(R1));
     dispatcher.mastered(channel.channel(), network.leadership(device));

@@ -38,8 +38,9 @@ class PortListsTest {
             return settled.hashCode();
           }
         };
+    Paths paths = new Paths(() -> topology);
     PortLists lists =
-        new PortLists(SWITCH, new Edges(() -> topology, new Paths(() -> topology), discovery));
+        new PortLists(SWITCH, new Edges(() -> topology, paths, discovery), paths::spanningTree);
     assertThat(lists.edge(first)).isEqualTo(outputs(2, 3));
 
     settled.remove(third);

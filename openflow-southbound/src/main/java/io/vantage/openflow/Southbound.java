@@ -216,6 +216,15 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     }
   }
 
+  /**
+   * Passes the packet on as if it had just arrived, so that the new master gets it. This waits
+   * until this replica knows that it has lost the switch, because it would only be refused again.
+   */
+  @Override
+  public void packetOutRefused(SwitchChannel channel, PacketIn packet) {
+    with(channel, session -> session.whenUnmastered(() -> packets.accept(channel, packet)));
+  }
+
   /** Returns whether to pass on packets from the switch. */
   private boolean isOurs(SwitchChannel channel) {
     DatapathId device = channel.device();

@@ -19,8 +19,11 @@ import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage.ClearCookies;
 import io.vantage.southbound.SwitchMessage.FlowMod;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,8 @@ import org.slf4j.LoggerFactory;
 /** One connection of a switch, from handshake to end. Confined to the switch's event loop. */
 final class SwitchSession {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchSession.class);
+  private static final int MAX_WAITING = 256;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   final SwitchChannel channel;
   final RoleKeeper role;
@@ -39,6 +44,7 @@ final class SwitchSession {
   private final DeviceReporter reporter;
   private final TwinCheck twinCheck;
   private final Southbound shared;
+  private final Set<Runnable> afterMastership = new LinkedHashSet<>();
 
   SwitchSession(Southbound shared, SwitchChannel channel, Device device, List<Port> ports) {
     this.channel = channel;
@@ -122,6 +128,18 @@ final class SwitchSession {
     discovery.portRemoved(number);
   }
 
+  /**
+   * Runs a task as soon as this replica is not the switch's master. Drops it if that takes longer
+   * than two seconds, or if too many tasks wait.
+   */
+  void whenUnmastered(Runnable task) {
+    if (!context.isMaster()) {
+      task.run();
+    } else if (afterMastership.size() < MAX_WAITING && afterMastership.add(task)) {
+      context.after(MAX_WAIT, () -> afterMastership.remove(task));
+    }
+  }
+
   private void mastered(Leadership confirmed) {
     context.setMaster(true);
     clearEphemeralRules();
@@ -148,5 +166,7 @@ final class SwitchSession {
     shared.unmastered.accept(channel);
     reconciler.stop();
     discovery.stop();
+    afterMastership.forEach(Runnable::run);
+    afterMastership.clear();
   }
 }

@@ -55,6 +55,21 @@ class FlowRepairTest {
   }
 
   @Test
+  void shouldRefillASwitchWithinASecondHoweverOftenItIsEmptied() {
+    scenario.desire(device, FlowTest.rule(device, 7));
+    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+
+    for (int i = 0; i < 10; i++) {
+      device.deleteAllFlows();
+      assertThat(scenario.until(() -> device.flows().size() == 1 + BASE_RULES))
+          .isLessThan(Duration.ofSeconds(1));
+      scenario.pass(Duration.ofMillis(50));
+    }
+
+    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+  }
+
+  @Test
   void shouldKeepARuleForGoodThoughTheSwitchSaysThatItHasExpired() {
     FlowRule rule = FlowTest.rule(device, 7);
     scenario.desire(device, rule);

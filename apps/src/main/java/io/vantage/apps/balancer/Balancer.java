@@ -32,6 +32,7 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.Switch;
+import io.vantage.path.Path;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,7 +215,7 @@ public final class Balancer implements App {
     return context
         .paths()
         .toHost(new ConnectPoint(from.id(), 0), host.location())
-        .map(path -> path.links().isEmpty() ? path.to() : path.links().get(0).from())
+        .map(Path::firstOutput)
         .map(
             out -> {
               List<Action> actions = new ArrayList<>();

@@ -10,7 +10,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Group;
 import io.vantage.model.Host;
-import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
@@ -20,20 +20,21 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
+import io.vantage.path.Paths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 
 /**
  * Connects hosts over shortest paths.
  *
- * <p>If the destination of a packet is known, the replica that leads the switch sends the packet
- * straight out of the destination's port. That does not wait for rules on the switches in between,
- * so it is the fastest way and cannot miss one. The rules are committed next, in both directions,
- * and carry all later packets. Handles each packet on the event loop of its switch.
+ * <p>A packet that reaches the controller goes out of the next port of its path, on the switch that
+ * it came from. So it crosses every link and flow table, and never waits for a commit. Meanwhile
+ * the rules of its path are committed, in both directions, and carry all later packets. Broadcasts,
+ * multicast and packets for unknown hosts are flooded along the spanning tree. See ADR 7. Handles
+ * each packet on the event loop of its switch.
  */
 @AutoService(App.class)
 public final class Forwarding implements App {
@@ -44,6 +45,8 @@ public final class Forwarding implements App {
   private static final int MAX_INSTALLING = 65_536;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(25);
   private static final Duration LAST_PAUSE = Duration.ofMillis(1600);
+  private static final Duration LAST_PAUSE_FOR_HOSTS = Duration.ofMillis(200);
+  private static final Duration COMMIT_TIME = Duration.ofMillis(50);
   private static final int MAX_WAITING = 512;
 
   private static final Duration SWEEP = Duration.ofSeconds(10);
@@ -60,6 +63,15 @@ public final class Forwarding implements App {
   private final Semaphore waiting = new Semaphore(MAX_WAITING);
   private volatile AppContext context;
   private volatile ExpiringSet<Pair> installing;
+
+  /** Pairs whose rules another replica is probably committing. */
+  private volatile ExpiringSet<Pair> awaited;
+
+  /**
+   * Hosts that stayed unknown while a packet waited for them, so that the next one need not wait.
+   */
+  private volatile ExpiringSet<MacAddress> unknown;
+
   private volatile Rerouting rerouting;
   private volatile Neighbours neighbours;
   private volatile Strays strays;
@@ -87,6 +99,8 @@ public final class Forwarding implements App {
     strays = new Strays(given);
     budget = new RuleBudget(given, name());
     installing = new ExpiringSet<>(MAX_INSTALLING, INSTALLING, given::nanoTime);
+    awaited = new ExpiringSet<>(MAX_WAITING / 2, COMMIT_TIME, given::nanoTime);
+    unknown = new ExpiringSet<>(MAX_INSTALLING, SWEEP, given::nanoTime);
     rerouting = new Rerouting(given, name(), PRIORITY);
     given.configure(Settings.DEFAULT, now -> rerouting.multipath.on = now.multipath());
     given.every(SWEEP, rerouting.multipath::sweep);
@@ -105,61 +119,104 @@ public final class Forwarding implements App {
     if (edge) {
       neighbours.meet(frame, ingress);
     }
-    if (!frame.dst().isMulticast()) {
-      if (!unicast(frame, packet)) {
-        tryAgain(frame, packet, FIRST_PAUSE);
-      }
-    } else if (edge && !neighbours.answer(frame, packet)) {
-      // A packet from a link, or from a port that may turn out to be one, has already been
-      // broadcast.
-      context.broadcast(packet.data(), ingress);
+    if (frame.dst().isMulticast()) {
+      multicast(frame, packet, from, edge);
+    } else if (from.continueFlood(packet)) {
+      strays.reteach(frame, ingress);
+    } else {
+      unicast(frame, packet, from, FIRST_PAUSE);
     }
     return true;
   }
 
-  /** Returns false for a packet that must wait for news of its receiver or of links. */
-  private boolean unicast(EthernetFrame frame, PacketIn packet) {
-    Topology topology = context.network().topology();
-    ConnectPoint ingress = packet.receivedAt();
-    boolean edge = context.isEdge(ingress);
-    Optional<Host> known =
-        Neighbours.reachable(frame.dst(), frame.vlan(), topology, context.paths());
-    if (known.isEmpty()) {
-      if (edge) {
-        context.broadcast(packet.data(), ingress);
-        neighbours.resolveAgain(frame, ingress);
-      }
-      return edge;
+  private void multicast(EthernetFrame frame, PacketIn packet, Switch from, boolean edge) {
+    if (strays.reteach(frame, packet.receivedAt())) {
+      from.flood(packet); // without a rule, because the next frame needs the same correction
+    } else if (!edge || !neighbours.answer(frame, packet, from)) {
+      from.floodMulticast(packet);
     }
-    ConnectPoint target = known.get().location();
-    if (context.paths().medium(ingress).contains(target)) {
+  }
+
+  /**
+   * Forwards or floods a packet, or tries again after a pause. A packet can reach a switch whose
+   * leader has not yet applied the hosts and links that the previous switch's leader knew.
+   */
+  private void unicast(EthernetFrame frame, PacketIn packet, Switch from, Duration pause) {
+    ConnectPoint ingress = packet.receivedAt();
+    Optional<ConnectPoint> target = locate(frame.dst(), frame.vlan(), ingress);
+    if (target.isEmpty()
+        && (context.isEdge(ingress)
+            || unknown.contains(frame.dst())
+            || pause.compareTo(LAST_PAUSE_FOR_HOSTS) > 0)) {
+      if (!pause.equals(FIRST_PAUSE)) {
+        unknown.add(frame.dst());
+      }
+      from.floodUnicast(packet);
+      neighbours.resolveAgain(frame, packet, from);
+    } else if (target.isEmpty() || !forward(frame, packet, from, target.get())) {
+      if (pause.compareTo(LAST_PAUSE) <= 0) {
+        later(pause, () -> unicast(frame, packet, from, pause.multipliedBy(2)));
+      }
+    }
+  }
+
+  /** Returns where a host is, if it is known in the broadcast domain of a port. */
+  private Optional<ConnectPoint> locate(MacAddress mac, int vlan, ConnectPoint from) {
+    return Neighbours.reachable(mac, vlan, context.network().topology(), context.paths())
+        .map(Host::location)
+        .filter(place -> context.paths().areJoined(from.device(), place.device()));
+  }
+
+  /** Sends a packet one hop further. Returns false if no path is known from here. */
+  private boolean forward(EthernetFrame frame, PacketIn packet, Switch from, ConnectPoint target) {
+    Paths paths = context.paths();
+    ConnectPoint ingress = packet.receivedAt();
+    if (paths.medium(ingress).contains(target)) {
       return true;
     }
-    Optional<Path> onwards = context.paths().toHost(ingress, target);
+    Optional<Path> onwards = paths.toHost(ingress, target);
     if (onwards.isEmpty()) {
       return false;
     }
     Pair pair = new Pair(frame.src(), frame.dst(), frame.vlan());
-    Optional<ConnectPoint> origin = origin(pair, ingress, topology);
-    Optional<Path> path = origin.flatMap(from -> context.paths().betweenHosts(from, target));
-    if (path.isPresent() && Strays.isStray(ingress, origin.get(), path.get(), context.paths())) {
+    Optional<ConnectPoint> origin = origin(pair, ingress);
+    Optional<Path> path = origin.flatMap(place -> paths.betweenHosts(place, target));
+    if (path.isPresent() && Strays.isStray(ingress, origin.get(), path.get(), paths)) {
       if (strays.mustForward(pair, ingress, path.get())) {
         goOn(pair, packet, onwards.get());
       }
       return true;
     }
-    context.send(path.orElse(onwards.get()).to(), packet.data());
-    path.ifPresent(way -> install(pair, way, packet));
-    return true;
+    // Sending a packet back could loop. It may be on a longer path whose rule here is still
+    // pending.
+    Optional<ConnectPoint> output =
+        turnsBack(ingress, onwards.get())
+            ? desiredRule(pair, ingress).flatMap(entry -> Pair.output(entry.rule()))
+            : Optional.of(onwards.get().firstOutput());
+    if (output.isPresent() && !from.packetOut(packet, output.get().port())) {
+      context.send(output.get(), packet.data()); // through the switch's new master
+    }
+    path.ifPresent(way -> addRules(pair, way, packet));
+    return output.isPresent();
   }
 
-  /**
-   * Retries a packet with back-off, for about three seconds at most. A rule can take a packet to a
-   * switch whose leader has not yet applied the state that the rule was made from. Broadcasting it
-   * there could loop over links that are not known yet; dropping it would lose a first packet.
-   */
-  private void tryAgain(EthernetFrame frame, PacketIn packet, Duration pause) {
-    if (pause.compareTo(LAST_PAUSE) > 0 || !waiting.tryAcquire()) {
+  private boolean turnsBack(ConnectPoint ingress, Path onwards) {
+    return !context.paths().isEdge(ingress)
+        && !onwards.links().isEmpty()
+        && context.paths().medium(ingress).contains(onwards.firstOutput());
+  }
+
+  private Optional<FlowEntry> desiredRule(Pair pair, ConnectPoint ingress) {
+    Topology topology = context.network().topology();
+    return context
+        .network()
+        .flow(pair.rule(ingress, ingress.port(), topology, name(), PRIORITY).key())
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
+  }
+
+  /** Runs a task after a pause, unless too many are waiting. */
+  private void later(Duration pause, Runnable task) {
+    if (!waiting.tryAcquire()) {
       return;
     }
     try {
@@ -167,9 +224,7 @@ public final class Forwarding implements App {
           pause,
           () -> {
             waiting.release();
-            if (!unicast(frame, packet)) {
-              tryAgain(frame, packet, pause.multipliedBy(2));
-            }
+            task.run();
           });
     } catch (RuntimeException e) { // too many tasks are waiting
       waiting.release();
@@ -180,21 +235,45 @@ public final class Forwarding implements App {
    * Returns where the pair's path begins: here, or at the sender if the packet came by a link.
    * Empty if the sender's port is gone: rules back to there would lose the answers.
    */
-  private Optional<ConnectPoint> origin(Pair pair, ConnectPoint ingress, Topology topology) {
+  private Optional<ConnectPoint> origin(Pair pair, ConnectPoint ingress) {
     return context.paths().isEdge(ingress)
         ? Optional.of(ingress)
-        : Neighbours.reachable(pair.src(), pair.vlan(), topology, context.paths())
-            .map(Host::location);
+        : locate(pair.src(), pair.vlan(), ingress);
   }
 
   /** Forwards a packet from a switch that is not on the pair's path but received it anyway. */
   private void goOn(Pair pair, PacketIn packet, Path onwards) {
-    context.send(onwards.to(), packet.data());
-    Set<ConnectPoint> behind = context.paths().medium(packet.receivedAt());
-    boolean turnsBack = onwards.links().stream().map(Link::from).anyMatch(behind::contains);
-    if (!turnsBack && begin(pair, onwards)) {
+    if (turnsBack(packet.receivedAt(), onwards)) {
+      strays
+          .detourFrom(pair.reversed(), packet.receivedAt())
+          .ifPresent(back -> context.send(back, packet.data()));
+      return;
+    }
+    context.send(onwards.firstOutput(), packet.data());
+    if (begin(pair, onwards)) {
       List<FlowRule> rules = pair.rules(onwards, context.network().topology(), name(), PRIORITY);
       add(DesiredRules.of(withTag(rules, packet)), pair, onwards);
+    }
+  }
+
+  /**
+   * Adds the rules of a path. In the middle of a path, the leader of the first switch is usually
+   * committing them already, so this replica first waits whether they appear.
+   */
+  private void addRules(Pair pair, Path path, PacketIn packet) {
+    ConnectPoint ingress = packet.receivedAt();
+    Optional<FlowState> state = desiredRule(pair, ingress).map(FlowEntry::state);
+    if (path.from().equals(ingress)
+        || state.filter(known -> known != FlowState.PENDING_ADD).isPresent()) {
+      install(pair, path, packet);
+    } else if (state.isEmpty() && !installing.contains(pair) && awaited.add(pair)) {
+      later(
+          COMMIT_TIME,
+          () -> {
+            if (desiredRule(pair, ingress).isEmpty()) {
+              install(pair, path, packet);
+            }
+          });
     }
   }
 
@@ -216,7 +295,6 @@ public final class Forwarding implements App {
     if (!begin(pair, path)) {
       return;
     }
-    strays.announce(pair, path);
     Topology topology = context.network().topology();
     DesiredRules there = rerouting.multipath.rules(pair, path, topology);
     List<FlowRule> rules = withTag(there.rules(), packet);

@@ -157,7 +157,7 @@ public final class Rerouting {
     if (changes.isEmpty()) {
       return;
     }
-    // The new path comes first: the controller forwards what the old rules still misdirect. If this
+    // The new path comes first: the controller forwards what misses a rule meanwhile. If this
     // fails, the old rules stay broken, so the next check tries again.
     changes
         .make(context)

@@ -1,8 +1,11 @@
 package io.vantage.apps.forwarding;
 
+import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Field;
 import io.vantage.model.Link;
+import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
@@ -79,7 +82,7 @@ final class Strays {
   boolean mustForward(Pair pair, ConnectPoint ingress, Path path) {
     Stray stray = new Stray(pair, ingress);
     if (seen.add(stray)) {
-      if (sendsHere(pair.reversed(), ingress)) {
+      if (detourFrom(pair.reversed(), ingress).isPresent()) {
         meant.add(stray);
       } else {
         entry(path, ingress).ifPresent(port -> context.send(port, lesson(pair)));
@@ -89,9 +92,7 @@ final class Strays {
   }
 
   /**
-   * Teaches external switches on a new path where the sender is. They would learn it from the first
-   * packet, but the controller sends that one straight to the end of the path, and a receiver may
-   * never answer.
+   * Teaches the external switches on a new path where its sender is, before that has sent anything.
    */
   void announce(Pair pair, Path path) {
     path.links().stream()
@@ -100,12 +101,46 @@ final class Strays {
         .forEach(port -> context.send(port, lesson(pair.reversed())));
   }
 
-  /** Returns whether rules send the sender's packets, to any receiver, out of the port. */
-  private boolean sendsHere(Pair pair, ConnectPoint port) {
+  /**
+   * Corrects what an external switch has learned from a flooded frame. In a network with a loop,
+   * the spanning tree can reach that switch by another port than the sender's shortest path. The
+   * switch would then drop or misdirect packets for the sender.
+   *
+   * @param ingress a port at which the external switch has delivered the frame
+   * @return whether a correction was sent
+   */
+  boolean reteach(EthernetFrame frame, ConnectPoint ingress) {
+    if (!context.isShared(ingress)) {
+      return false;
+    }
+    Paths paths = context.paths();
+    boolean isNearest =
+        Neighbours.reachable(frame.src(), frame.vlan(), context.network().topology(), paths)
+            .filter(sender -> !paths.medium(ingress).contains(sender.location()))
+            .flatMap(sender -> paths.betweenHosts(sender.location(), ingress))
+            .filter(path -> path.to().equals(ingress))
+            .isPresent();
+    if (isNearest) { // addressed to the sender itself, so that the external switch keeps it
+      context.send(ingress, lesson(new Pair(frame.src(), frame.src(), frame.vlan())));
+    }
+    return isNearest;
+  }
+
+  /**
+   * If rules send the sender's packets, to any receiver, out of a port: returns the port by which
+   * these packets enter that switch.
+   */
+  Optional<ConnectPoint> detourFrom(Pair pair, ConnectPoint port) {
     return DesiredRules.rulesOn(
             context.network(), port.device(), rule -> Pair.output(rule).equals(Optional.of(port)))
-        .flatMap(rule -> Pair.of(rule).stream())
-        .anyMatch(other -> other.src().equals(pair.src()) && other.vlan() == pair.vlan());
+        .filter(
+            rule ->
+                Pair.of(rule)
+                    .filter(other -> other.src().equals(pair.src()) && other.vlan() == pair.vlan())
+                    .isPresent())
+        .flatMap(rule -> rule.match().get(Field.IN_PORT).stream())
+        .map(in -> new ConnectPoint(port.device(), in.number()))
+        .findFirst();
   }
 
   /** Returns where the path comes in from the external switch at the ingress port. */

@@ -20,6 +20,7 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.MacTable;
 import io.vantage.northbound.Switch;
+import io.vantage.path.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -132,7 +133,11 @@ public final class LearningSwitch implements App {
         ports.put(tag | src, packet.inPort());
       }
     }
-    int port = EthernetHeader.isMulticast(dst) ? MacTable.UNKNOWN : portTo(dst, packet, ports);
+    if (EthernetHeader.isMulticast(dst)) {
+      from.floodMulticast(packet);
+      return true;
+    }
+    int port = portTo(dst, packet, ports);
     if (port == MacTable.UNKNOWN) {
       from.flood(packet);
     } else if (port != packet.inPort()) {
@@ -156,7 +161,7 @@ public final class LearningSwitch implements App {
       Neighbours.reachable(
               new MacAddress(host), vlan, context.network().topology(), context.paths())
           .flatMap(known -> context.paths().flooded(packet.receivedAt(), known.location()))
-          .map(way -> way.links().isEmpty() ? way.to() : way.links().get(0).from())
+          .map(Path::firstOutput)
           .filter(next -> next.port() != packet.inPort())
           .ifPresent(next -> ports.put(key, next.port()));
     }
@@ -179,8 +184,7 @@ public final class LearningSwitch implements App {
   /** A link outside the spanning tree delivers only copies. */
   private boolean mayReceive(PacketIn packet) {
     ConnectPoint place = packet.receivedAt();
-    return context.paths().isEdge(place)
-        || context.paths().floodPorts(place.device()).contains(place.port());
+    return context.paths().isEdge(place) || context.paths().spanningTree().ports().contains(place);
   }
 
   private Learned learnedOf(Switch from) {

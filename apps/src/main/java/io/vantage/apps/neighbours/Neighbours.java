@@ -12,7 +12,7 @@ import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
-import io.vantage.path.Path;
+import io.vantage.northbound.Switch;
 import io.vantage.path.Paths;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -79,13 +79,15 @@ public final class Neighbours {
 
   /**
    * Answers a request for the address of a known host, once the host has confirmed that it is
-   * there; if it does not, all hosts get the request.
+   * there; if it does not, the request is flooded.
    *
-   * @return false for any other packet, and if no reachable host is known to have the address
+   * @return false for any other packet, and if no host in the broadcast domain of the request is
+   *     known to have the address
    */
-  public boolean answer(EthernetFrame frame, PacketIn packet) {
+  public boolean answer(EthernetFrame frame, PacketIn packet, Switch from) {
     ConnectPoint asker = packet.receivedAt();
-    Optional<InetAddress> wanted = wanted(frame);
+    // A request from an unmanaged switch is flooded by the other ports on that switch anyway.
+    Optional<InetAddress> wanted = wanted(frame).filter(any -> context.paths().isEdge(asker));
     Optional<Host> owner = wanted.flatMap(address -> owner(address, frame.vlan(), asker));
     owner.ifPresent(
         host ->
@@ -94,9 +96,9 @@ public final class Neighbours {
                 .thenAccept(
                     there -> {
                       if (there) {
-                        context.send(exit(host, asker), answer(frame, host.mac()));
+                        context.send(asker, answer(frame, host.mac()));
                       } else {
-                        context.broadcast(packet.data(), asker);
+                        from.floodMulticast(packet);
                       }
                     }));
     return owner.isPresent();
@@ -106,21 +108,13 @@ public final class Neighbours {
    * Asks for the receiver of a packet again, in the name of its sender, which may still use a MAC
    * address that no host has any more.
    */
-  public void resolveAgain(EthernetFrame frame, ConnectPoint sender) {
+  public void resolveAgain(EthernetFrame frame, PacketIn packet, Switch from) {
     if (frame.payload() instanceof Ip ip
         && mayBeOfHost(ip.src())
         && mayBeOfHost(ip.dst())
         && guesses.add(new Guess(frame.dst(), ip.dst() instanceof Inet4Address))) {
-      context.broadcast(Frames.request(frame.src(), ip.src(), ip.dst(), frame.vlan()), sender);
+      from.flood(packet.withData(Frames.request(frame.src(), ip.src(), ip.dst(), frame.vlan())));
     }
-  }
-
-  /**
-   * Returns the port to answer from: an external switch between host and asker must learn the way
-   * to the host.
-   */
-  private ConnectPoint exit(Host host, ConnectPoint asker) {
-    return context.paths().betweenHosts(host.location(), asker).map(Path::to).orElse(asker);
   }
 
   /**
@@ -164,6 +158,7 @@ public final class Neighbours {
             .filter(host -> host.vlan() == vlan)
             .filter(host -> !host.location().equals(asker))
             .filter(host -> isReachable(host, topology, context.paths()))
+            .filter(host -> context.paths().areJoined(asker.device(), host.location().device()))
             .toList();
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
   }

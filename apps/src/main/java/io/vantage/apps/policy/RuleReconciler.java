@@ -199,7 +199,7 @@ public final class RuleReconciler {
   public static boolean isAtEdge(
       AppContext context, Device device, Topology topology, Predicate<Port> which) {
     return topology.portsOf(device.id()).stream()
-        .filter(port -> which.test(port) && PortNumbers.isOrdinary(port.number()))
+        .filter(port -> which.test(port) && PortNumbers.mayHaveHost(port.number()))
         .map(port -> new ConnectPoint(device.id(), port.number()))
         .anyMatch(
             port ->

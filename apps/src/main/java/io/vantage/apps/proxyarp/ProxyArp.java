@@ -47,7 +47,7 @@ public final class ProxyArp implements App {
     EthernetFrame frame = parsed.get();
     neighbours.meet(frame, ingress);
     // A unicast request asks whether a host is still there: only the host can answer that.
-    return frame.dst().isMulticast() && neighbours.answer(frame, packet);
+    return frame.dst().isMulticast() && neighbours.answer(frame, packet, from);
   }
 
   private static boolean isOfNeighbours(EthernetFrame frame) {

@@ -110,7 +110,7 @@ final class SegmentGuard implements PacketInterceptor {
         .filter(
             action ->
                 !(action instanceof Action.Output output
-                    && PortNumbers.isOrdinary(output.port())
+                    && PortNumbers.mayHaveHost(output.port())
                     && isClosed.test(new ConnectPoint(device, output.port()))))
         .toList();
   }

@@ -12,7 +12,6 @@ import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
@@ -369,9 +368,7 @@ public final class PacketTracer {
         journey.end(Outcome.UNKNOWN, why);
         return;
       }
-      List<Link> links = path.get().links();
-      Action output =
-          new Action.Output((links.isEmpty() ? path.get().to() : links.get(0).from()).port());
+      Action output = new Action.Output(path.get().firstOutput().port());
       sender = "forwarding";
       new Pipeline(this, in.port(), frame).apply(tables.egress.apply(List.of(output)));
     }

@@ -9,7 +9,9 @@ import com.google.common.net.InetAddresses;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowRule;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
@@ -23,6 +25,7 @@ import io.vantage.model.packet.TransportHeader.NeighbourAdvertisement;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.path.Paths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -380,7 +383,6 @@ class ForwardingTest {
     List<FakeHost> hosts = fabric.linear(3);
     FakeHost other = hosts.get(2);
     Link back = new Link(at(2, 1), at(1, 2));
-    fabric.network().apply(new NetworkCommand.RemoveLink(back));
     fabric
         .network()
         .apply(
@@ -392,6 +394,81 @@ class ForwardingTest {
 
     assertThat(other.heard("hello")).isEqualTo(1);
     assertThat(fabric.rules(1)).isEmpty();
+  }
+
+  @Test
+  void shouldLetNoFirstPacketAndNoBroadcastPassADropRuleOnTheWay() {
+    List<FakeHost> hosts = fabric.linear(3);
+    FakeHost sender = hosts.get(0);
+    FlowRule drop =
+        FlowRule.on(at(2, 1).device()).priority(200).match(Field.ETH_SRC.is(sender.mac())).build();
+    fabric.network().apply(new NetworkCommand.AddFlows(drop.device(), List.of(drop)));
+    fabric.rest();
+
+    sender.tell(hosts.get(2), "hello");
+    fabric.rest();
+    fabric.network().apply(known(hosts.get(2)));
+    sender.tell(hosts.get(2), "hello");
+    sender.tellAll("hello");
+    fabric.rest();
+
+    assertThat(hosts).allMatch(host -> host.heard("hello") == 0);
+  }
+
+  @Test
+  void shouldKeepNetworksWithoutACableApart() {
+    fabric.addSwitch(1, 2);
+    fabric.addSwitch(2, 2);
+    FakeHost here = fabric.addHost(1, at(1, 1));
+    FakeHost there = fabric.addHost(2, at(2, 1));
+    fabric.network().apply(known(there));
+
+    here.askFor(there);
+    here.tellAll("hello");
+    here.tell(there, "hello");
+    fabric.rest();
+
+    assertThat(there.received()).isEmpty();
+    assertThat(here.received()).isEmpty();
+  }
+
+  @Test
+  void shouldDeliverAFloodedPacketOnceThoughItsReceiverBecomesKnownOnTheWay() {
+    List<FakeHost> hosts = fabric.ring(5);
+    FakeHost receiver = hosts.get(3);
+    long misses = fabric.misses();
+
+    hosts.get(1).tell(receiver, "once");
+    fabric.until("the flood to start", () -> fabric.misses() > misses);
+    fabric.network().apply(known(receiver));
+    fabric.rest();
+
+    assertThat(receiver.heard("once")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldMoveAStreamIntoTheSwitchesAndOntoANewTreeAfterTheForwardDelay() {
+    List<FakeHost> hosts = fabric.ring(4);
+    FakeHost sender = hosts.get(0);
+    for (String text : List.of("first", "second")) {
+      sender.tellAll(text);
+      fabric.advance(Duration.ofMillis(600));
+    }
+    long misses = fabric.misses();
+    sender.tellAll("by rules");
+    fabric.rest();
+    assertThat(fabric.misses()).isEqualTo(misses);
+
+    fabric.cut(at(1, 2), at(2, 1));
+    fabric.advance(Duration.ofMillis(500));
+    sender.tellAll("early");
+    fabric.advance(Duration.ofMillis(800));
+    sender.tellAll("late");
+    fabric.rest();
+
+    assertThat(hosts.get(1).heard("early")).as("behind the new link of the tree").isZero();
+    assertThat(hosts.subList(1, 4))
+        .allMatch(host -> host.heard("by rules") == 1 && host.heard("late") == 1);
   }
 
   @Test
@@ -440,11 +517,13 @@ class ForwardingTest {
     }
     fabric.rest();
 
+    Paths paths = new Paths(fabric.network().view()::topology);
     for (FakeHost sender : hosts) {
       for (FakeHost receiver : hosts) {
+        boolean isJoined = paths.shortest(sender.location(), receiver.location()).isPresent();
         assertThat(receiver.heard("from " + sender.mac()))
             .as("seed %d: %s to %s", seed, sender.mac(), receiver.mac())
-            .isEqualTo(sender == receiver ? 0 : 1);
+            .isEqualTo(sender != receiver && isJoined ? 1 : 0);
       }
     }
   }

@@ -237,7 +237,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   private void error(ByteBuf frame) {
     SwitchError error = Errors.read(frame, version);
-    if (!transactions.error(MessageType.xid(frame), error)) {
+    if (transactions.error(MessageType.xid(frame), error)) {
+      return;
+    }
+    Optional<PacketIn> refused =
+        error.isOneOf("OFPBRC_IS_SLAVE") ? Errors.refusedPacket(frame, device()) : Optional.empty();
+    if (refused.isPresent()) {
+      tell(listener -> listener.packetOutRefused(this, refused.get()));
+    } else {
       complain("{} refused message {}: {}", MessageType.xid(frame), error.text());
     }
   }
@@ -252,12 +259,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     tell(listener -> listener.flowRemoved(this, removed));
   }
 
+  /** The LOCAL port counts only while it is up, because on most switches it never is. */
+  static boolean isInUse(Port port) {
+    return PortNumbers.isOrdinary(port.number())
+        || (port.number() == PortNumbers.LOCAL && port.up());
+  }
+
   private void portStatus(Setup.PortStatus status) {
     int number = status.port().number();
     if (PortNumbers.isOrdinary(number)) {
       traits = traits.after(status.port());
+    }
+    if (PortNumbers.mayHaveHost(number)) {
       tell(
-          status.removed()
+          status.removed() || !isInUse(status.port())
               ? listener -> listener.portRemoved(this, number)
               : listener -> listener.portChanged(this, status.port()));
     }

@@ -1,5 +1,6 @@
 package io.vantage.openflow.connection;
 
+import com.google.common.base.Throwables;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -7,7 +8,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Hello;
@@ -44,8 +44,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Only then does the {@link Connection} get other messages than echo requests and answers.
  * Packet-ins that arrive earlier wait, and so do port changes, which are newer than the switch's
- * port list. A peer that has not told its datapath ID by the deadline is disconnected; the
- * description and the ports are optional.
+ * port list. A peer that has not told its datapath ID by the deadline is disconnected. So is one
+ * that never lists its ports, though it is asked twice. The description is optional.
  */
 final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int MOST_EARLY = 1024;
@@ -54,9 +54,10 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   /** Memory for a port. */
   private static final int PORT_BYTES = 256;
 
-  /** The list of ports may take this many times the deadline; the description, a part of it. */
+  /** How long the list of ports may take, in deadlines of the handshake. */
   private static final double FOR_PORTS = 4;
 
+  /** The same for the description. Less, because a switch without one has to wait this long. */
   private static final double FOR_DESCRIPTION = 0.4;
 
   private final Connection connection;
@@ -192,9 +193,10 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     connection.transactions.send(
         (xid, out) -> Setup.writeSetConfig(connection.version(), xid, out));
     CompletableFuture<List<SwitchDescription>> descriptions =
-        ask(MultipartType.DESCRIPTION, FOR_DESCRIPTION);
+        askTwice(MultipartType.DESCRIPTION, FOR_DESCRIPTION)
+            .exceptionally(this::withoutDescription);
     return descriptions
-        .thenCompose(known -> ask(MultipartType.PORTS, FOR_PORTS))
+        .thenCompose(known -> askTwice(MultipartType.PORTS, FOR_PORTS))
         .thenAccept(
             found -> {
               features.ports().forEach(this::keep); // in OpenFlow 1.0
@@ -204,38 +206,57 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
             });
   }
 
+  private List<SwitchDescription> withoutDescription(Throwable failure) {
+    if (!(Throwables.getRootCause(failure) instanceof TimeoutException)) {
+      throw new CompletionException(Throwables.getRootCause(failure));
+    }
+    connection.complain("{} did not send its description");
+    return List.of();
+  }
+
   /**
-   * Returns nothing if the switch refuses, sends an unreadable reply, or takes too long.
+   * Repeats a request whose reply is late, and takes whichever reply comes first.
    *
-   * @param patience in deadlines of the handshake
+   * @param timeout for each request, in deadlines of the handshake
+   * @return an empty list if the switch refuses or its reply is unreadable. Fails with a {@link
+   *     TimeoutException} if no reply comes
    */
-  private <T> CompletableFuture<List<T>> ask(MultipartType<T> type, double patience) {
-    CompletableFuture<List<T>> reply = connection.statistics(type, device.orElseThrow());
-    long millis = (long) (patience * connection.server.settings.deadlines().handshake().toMillis());
-    Future<?> timer =
-        connection
-            .eventLoop()
-            .schedule(
-                () -> reply.completeExceptionally(new TimeoutException()),
-                millis,
-                TimeUnit.MILLISECONDS);
-    return reply.handle(
-        (items, failure) -> {
-          timer.cancel(false);
-          if (failure instanceof SwitchGoneException) {
-            throw new CompletionException(failure);
-          } else if (failure != null) {
-            connection.complain(
-                "{} gave no reply of type {}: {}", type.number(), failure.toString());
-            return List.of();
-          }
-          return items;
-        });
+  private <T> CompletableFuture<List<T>> askTwice(MultipartType<T> type, double timeout) {
+    CompletableFuture<List<T>> result = new CompletableFuture<>();
+    long millis = (long) (timeout * connection.server.settings.deadlines().handshake().toMillis());
+    Runnable giveUp =
+        () ->
+            result.completeExceptionally(
+                new TimeoutException("no reply to multipart request " + type.number()));
+    List<Future<?>> timers =
+        List.of(
+            connection.eventLoop().schedule(() -> ask(type, result), millis, TimeUnit.MILLISECONDS),
+            connection.eventLoop().schedule(giveUp, 2 * millis, TimeUnit.MILLISECONDS));
+    ask(type, result);
+    return result.whenComplete((items, failure) -> timers.forEach(timer -> timer.cancel(false)));
+  }
+
+  private <T> void ask(MultipartType<T> type, CompletableFuture<List<T>> result) {
+    connection
+        .statistics(type, device.orElseThrow())
+        .whenComplete(
+            (items, failure) -> {
+              Throwable cause = failure == null ? null : Throwables.getRootCause(failure);
+              if (cause == null) {
+                result.complete(items);
+              } else if (cause instanceof SwitchGoneException) {
+                result.completeExceptionally(cause);
+              } else if (!(cause instanceof TimeoutException)) {
+                connection.complain(
+                    "{} gave no reply of type {}: {}", type.number(), cause.toString());
+                result.complete(List.of());
+              }
+            });
   }
 
   private void apply(Setup.PortStatus status) {
     int number = status.port().number();
-    if (status.removed()) {
+    if (status.removed() || !Connection.isInUse(status.port())) {
       ports.remove(number);
     } else {
       keep(status.port());
@@ -244,7 +265,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void keep(Port port) {
     boolean room = ports.size() < SwitchChannel.MOST_PORTS || ports.containsKey(port.number());
-    if (room && PortNumbers.isOrdinary(port.number())) {
+    if (room && Connection.isInUse(port)) {
       ports.put(port.number(), port);
     }
   }

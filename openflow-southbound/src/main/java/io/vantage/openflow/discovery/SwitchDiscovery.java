@@ -51,6 +51,9 @@ public final class SwitchDiscovery {
   /** Number of heartbeats left, by port. */
   private final Map<Integer, Integer> beating = new HashMap<>();
 
+  /** The ports whose direct link has fallen silent, and has not been heard since. */
+  private final Set<Integer> silent = new HashSet<>();
+
   private int masterships;
   private long intervals;
 
@@ -107,11 +110,12 @@ public final class SwitchDiscovery {
     ports.values().forEach(up -> discovery.unsettle(up.port.connectPoint()));
     ports.clear();
     beating.clear();
+    silent.clear();
     watch.forget(link -> true);
   }
 
   public void portChanged(Port port) {
-    if (!context.isMaster() || !PortNumbers.isOrdinary(port.number())) {
+    if (!context.isMaster() || !PortNumbers.mayHaveHost(port.number())) {
       return;
     }
     if (!port.up()) {
@@ -125,7 +129,11 @@ public final class SwitchDiscovery {
     }
     UpPort up = new UpPort(port);
     ports.put(port.number(), up);
-    context.run(() -> begin(up));
+    if (port.number() == PortNumbers.LOCAL) { // no link can end there
+      discovery.settle(port.connectPoint());
+    } else {
+      context.run(() -> begin(up));
+    }
   }
 
   public void portRemoved(int number) {
@@ -134,6 +142,7 @@ public final class SwitchDiscovery {
       discovery.unsettle(before.port.connectPoint());
       sightings.portDown(before.port.connectPoint());
       beating.remove(number);
+      silent.remove(number);
       watch.forget(link -> link.to().port() == number);
       damping.lost(number);
     }
@@ -173,6 +182,7 @@ public final class SwitchDiscovery {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, probe.kind(), age);
+      silent.remove(to.port());
       beating.put(to.port(), HEARTBEATS_WITHOUT_LINK);
       if (damped) {
         suspend(up);
@@ -189,6 +199,7 @@ public final class SwitchDiscovery {
     sightings.withdraw(link, "carries nothing");
     UpPort up = ports.get(link.to().port());
     if (up != null && !discovery.isShared(link.to())) { // else its hosts would be cut off
+      silent.add(up.port.number());
       suspend(up);
     }
     if (wasHeard && !sightings.sharesPort(link)) {
@@ -291,11 +302,20 @@ public final class SwitchDiscovery {
   /** A port joined with other managed ports would bring back the frames that hosts are sent. */
   private void settle(UpPort up) {
     if (isStillUp(up)
-        && (damping.isDamped(up.port.number()) || sightings.isUndecided(up.port.connectPoint()))) {
+        && (damping.isDamped(up.port.number())
+            || hasLostItsLink(up)
+            || sightings.isUndecided(up.port.connectPoint()))) {
       context.after(RETRY.multipliedBy(4), () -> settle(up));
     } else if (isStillUp(up)) {
       discovery.settle(up.port.connectPoint());
     }
+  }
+
+  /**
+   * A silent link may return at any moment. If its ports were edge ports then, floods would loop.
+   */
+  private boolean hasLostItsLink(UpPort up) {
+    return silent.contains(up.port.number()) && beating.containsKey(up.port.number());
   }
 
   private boolean isStillUp(UpPort up) {
@@ -308,10 +328,11 @@ public final class SwitchDiscovery {
     return !probes.isEmpty() && probes.stream().allMatch(context.channel()::send);
   }
 
-  /** Returns none if the port is down, or the key is not known. */
+  /** Returns none if the port is down or LOCAL, or the key is not known. */
   private List<SwitchMessage> probes(int number, List<Probe.Kind> kinds) {
     UpPort up = ports.get(number);
-    Optional<ProbeCodec> codec = up == null ? Optional.empty() : discovery.codec();
+    Optional<ProbeCodec> codec =
+        up == null || number == PortNumbers.LOCAL ? Optional.empty() : discovery.codec();
     List<SwitchMessage> probes = new ArrayList<>();
     for (Probe.Kind kind : codec.isPresent() ? kinds : List.<Probe.Kind>of()) {
       Probe probe = new Probe(up.port.connectPoint(), kind, context.clock().millis());

@@ -58,6 +58,8 @@ public final class FlowReconciler {
   /** Open vSwitch waits up to 8 s between attempts to connect. */
   private static final int ALL_CONNECTED_SECONDS = 10;
 
+  private static final long BETWEEN_REFILLS_MILLIS = 500;
+
   private static final String UNLISTED = "it confirms it, but does not list it";
 
   private final SwitchContext context;
@@ -71,6 +73,8 @@ public final class FlowReconciler {
   /** The rules last found on the switch while this replica is its master. */
   private volatile Optional<List<FlowCounters>> found = Optional.empty();
 
+  private boolean refillDue;
+  private long refilledAtMillis = -BETWEEN_REFILLS_MILLIS;
   private int epoch;
   private long compared;
   private int servedSeconds;
@@ -197,6 +201,9 @@ public final class FlowReconciler {
         };
     if (ledger.mayHavePassed(key, timeout)) {
       programmer.expired(entry.get());
+    } else if (rule.owner().equals(BaseRules.OWNER)
+        && removed.reason() == FlowRemoved.Reason.DELETE) {
+      refill();
     } else if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE && !brake.isEngaged(key)) {
       reconcile(); // others have deleted the group, and its rules with it
     } else {
@@ -206,6 +213,27 @@ public final class FlowReconciler {
         programmer.wake();
       }
     }
+  }
+
+  /**
+   * Writes all rules again after somebody has emptied a table, as {@code ovs-ofctl del-flows} does.
+   * The back-off of single rules does not apply, because the switch is useless without its base
+   * rules, and unsafe with them but without its access list. Refills are spaced out instead.
+   */
+  private void refill() {
+    if (refillDue) {
+      return;
+    }
+    refillDue = true;
+    long sinceLast = Math.abs(context.clock().millis() - refilledAtMillis);
+    context.after(
+        Duration.ofMillis(Math.max(0, BETWEEN_REFILLS_MILLIS - sinceLast)),
+        () -> {
+          refillDue = false;
+          refilledAtMillis = context.clock().millis();
+          brake.clear();
+          reconcile();
+        });
   }
 
   /** Returns false if the rule has been replaced since, or is being removed anyway. */

@@ -1,7 +1,11 @@
 package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
 import io.vantage.southbound.SwitchError;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +18,11 @@ import java.util.Optional;
  * and code.
  */
 public final class Errors {
+  // Sizes and types of OpenFlow 1.3, sections 7.2.5, 7.3.7 and 7.4.4.
+  private static final int QUOTE_OFFSET = 12;
+  private static final int PACKET_OUT_HEADER = 24;
+  private static final int OUTPUT_ACTION = 0;
+
   /** Type of an error that no switch sent: the protocol version cannot express the message. */
   public static final int NOT_EXPRESSIBLE = -1;
 
@@ -120,5 +129,34 @@ public final class Errors {
     }
     String unknown = type == EXPERIMENTER ? "OFPET_EXPERIMENTER" : "error type " + type;
     return String.format(Locale.ROOT, "%s/%d", unknown, code);
+  }
+
+  /**
+   * Returns the packet-in behind a packet-out of OpenFlow 1.3 that an error quotes in full, as Open
+   * vSwitch does. Empty for any other quote, for a frame that the controller created, and for one
+   * that was sent back to the flow tables, because that has not passed them yet.
+   */
+  public static Optional<PacketIn> refusedPacket(ByteBuf error, DatapathId device) {
+    ByteBuf quote = error.slice().skipBytes(QUOTE_OFFSET).slice();
+    if (quote.readableBytes() < PACKET_OUT_HEADER
+        || MessageType.of(quote) != MessageType.PACKET_OUT
+        || quote.getUnsignedShort(2) != quote.readableBytes()) {
+      return Optional.empty();
+    }
+    int inPort = quote.getInt(12);
+    int frameOffset = PACKET_OUT_HEADER + quote.getUnsignedShort(16);
+    if (!PortNumbers.mayHaveHost(inPort) || frameOffset >= quote.readableBytes()) {
+      return Optional.empty();
+    }
+    for (int at = PACKET_OUT_HEADER;
+        at + 8 <= frameOffset;
+        at += Math.max(8, quote.getUnsignedShort(at + 2))) {
+      if (quote.getShort(at) == OUTPUT_ACTION && quote.getInt(at + 4) == PortNumbers.TABLE) {
+        return Optional.empty();
+      }
+    }
+    byte[] frame = ByteBufUtil.getBytes(quote.skipBytes(frameOffset));
+    return Optional.of(
+        new PacketIn(device, inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
   }
 }

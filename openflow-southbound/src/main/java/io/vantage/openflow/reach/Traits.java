@@ -3,6 +3,7 @@ package io.vantage.openflow.reach;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.southbound.Cookies;
 import java.util.Collection;
@@ -20,14 +21,17 @@ public record Traits(String model, List<MacAddress> addresses, int ports) {
   private static final int MOST_ADDRESSES = 16;
 
   public static Traits of(SwitchDescription said, Collection<Port> ports) {
+    // The LOCAL port is left out, because it is listed only while it is up.
+    List<Port> ordinary =
+        ports.stream().filter(port -> PortNumbers.isOrdinary(port.number())).toList();
     return new Traits(
         String.join(" ", said.manufacturer(), said.hardware(), said.serialNumber()),
-        ports.stream()
+        ordinary.stream()
             .sorted(Comparator.comparingInt(Port::number))
             .limit(MOST_ADDRESSES)
             .map(Port::mac)
             .toList(),
-        ports.size());
+        ordinary.size());
   }
 
   /** Returns whether a switch lists any replicated rule. */

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HandshakeTest extends ServerTest {
   @Test
@@ -146,9 +147,33 @@ class HandshakeTest extends ServerTest {
       peer.send(4, 0, 1, "");
       peer.send(4, 6, peer.read(5).xid(), RawSwitch.featuresBody(1));
       peer.read(18);
+      peer.read(18); // the repeated request
       peer.send(4, 19, peer.read(18).xid(), "000d 0000 00000000" + RawSwitch.port13(1, "p", 0, 0));
 
       assertThat((List<?>) listener.next().detail()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldAskAgainForLatePortsAndNeverAnnounceASwitchWithoutThem(boolean answers)
+      throws Exception {
+    restart(handshakeWithin(Duration.ofSeconds(1)));
+    try (RawSwitch peer = new RawSwitch(address())) {
+      peer.send(4, 0, 1, "");
+      peer.send(4, 6, peer.read(5).xid(), RawSwitch.featuresBody(1));
+      peer.read(18); // the description, twice
+      peer.read(18);
+      int first = peer.read(18).xid();
+      peer.read(18);
+
+      if (answers) {
+        peer.send(4, 19, first, "000d 0000 00000000" + RawSwitch.port13(1, "p", 0, 0));
+        assertThat((List<?>) listener.next().detail()).hasSize(1);
+      } else {
+        assertThat(peer.isClosedByServer()).isTrue();
+        assertThat(listener.events).isEmpty();
+      }
     }
   }
 

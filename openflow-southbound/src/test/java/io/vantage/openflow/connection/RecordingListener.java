@@ -28,7 +28,7 @@ class RecordingListener implements SwitchListener {
   Event next() throws InterruptedException {
     Event event = events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     if (event == null) {
-      throw new AssertionError("no event within 15 s");
+      throw new AssertionError("no event came");
     }
     return event;
   }

@@ -48,13 +48,16 @@ record DemoReport(
     %s
     %s
     SEER moved the leader by itself, and none of %d requests failed.
-    The network survived the crash of a leader, and lost no ping and no flow rule.\
+    The network survived the crash of a leader, and lost no flow rule. %s\
     """
         .formatted(
             bar("at the start", move.normalMs),
             bar("with the delay", move.delayedMs),
             bar("after SEER's move", move.movedMs),
-            move.requests);
+            move.requests,
+            retriedPings == 0
+                ? "No ping was lost."
+                : retriedPings + " of " + pings + " pings needed a second attempt.");
   }
 
   private String bar(String label, double millis) {

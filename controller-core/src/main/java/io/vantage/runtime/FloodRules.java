@@ -1,0 +1,131 @@
+package io.vantage.runtime;
+
+import io.vantage.model.Action;
+import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.PacketIn;
+import io.vantage.model.Stage;
+import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.Payload.Ip;
+import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
+import io.vantage.model.packet.TransportHeader.Ports;
+import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.PortBudget;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Moves broadcast and multicast streams into the switches. When a second frame of a stream reaches
+ * the controller within a second, the switch gets an ephemeral rule that floods the following ones.
+ * A switch loses these rules whenever its flood ports change. Thread-safe.
+ */
+final class FloodRules {
+  private static final long COOKIE = 0x666c_6f6f_64L;
+  private static final int PRIORITY = 10;
+  private static final int IDLE_TIMEOUT_SECONDS = 10;
+  private static final int MAX_STREAMS = 65_536;
+  private static final int DHCP_SERVER_PORT = 67;
+
+  /** Smaller values of the type field are lengths (IEEE 802.3), which OpenFlow cannot match. */
+  private static final int FIRST_ETHER_TYPE = 0x600;
+
+  private final Dispatcher dispatcher;
+  private final ExpiringSet<FlowKey> seen;
+  private final ExpiringSet<FlowKey> installing;
+  private final PortBudget rateLimit;
+
+  /** The switches that have such rules, with the flood ports for which these were made. */
+  private final Map<SwitchHandle, List<Action>> madeFor = new LinkedHashMap<>();
+
+  FloodRules(Dispatcher dispatcher) {
+    this.dispatcher = dispatcher;
+    this.seen = new ExpiringSet<>(MAX_STREAMS, Duration.ofSeconds(1), dispatcher.nanoTime);
+    this.installing = new ExpiringSet<>(MAX_STREAMS, Duration.ofMillis(200), dispatcher.nanoTime);
+    this.rateLimit =
+        new PortBudget(
+            "rules for multicast streams", 200, Duration.ofMillis(20), dispatcher.nanoTime);
+  }
+
+  /** Notes a multicast frame that has reached the controller, and adds a rule if it is a stream. */
+  void note(PacketIn packet, SwitchHandle at) {
+    Optional<FlowRule.Builder> rule =
+        EthernetFrame.parse(packet.data()).flatMap(frame -> rule(frame, packet));
+    if (rule.isEmpty()) {
+      return;
+    }
+    FlowKey stream = rule.get().build().key();
+    if (!seen.contains(stream)) {
+      seen.add(stream);
+    } else if (installing.add(stream) && rateLimit.spend(packet.receivedAt())) {
+      install(rule.get(), packet, at);
+    }
+  }
+
+  /** Returns no rule for ARP, neighbour discovery and DHCP, because the apps need those frames. */
+  private Optional<FlowRule.Builder> rule(EthernetFrame frame, PacketIn packet) {
+    if (frame.ethType() == EthernetFrame.ARP
+        || frame.ethType() < FIRST_ETHER_TYPE
+        || (frame.payload() instanceof Ip ip && ip.transport() instanceof NeighbourSolicitation)) {
+      return Optional.empty();
+    }
+    Match match =
+        Match.of(
+            Field.IN_PORT.is(packet.inPort()),
+            Field.ETH_SRC.is(frame.src()),
+            Field.ETH_DST.is(frame.dst()),
+            Field.ETH_TYPE.is(frame.ethType()),
+            EthernetHeader.hasPriorityTag(packet.data())
+                ? MatchField.PRIORITY_TAGGED
+                : Field.VLAN_VID.is(frame.vlan()));
+    if (frame.dst().isBroadcast() && frame.ethType() == EthernetFrame.IPV4) {
+      // Without the port, the rule would also hide the host's next DHCP request.
+      if (frame.payload() instanceof Ip ip
+          && ip.protocol() == MatchField.UDP.number()
+          && ip.transport() instanceof Ports udp
+          && udp.dst() != DHCP_SERVER_PORT) {
+        match = match.and(MatchField.UDP, Field.UDP_DST.is(udp.dst()));
+      } else {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(
+        FlowRule.on(packet.device())
+            .table(dispatcher.view.topology().table(packet.device(), Stage.FORWARDING))
+            .priority(PRIORITY)
+            .match(match)
+            .cookie(COOKIE)
+            .idleTimeoutSeconds(IDLE_TIMEOUT_SECONDS));
+  }
+
+  private synchronized void install(FlowRule.Builder rule, PacketIn packet, SwitchHandle at) {
+    List<Action> all = at.ports.flood();
+    List<Action> outputs =
+        at.ports.blocks(packet.inPort()) ? List.of() : at.ports.flood(packet.inPort());
+    // If the ports have changed, the outdated rules must go first.
+    if (madeFor.computeIfAbsent(at, first -> all).equals(all)
+        && at.fitsInRule(packet.data(), outputs)) {
+      at.installEphemeral(rule.actions(outputs).build());
+    }
+  }
+
+  /**
+   * Removes the rules of the switches whose flood ports have changed. Must be called periodically.
+   */
+  synchronized void removeOutdated() {
+    madeFor
+        .entrySet()
+        .removeIf(
+            made -> {
+              SwitchHandle at = made.getKey();
+              return !at.acts()
+                  || (!made.getValue().equals(at.ports.flood()) && at.removeEphemeral(COOKIE, -1));
+            });
+  }
+}

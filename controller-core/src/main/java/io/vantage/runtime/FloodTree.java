@@ -1,0 +1,84 @@
+package io.vantage.runtime;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.path.SpanningTree;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The part of the spanning tree that may carry floods now. Thread-safe.
+ *
+ * <p>Replicas see a change of links at slightly different times, and a mix of two trees can contain
+ * a loop. So a port that leaves the tree blocks at once, but the ports that replace it open only
+ * after a forward delay, as in IEEE 802.1D. A tree that only grows needs no delay.
+ */
+final class FloodTree {
+  static final Duration FORWARD_DELAY = Duration.ofSeconds(1);
+
+  /** A newer link has not carried floods yet, because discovery takes a second to settle a port. */
+  private static final Duration UNUSED = Duration.ofMillis(500);
+
+  private final Supplier<SpanningTree> trees;
+  private final BooleanSupplier allPartitionsLed;
+  private final LongSupplier nanoTime;
+
+  /** The open ports, with the time since which each may have been in use. */
+  private final Map<ConnectPoint, Long> openSince = new HashMap<>();
+
+  private SpanningTree wanted = new SpanningTree(Set.of(), Set.of());
+  private SpanningTree open = wanted;
+  private long blockedAtNanos;
+
+  FloodTree(Supplier<SpanningTree> trees, BooleanSupplier allPartitionsLed, LongSupplier nanoTime) {
+    this.trees = trees;
+    this.allPartitionsLed = allPartitionsLed;
+    this.nanoTime = nanoTime;
+    this.blockedAtNanos = nanoTime.getAsLong() - FORWARD_DELAY.toNanos();
+  }
+
+  /**
+   * Returns the open ports, as the same instance until they change. Must also be called
+   * periodically, because the forward delay starts when this method notices a change.
+   */
+  synchronized SpanningTree open() {
+    SpanningTree latest = trees.get();
+    if (latest == wanted && open == wanted) {
+      return open;
+    }
+    long now = nanoTime.getAsLong();
+    boolean wasDelayed = open != wanted;
+    if (latest != wanted) {
+      wanted = latest;
+      blockPortsThatLeft(now);
+    }
+    if (wasDelayed && !allPartitionsLed.getAsBoolean()) {
+      blockedAtNanos = now; // switches without a master may still flood along the old tree
+    }
+    if (now - blockedAtNanos >= FORWARD_DELAY.toNanos()) {
+      wanted
+          .ports()
+          .forEach(port -> openSince.putIfAbsent(port, wasDelayed ? blockedAtNanos : now));
+      open = wanted;
+    }
+    return open;
+  }
+
+  private void blockPortsThatLeft(long now) {
+    for (ConnectPoint port : Set.copyOf(openSince.keySet())) {
+      if (!wanted.ports().contains(port) && now - openSince.remove(port) >= UNUSED.toNanos()) {
+        blockedAtNanos = now;
+      }
+    }
+    open = new SpanningTree(Set.copyOf(openSince.keySet()), wanted.leaves());
+  }
+
+  /** Returns whether a port has left the tree, or a forward delay has run, since the given time. */
+  synchronized boolean hasChangedSince(long nanos) {
+    return blockedAtNanos + FORWARD_DELAY.toNanos() - nanos > 0;
+  }
+}

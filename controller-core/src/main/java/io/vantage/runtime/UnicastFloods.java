@@ -1,0 +1,120 @@
+package io.vantage.runtime;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
+import io.vantage.concurrent.Async;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.PacketIn;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Remembers which unicast frames are being flooded, because their destination was unknown at their
+ * first switch. Thread-safe.
+ *
+ * <p>All switches must treat a frame alike. If one flooded it and the next had just learned the
+ * destination, the copies could arrive twice. So the first replica announces the frame's hash to
+ * the others before it floods, and they flood exactly the frames that were announced.
+ */
+final class UnicastFloods {
+  private static final String SUBJECT = "floods";
+  private static final byte[] NOTED = {};
+  private static final int MAX_FLOODS = 65_536;
+  private static final int MAX_ANNOUNCING = 1_024;
+
+  /** The flood starts after this time even if a replica has not answered. */
+  private static final Duration ANNOUNCE_TIMEOUT = Duration.ofMillis(250);
+
+  /** The longest time that a frame may take to cross the network. */
+  private static final Duration LIFETIME = Duration.ofSeconds(10);
+
+  private final Dispatcher dispatcher;
+  private final PortShares announcing = new PortShares(MAX_ANNOUNCING);
+
+  /** The floods by the hash of their frame, the oldest first. */
+  private final Map<Long, Flood> floods = new LinkedHashMap<>();
+
+  /**
+   * A host may send equal frames, of which only some are flooded, so this counts them.
+   *
+   * @param arrivals the ports at which copies have arrived
+   */
+  private record Flood(int frames, Multiset<ConnectPoint> arrivals, long endNanos) {}
+
+  UnicastFloods(Dispatcher dispatcher) {
+    this.dispatcher = dispatcher;
+  }
+
+  void start() {
+    dispatcher
+        .cluster
+        .messaging()
+        .handle(
+            SUBJECT,
+            (from, hash) -> {
+              add(Longs.fromByteArray(hash));
+              return CompletableFuture.completedFuture(NOTED);
+            });
+  }
+
+  /** Announces a frame, and then floods it. Drops it if its port has too many frames waiting. */
+  void announce(PacketIn packet, Runnable flood) {
+    if (!announcing.tryAcquire(packet.receivedAt())) {
+      return;
+    }
+    long hash = hash(packet);
+    add(hash);
+    byte[] message = Longs.toByteArray(hash);
+    Async.allOf(
+            dispatcher.cluster.others().stream()
+                .map(
+                    other ->
+                        dispatcher
+                            .cluster
+                            .messaging()
+                            .request(other, SUBJECT, message, ANNOUNCE_TIMEOUT))
+                .toList())
+        .whenComplete(
+            (noted, unreachable) -> {
+              announcing.release(packet.receivedAt());
+              flood.run();
+            });
+  }
+
+  private synchronized void add(long hash) {
+    removeOld();
+    Flood before = floods.remove(hash);
+    long end = dispatcher.nanoTime.getAsLong() + LIFETIME.toNanos();
+    floods.put(
+        hash,
+        before == null
+            ? new Flood(1, HashMultiset.create(), end)
+            : new Flood(before.frames + 1, before.arrivals, end));
+  }
+
+  /** Returns whether a packet is a copy of an announced frame, and counts its arrival if so. */
+  synchronized boolean takeCopy(PacketIn packet) {
+    removeOld();
+    Flood flood = floods.isEmpty() ? null : floods.get(hash(packet));
+    return flood != null
+        && flood.arrivals.count(packet.receivedAt()) < flood.frames
+        && flood.arrivals.add(packet.receivedAt());
+  }
+
+  private void removeOld() {
+    long now = dispatcher.nanoTime.getAsLong();
+    Iterator<Flood> oldest = floods.values().iterator();
+    while (oldest.hasNext() && (oldest.next().endNanos - now <= 0 || floods.size() > MAX_FLOODS)) {
+      oldest.remove();
+    }
+  }
+
+  private static long hash(PacketIn packet) {
+    return Hashing.murmur3_128().hashBytes(packet.data()).asLong();
+  }
+}

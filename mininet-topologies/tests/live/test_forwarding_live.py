@@ -1,0 +1,374 @@
+"""Frames cross the real network (ADR 7). Vantage is compared with the learning switch of Open vSwitch. Needs root.
+
+Set VANTAGE_SEEDS, for example to 1,2,3, to try other random networks.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import json
+import os
+import random
+import re
+import signal
+import socket
+import subprocess
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+from harness import LAUNCHER, LiveTest, controllers, eventually, replica_process
+
+# isort: split
+import cluster
+from emulation import Emulation
+from frames import BROADCAST, MULTICAST, Frames
+from mininet.topo import Topo
+from namespaces import socket_in
+from network import links_between
+from topologies import topology
+
+SEEDS = [int(seed) for seed in os.environ.get("VANTAGE_SEEDS", "1,2,3,4").split(",")]
+PORTS = (5001, 5002)
+NEVER_DROPPED = 9
+API = "127.0.0.1"
+
+
+def vantage(path: str, method: str = "GET", body: Any = None, at: str = API) -> Any:
+    """Calls the REST API."""
+    return cluster.request(at, path, method, None if body is None else json.dumps(body).encode(), timeout=130)
+
+
+def ofctl(*words: str) -> str:
+    """Runs ovs-ofctl."""
+    return subprocess.check_output(["ovs-ofctl", "-O", "OpenFlow13", *words], text=True)
+
+
+@contextlib.contextmanager
+def network(topo: Topo, replicas: int) -> Iterator[Any]:
+    """Starts a network. With replicas, waits until Vantage knows it, and has it forgotten at the end."""
+    addresses = [f"127.0.0.{i}" for i in range(1, replicas + 1)] or ["127.0.0.1:1"]
+    emulation = Emulation(topo, cluster.replicas_at(",".join(addresses)), "OpenFlow13")
+    try:
+        emulation.start()
+        switches = emulation.net.switches
+        for address in addresses[:replicas]:
+            eventually(lambda at=address: not cluster.await_network(at, len(switches), links_between(switches)), "links")
+        yield emulation.net
+    finally:
+        emulation.close()
+
+
+def forget_network() -> None:
+    """Removes the switches of the last network from Vantage, because the next one has the same datapath IDs."""
+    eventually(lambda: not any(device["connected"] for device in vantage("devices")["devices"]), "switches gone")
+    for device in vantage("devices")["devices"]:
+        vantage(f"devices/{device['id']}", "DELETE")
+    eventually(lambda: not vantage("hosts")["hosts"], "hosts gone")
+
+
+def await_broadcasts(net: Any, frames: Frames, parts: list[set[str]]) -> None:
+    """Waits until a broadcast of every host reaches its part. Other source addresses keep the hosts unknown."""
+
+    def all_arrive() -> bool:
+        sent = {host.name: frames.send(host, BROADCAST, NEVER_DROPPED, "02" + host.MAC()[2:]) for host in net.hosts}
+        with contextlib.suppress(AssertionError):
+            eventually(lambda: all(part <= {h, *frames.hosts(sent[h])} for part in parts for h in part), "", seconds=2)
+            return True
+        return False
+
+    eventually(all_arrive, "broadcasts arrive")
+
+
+class Forest(Topo):
+    """A random network without loops, in one to three parts, with random drop rules."""
+
+    def build(self, seed: int) -> None:
+        chance = random.Random(seed)
+        names = [self.addSwitch(f"s{i}") for i in range(1, chance.randint(5, 8) + 1)]
+        chance.shuffle(names)
+        roots = chance.randint(1, 3)
+        self.upwards = {name: [name] for name in names[:roots]}  # the switches from each switch to its root
+        for name in names[roots:]:
+            parent = chance.choice(list(self.upwards))
+            self.upwards[name] = [name, *self.upwards[parent]]
+            self.addLink(name, parent)
+        self.switch_of = {f"h{i}": chance.choice(names) for i in range(1, 9)}
+        for host, switch in self.switch_of.items():
+            self.addLink(self.addHost(host), switch)
+        addresses = [f"10.0.0.{i}" for i in range(1, 9)]
+        matches: list[Callable[[], str]] = [
+            lambda: f"ip_src={chance.choice(addresses)},udp_dst={chance.choice(PORTS)}",
+            lambda: f"ip_dst={chance.choice(addresses)}",
+            lambda: f"ip_dst={MULTICAST[1]},ip_src={chance.choice(addresses)}",
+            lambda: f"eth_dst={BROADCAST[0]},udp_dst={chance.choice(PORTS)}",
+            lambda: f"in_port={chance.randint(1, 2)},udp_dst={chance.choice(PORTS)}",
+        ]
+        self.drops = [(chance.choice(names), f"udp,{match()}") for match in matches + chance.sample(matches, 2)]
+
+    def parts(self) -> list[set[str]]:
+        """Returns the hosts of each part."""
+        root_of = {host: self.upwards[switch][-1] for host, switch in self.switch_of.items()}
+        return [{host for host in root_of if root_of[host] == root} for root in set(root_of.values())]
+
+    def path(self, source: str, target: str) -> set[str]:
+        """Returns the links between two hosts of one part, such as 's1>s2'."""
+        up, down = (self.upwards[self.switch_of[host]] for host in (source, target))
+        meeting = next(switch for switch in up if switch in down)
+        switches = up[: up.index(meeting) + 1] + down[: down.index(meeting)][::-1]
+        return {f"{a}>{b}" for a, b in itertools.pairwise(switches)}
+
+
+@dataclass(frozen=True)
+class Probe:
+    """One frame of the comparison. The target is a host, 'broadcast' or 'multicast'."""
+
+    round: int
+    source: str
+    target: str
+    port: int
+
+
+def probes_of(forest: Forest, seed: int) -> list[Probe]:
+    """The first round meets unknown hosts and no rules. The later ones use the rules that it has caused."""
+    hosts = forest.hosts()
+    kinds = [(a, b, port) for a in hosts for b in [*hosts, "broadcast", "multicast"] if a != b for port in PORTS]
+    random.Random(seed).shuffle(kinds)
+    repeated = [kind for kind in kinds for _ in range(1 if kind[1] in hosts else 3)]
+    return [Probe(0, *kind) for kind in kinds] + [Probe(i + 1, *kind) for i, kind in enumerate(repeated)]
+
+
+def send_all(net: Any, frames: Frames, probes: list[Probe]) -> Callable[[], dict[Probe, tuple[Counter[str], set[str]]]]:
+    """Sends the probes. The result returns who has received each one so far, and which links it has crossed."""
+    addresses = {host.name: (host.MAC(), host.IP()) for host in net.hosts} | {"broadcast": BROADCAST, "multicast": MULTICAST}
+    numbers = {}
+    for probe in probes:
+        numbers[probe] = frames.send(net[probe.source], addresses[probe.target], probe.port)
+        time.sleep(0.004)  # Open vSwitch drops frames that come faster than it reads them.
+
+    def outcome(probe: Probe) -> tuple[Counter[str], set[str]]:
+        received = frames.hosts(numbers[probe])
+        if probe.target in net:  # Flooded copies of unicast are not compared.
+            received = +Counter({probe.target: received[probe.target]})
+        return received, set(frames.links(numbers[probe]))
+
+    return lambda: {probe: outcome(probe) for probe in probes}
+
+
+class DifferentialTest(LiveTest):
+    """The same frames reach the same hosts with plain learning switches and with Vantage."""
+
+    def test_should_match_learning_switches_with_three_replicas(self) -> None:
+        self.compare(SEEDS[:1], 3)
+
+    @pytest.mark.slow
+    def test_should_match_learning_switches_in_more_networks(self) -> None:
+        self.compare(SEEDS[1:], 3)
+
+    @pytest.mark.slow
+    def test_should_match_learning_switches_with_one_replica(self) -> None:
+        self.compare(SEEDS, 1)
+
+    def compare(self, seeds: list[int], replicas: int) -> None:
+        expected = {seed: self.with_learning_switches(seed) for seed in seeds}
+        with controllers(LAUNCHER, "--replicas", str(replicas), "--timeout", "240"):
+            for seed in seeds:
+                print(f"seed {seed}, {replicas} replicas")
+                self.check_vantage(seed, replicas, expected[seed])
+                forget_network()
+
+    def with_learning_switches(self, seed: int) -> dict[Probe, Counter[str]]:
+        forest = Forest(seed)
+        with network(forest, 0) as net, contextlib.closing(Frames(net)) as frames:
+            for switch in net.switches:
+                ofctl("add-flow", switch.name, "priority=0,actions=NORMAL")
+            for name, match in forest.drops:
+                ofctl("add-flow", name, f"priority=200,{match},actions=drop")
+            await_broadcasts(net, frames, forest.parts())
+            outcomes = send_all(net, frames, probes_of(forest, seed))
+            await_broadcasts(net, frames, forest.parts())  # These follow the probes through every queue.
+            expected = {probe: received for probe, (received, _) in outcomes().items()}
+        self.assertTrue(any(expected.values()) and not all(expected.values()), "some frames arrive, and some do not")
+        return expected
+
+    def check_vantage(self, seed: int, replicas: int, expected: dict[Probe, Counter[str]]) -> None:
+        forest = Forest(seed)
+        with network(forest, replicas) as net, contextlib.closing(Frames(net)) as frames:
+            for name, match in forest.drops:
+                rule = {"priority": 200, "match": match, "actions": "drop"}
+                vantage(f"devices/{name[1:]}/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
+            await_broadcasts(net, frames, forest.parts())
+            outcomes = send_all(net, frames, list(expected))
+            with contextlib.suppress(AssertionError):  # The comparison below names what is missing.
+                eventually(lambda: all(got >= expected[p] for p, (got, _) in outcomes().items()), "", seconds=60)
+            await_broadcasts(net, frames, forest.parts())
+            for probe, (received, crossed) in outcomes().items():
+                self.assertEqual(received, expected[probe], f"seed {seed}: {probe}")
+                for host in received:
+                    self.assertLessEqual(forest.path(probe.source, host), crossed, f"seed {seed}: {probe} to {host}")
+            for probe, received in expected.items():
+                if probe.round == 0 and probe.target in net:
+                    ends = f"from={net[probe.source].IP()}&to={net[probe.target].IP()}"
+                    way = vantage(f"trace?{ends}&traffic=udp/{probe.port}")["desired"]["packet"]
+                    self.assertEqual(way["arrives"], bool(received), f"seed {seed}: {probe}: {way['reason']}")
+
+
+@pytest.mark.slow
+class LoopTest(LiveTest):
+    """A torus of nine switches, which has many loops, under three replicas."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.enterContext(controllers(LAUNCHER, "--timeout", "240"))
+        self.net = self.enterContext(network(topology("torus,3,3"), 3))
+        self.frames = self.enterContext(contextlib.closing(Frames(self.net)))
+        self.everybody = {host.name for host in self.net.hosts}
+        self.sender = self.net.hosts[-1]
+        await_broadcasts(self.net, self.frames, [self.everybody])
+
+    def broadcast_during(self, what: str, change: Callable[[], object]) -> float:
+        """Checks that no broadcast arrives twice or circles. Returns the seconds in which some did not arrive."""
+        once = Counter(self.everybody - {self.sender.name})
+        sent: list[tuple[float, int]] = []
+
+        def send() -> bool:
+            # Rules carry the first frame, which is part of a stream. The second is new, so the controller floods it.
+            sent.append((time.monotonic(), self.frames.send(self.sender, BROADCAST, NEVER_DROPPED)))
+            sent.append((time.monotonic(), self.frames.send(self.sender, BROADCAST, 10_000 + len(sent) % 50_000)))
+            return changed.done() and len(sent) > 100 and all(self.frames.hosts(n) >= once for _, n in sent[-80:-20])
+
+        with ThreadPoolExecutor() as thread:
+            changed = thread.submit(lambda: (time.sleep(0.5), change(), time.sleep(2)))
+            eventually(send, f"broadcasts arrive again after {what}")
+            changed.result()
+        await_broadcasts(self.net, self.frames, [self.everybody])
+        for _, number in sent:
+            self.assertLessEqual(self.frames.hosts(number), once, what)
+            self.assertLessEqual(max(self.frames.links(number).values(), default=0), 1, what)
+        lost = [at for at, number in sent if self.frames.hosts(number) != once]
+        gap = lost[-1] - lost[0] + 0.05 if lost else 0
+        print(f"{what}: {len(lost)} of {len(sent)} broadcasts missed a host, within {gap:.2f} s")
+        return gap
+
+    def test_should_deliver_each_broadcast_once_and_never_twice(self) -> None:
+        self.assertEqual(self.broadcast_during("no change", lambda: None), 0)
+        self.assertEqual(self.broadcast_during("moves of leaders", move_every_leader), 0)
+        self.broadcast_during("a link's failure", lambda: self.net.configLinkStatus("s1x1", "s1x3", "down"))
+        self.broadcast_during("a link's return", lambda: self.net.configLinkStatus("s1x1", "s1x3", "up"))
+        victim = next(p["leader"] for p in vantage("partitions")["partitions"] if p["switches"])
+        self.broadcast_during("a leader's crash", lambda: os.kill(replica_process(victim), signal.SIGKILL))
+
+    def test_should_lose_and_double_no_first_packet_while_leaders_move(self) -> None:
+        # Above the rules of apps, this rule makes every frame a first packet at every switch.
+        for switch in self.net.switches:
+            ofctl("add-flow", switch.name, f"table=5,priority=20,udp,udp_dst={PORTS[0]},actions=controller")
+        pairs = itertools.cycle(itertools.permutations(self.net.hosts, 2))
+        sent: list[tuple[str, int]] = []
+        with ThreadPoolExecutor() as thread:
+            moved = thread.submit(lambda: [move_every_leader() for _ in range(3)])
+            while not moved.done():
+                for source, target in itertools.islice(pairs, 10):
+                    sent.append((target.name, self.frames.send(source, (target.MAC(), target.IP()), PORTS[0])))
+                    time.sleep(0.005)
+                # Waiting for the last batch but one keeps a slow machine from being flooded.
+                eventually(lambda: all(self.frames.hosts(n)[host] for host, n in sent[-20:-10]), "frames arrive", 60)
+            moved.result()
+        eventually(lambda: all(self.frames.hosts(n)[host] for host, n in sent), "the last frames arrive", 60)
+        await_broadcasts(self.net, self.frames, [self.everybody])
+        self.assertEqual(Counter(self.frames.hosts(n)[host] for host, n in sent), {1: len(sent)})
+        print(f"{len(sent)} first packets arrived once each")
+
+    def test_should_keep_a_multicast_stream_away_from_the_controller(self) -> None:
+        # Below the rules of apps, this rule counts the datagrams that would miss them.
+        counter = f"table=5,priority=1,udp,ip_dst={MULTICAST[1]}"
+        for switch in self.net.switches:
+            ofctl("add-flow", switch.name, f"{counter},actions=controller")
+
+        def packets(match: str, switches: list[Any]) -> int:
+            dumps = [ofctl("dump-flows", switch.name, match) for switch in switches]
+            return sum(int(count) for dump in dumps for count in re.findall(r"n_packets=(\d+)", dump))
+
+        def packet_ins_during(datagrams: int) -> int:
+            missed, far = counter.replace(",priority=1", ""), self.net.switches[:1]
+            before, start = packets(missed, self.net.switches), packets(f"dl_dst={MULTICAST[0]}", far)
+            eventually(lambda: packets(f"dl_dst={MULTICAST[0]}", far) > start + datagrams, "rules carry the stream")
+            return packets(missed, self.net.switches) - before
+
+        self.sender.cmd(f"ip route add 224.0.0.0/4 dev {self.sender.defaultIntf()}")
+        stream = self.sender.popen(["iperf", "-u", "-c", MULTICAST[1], "-b", "50M", "-t", "600"])
+        self.addCleanup(stream.communicate)
+        self.addCleanup(stream.kill)
+        eventually(lambda: packet_ins_during(1_000) == 0, "the stream runs")
+        self.assertEqual(packet_ins_during(50_000), 0)  # longer than the rules' idle timeout
+
+
+def move_every_leader() -> None:
+    """Moves the leader of each partition to the next replica. A transfer is refused while its target lags."""
+
+    def move(partition: dict[str, Any]) -> bool:
+        target = f"r{int(partition['leader'][1:]) % 3 + 1}"
+        with contextlib.suppress(OSError):
+            return bool(vantage(f"partitions/{partition['id']}/leader", "POST", {"replica": target}))
+        return False
+
+    for each in vantage("partitions")["partitions"]:
+        eventually(lambda partition=each: move(partition), "a transfer")
+        time.sleep(0.3)
+
+
+class DelayedLink(Topo):
+    """Two switches with one host each, and 200 ms between them."""
+
+    def build(self) -> None:
+        self.addLink(self.addSwitch("s1"), self.addSwitch("s2"), delay="0.2s", bw=10, max_queue_size=50)
+        self.addLink(self.addHost("h1"), "s1")
+        self.addLink(self.addHost("h2"), "s2")
+
+
+@pytest.mark.slow
+class EverydayTest(LiveTest):
+    """What students do in their first exercises."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.enterContext(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240"))
+
+    def test_should_delay_even_the_first_ping(self) -> None:
+        with network(DelayedLink(), 1) as net:
+            net.staticArp()
+            times: list[str] = []
+            eventually(lambda: times.extend(re.findall(r"time=(\d+)", net["h1"].cmd("ping -c 1 10.0.0.2"))) or bool(times), "a ping")
+            self.assertGreaterEqual(int(times[0]), 400)
+            self.assertIn("htb", net["s1"].cmd("tc qdisc show dev s1-eth1"))
+
+    def test_should_reach_the_address_of_a_switch(self) -> None:
+        with network(topology("linear,2"), 1) as net:
+            net["s2"].cmd("ip address add 10.0.0.101/8 dev s2; ip link set s2 up")
+            eventually(lambda: "local" in json.dumps(vantage("ports")).lower() or "4294967294" in json.dumps(vantage("ports")), "LOCAL")
+            net["h1"].cmd(f"ip neigh replace 10.0.0.101 lladdr {net['s2'].cmd('cat /sys/class/net/s2/address').strip()} dev h1-eth0")
+            eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.101"), "a ping")
+
+    def test_should_rewrite_the_port_of_a_fragmented_datagram(self) -> None:
+        with network(topology("single,2"), 1) as net:
+            net.staticArp()
+            for family in ("udp", "eth_type=0x86dd,ip_proto=17"):
+                rule = {"match": f"{family},udp_dst=53", "actions": "set_field:udp_dst=5353,output:2"}
+                vantage("devices/1/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
+            states = lambda: Counter(flow["state"] for flow in vantage("flows?owner=fragments")["flows"])
+            eventually(lambda: states()["ADDED"] == 7 or bool(states()["FAILED"]), "rules for fragments")
+            self.assertFalse(states()["FAILED"])
+            with socket_in(net["h2"].pid, udp_socket) as server, socket_in(net["h1"].pid, udp_socket) as client:
+                server.bind(("", 5353))
+                server.settimeout(60)
+                client.sendto(bytes(3000), ("10.0.0.2", 53))
+                self.assertEqual(len(server.recv(9999)), 3000)
+
+
+def udp_socket() -> socket.socket:
+    """Returns a UDP socket for IPv4."""
+    return socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
