@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A link that only BDDP shows crosses unmanaged switches, or a managed one that is not
  * programmed yet. It counts if the port has received no LLDP for three rounds, and BDDP in two.
- * Some unmanaged switches forward LLDP too: a port that has received no direct probe for three
- * rounds is not at the end of a direct cable.
+ * Some unmanaged switches forward LLDP too: only a direct probe shows that a port is at the end of
+ * a direct cable. Any LLDP keeps that knowledge fresh, because an overloaded link loses most
+ * probes.
  */
 final class LinkSightings {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSightings.class);
@@ -98,6 +99,7 @@ final class LinkSightings {
     }
     if (kind != Probe.Kind.BDDP) {
       lldp.put(link.to().port(), round);
+      direct.replace(link.to().port(), round);
     } else if (!countsIndirectly(link)) {
       return;
     }
