@@ -1,11 +1,13 @@
 """Prints the last lines of `./vantage test`: what failed, the command that repeats it, and the number of tests.
 
 It reads the JUnit reports of Maven and pytest. The arguments are further problems, such as a failed build.
-The exit code is 0 only if at least one test ran, and nothing failed.
+$JAVA_TESTS has the names that the user asked for. The exit code is 0 only if tests ran, and all of them passed.
 """
 
 from __future__ import annotations
 
+import fnmatch
+import os
 import re
 import shlex
 import sys
@@ -39,22 +41,42 @@ def read(case: ElementTree.Element, group: str, name: str, details: Path) -> Res
     return Result(group, name, seconds, failure, case.find("skipped") is not None, details)
 
 
-def java_results() -> list[Result]:
+def cases(report: Path, problems: list[str]) -> list[ElementTree.Element]:
+    """Returns the tests in a report. One that is cut off, as after a crash, is added to the problems."""
+    try:
+        return list(ElementTree.parse(report).iter("testcase"))
+    except ElementTree.ParseError as error:
+        problems.append(f"The report {report} is incomplete: {error}")
+        return []
+
+
+def names_a_test(pattern: str, results: list[Result]) -> bool:
+    """Returns whether a test ran for a name such as `RoleTest`, `a.b.RoleTest` or `FlowTest#shouldInstall*`."""
+    group = re.split("[./]", pattern.partition("#")[0].removesuffix(".java"))[-1] or "*"
+    methods = (pattern.partition("#")[2] or "*").split("+")
+    return any(
+        fnmatch.fnmatch(result.group.partition("$")[0], group)
+        and any(fnmatch.fnmatch(result.name.partition("#")[2], method) for method in methods)
+        for result in results
+    )
+
+
+def java_results(problems: list[str]) -> list[Result]:
     """Reads the reports of all Maven modules. A failure before a class's first test has no method name."""
     results = []
     for report in sorted(Path().glob("*/target/surefire-reports/TEST-*.xml")):
         details = report.with_name(report.name.removeprefix("TEST-")).with_suffix(".txt")
-        for case in ElementTree.parse(report).iter("testcase"):
+        for case in cases(report, problems):
             group = case.get("classname", "").rpartition(".")[2]
             method = re.match(r"\w*", case.get("name", ""))[0]
             results.append(read(case, group, f"{group}#{method}" if method else group, details))
     return results
 
 
-def python_results() -> list[Result]:
+def python_results(problems: list[str]) -> list[Result]:
     """Reads pytest's report, which names a test's class as `folder.file.Class`."""
     results = []
-    for case in ElementTree.parse(PYTHON_REPORT).iter("testcase") if PYTHON_REPORT.exists() else []:
+    for case in cases(PYTHON_REPORT, problems) if PYTHON_REPORT.exists() else []:
         file = case.get("file", "")
         owner = case.get("classname", "").removeprefix(file.removesuffix(".py").replace("/", ".")).strip(".")
         name = "::".join(filter(None, [file, owner, case.get("name")]))
@@ -64,7 +86,7 @@ def python_results() -> list[Result]:
 
 def main(problems: list[str]) -> int:
     """Prints the summary, and returns the exit code."""
-    java, python = java_results(), python_results()
+    java, python = java_results(problems), python_results(problems)
     results = java + python
     seconds: Counter[str] = Counter()
     for result in results:
@@ -72,8 +94,11 @@ def main(problems: list[str]) -> int:
     if results:
         print("The slowest were", ", ".join(f"{group} ({time:.0f} s)" for group, time in seconds.most_common(SLOWEST)))
         print(f"{len(java)} Java tests and {len(python)} Python tests ran.")
-    elif not problems:
-        problems = ["No test has such a name."]
+    if not problems:
+        wanted = os.environ.get("JAVA_TESTS", "").replace(",", " ").split()
+        problems += [f"No test is named {name}." for name in wanted if not names_a_test(name, java)]
+    if not problems and not results:
+        problems.append("No test ran.")
 
     failed = [result for result in results if result.failure is not None]
     for result in failed:
@@ -84,7 +109,7 @@ def main(problems: list[str]) -> int:
         print("To repeat what failed: ./vantage test", shlex.join(dict.fromkeys(result.name for result in failed)))
     skipped = sum(result.skipped for result in results)
     print(f"{len(results) - len(failed) - skipped} passed, {len(failed) + len(problems)} failed, {skipped} skipped")
-    return 1 if failed or problems else 0
+    return 1 if failed or problems or skipped else 0
 
 
 if __name__ == "__main__":
