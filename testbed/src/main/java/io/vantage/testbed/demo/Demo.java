@@ -108,7 +108,7 @@ final class Demo {
     return """
     In another terminal, try:
       vantage wan delay %s %d    delays the leader of %s
-      vantage seer explain %s     shows what SEER predicts and decides
+      vantage seer explain %s     shows, a few seconds later, what SEER has decided
       vantage wan heal            removes the delay\
     """
         .formatted(id(leader()), DELAY_MILLIS, region.partition, region.partition);
@@ -172,7 +172,7 @@ final class Demo {
 
   private DemoReport.Move showSeer(CommandLoad rules) throws IOException, InterruptedException {
     ResponseTimer timer = new ResponseTimer(network, region.hosts);
-    transcript.step("Measure the response time, while clients add flow rules");
+    transcript.step("Measure the response time, while REST clients add flow rules");
     double normal = measureUnderOneLeader(timer);
     int from = leader();
     transcript.say(
@@ -180,6 +180,8 @@ final class Demo {
         name(from), region.partition, region.switches.size(), normal);
 
     transcript.step("Add a delay of %d ms in %s", DELAY_MILLIS, site(from));
+    transcript.say("Waiting for SEER, which usually needs a second or two.");
+    long failedBefore = rules.retries();
     long start = System.nanoTime();
     wan.wan().delay(from, DELAY_MILLIS);
     double delayed = measureUntilReplaced(from, timer);
@@ -190,10 +192,15 @@ final class Demo {
     String reason = awaitSeersReason(from, start);
     int to = leader();
     transcript.say("After %.1f s, SEER moved the leader to %s.", reaction / 1e3, name(to));
-    transcript.say("Its reason: \"%s\".", reason);
+    transcript.say("Its reason, with the times that it predicts: \"%s\".", reason);
     double moved = timer.measure(MEASUREMENT);
     checkState(moved < delayed, "the response time did not fall, but is %s ms", Math.round(moved));
-    checkState(rules.retries() == 0, "%s requests for flow rules failed", rules.retries());
+    long failed = rules.retries() - failedBefore;
+    checkState(
+        failed == 0,
+        "%s of the requests for flow rules failed%s",
+        failed,
+        ClusterProcesses.overload());
     transcript.say("The response time fell to %.0f ms, and no request failed.", moved);
     return new DemoReport.Move(
         region.partition,

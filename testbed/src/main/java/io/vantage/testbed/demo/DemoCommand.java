@@ -164,7 +164,7 @@ public final class DemoCommand extends LocalCommand {
       throws IOException {
     cluster.rest().put(0, "/api/v1/apps/dhcp/settings", ResponseTimer.DHCP_SETTINGS);
     String switches = emulated ? "emulated switches" : "Open vSwitch in Mininet";
-    transcript.step("Build the network %s with %s", spec.name(), switches);
+    transcript.step("Start the topology '%s' on %s", spec.name(), switches);
     if (emulated) {
       return new EmulatedNetwork(spec, wan::controllers);
     }

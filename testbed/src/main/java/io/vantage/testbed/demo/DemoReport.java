@@ -47,7 +47,7 @@ record DemoReport(
     %s
     %s
     %s
-    SEER moved the leader by itself, and none of %d requests failed.
+    SEER moved the leader by itself, and none of %d packet-ins and REST requests failed.
     The network survived the crash of a leader, and lost no flow rule. %s\
     """
         .formatted(

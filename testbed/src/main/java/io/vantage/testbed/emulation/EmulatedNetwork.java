@@ -189,21 +189,27 @@ public final class EmulatedNetwork implements LabNetwork {
   /** Pings from every host to every other, with one echo request each. */
   @Override
   public PingReport pingAll() {
-    Queue<Ping> pings = new ConcurrentLinkedQueue<>();
+    List<Ping> pings = new ArrayList<>();
     for (EmulatedHost from : hosts) {
       hosts.stream().filter(to -> to != from).forEach(to -> pings.add(new Ping(from, to)));
     }
+    List<Ping> retried = unansweredOf(pings);
+    List<String> unanswered = unansweredOf(retried).stream().map(Ping::toString).toList();
     int sent = pings.size();
-    Queue<String> unanswered = new ConcurrentLinkedQueue<>();
+    return new PingReport(sent, sent - unanswered.size(), sent - retried.size(), unanswered);
+  }
+
+  private static List<Ping> unansweredOf(List<Ping> pings) {
+    Queue<Ping> waiting = new ConcurrentLinkedQueue<>(pings);
+    Queue<Ping> unanswered = new ConcurrentLinkedQueue<>();
     CompletableFuture<?>[] queues =
-        Stream.generate(() -> pingNext(pings, unanswered))
+        Stream.generate(() -> pingNext(waiting, unanswered))
             .limit(PARALLEL_PINGS)
             .toArray(CompletableFuture[]::new);
     CompletableFuture<Void> all = CompletableFuture.allOf(queues);
     ClusterProcesses.await("the pings", SWEEP_DEADLINE, all::isDone);
     all.join();
-    int answered = sent - unanswered.size();
-    return new PingReport(sent, answered, answered, List.copyOf(unanswered));
+    return List.copyOf(unanswered);
   }
 
   private record Ping(EmulatedHost from, EmulatedHost to) {
@@ -214,13 +220,13 @@ public final class EmulatedNetwork implements LabNetwork {
   }
 
   /** Sends one ping after the other until none is left. */
-  private static CompletableFuture<Void> pingNext(Queue<Ping> pings, Queue<String> unanswered) {
+  private static CompletableFuture<Void> pingNext(Queue<Ping> pings, Queue<Ping> unanswered) {
     Ping next = pings.poll();
     return next == null
         ? CompletableFuture.completedFuture(null)
         : next.from
             .ping(next.to.address(), PATIENT_PING)
-            .handle((done, failure) -> failure == null || unanswered.add(next.toString()))
+            .handle((done, failure) -> failure == null || unanswered.add(next))
             .thenCompose(any -> pingNext(pings, unanswered));
   }
 

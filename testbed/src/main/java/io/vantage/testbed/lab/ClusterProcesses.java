@@ -257,7 +257,7 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /** Returns the end of an error if other programs are the likely cause. */
-  private static String overload() {
+  public static String overload() {
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     int cores = Runtime.getRuntime().availableProcessors();
     return load < OVERLOAD * cores
