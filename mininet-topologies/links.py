@@ -17,7 +17,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from mininet.link import Link, TCIntf
+from mininet.link import Intf, Link, TCIntf
 from mininet.log import warn
 from mininet.node import Node
 
@@ -25,6 +25,9 @@ NETEM_PARAMETERS = ("delay", "jitter", "loss")
 TC_PARAMETERS = (*NETEM_PARAMETERS, "bw", "max_queue_size")
 MILLISECONDS_OF_UNIT = {"s": 1000.0, "ms": 1.0, "us": 0.001, "": 0.001}
 WIRE_START_SECONDS = 60
+# All ports of the userspace datapath send through one socket, whose buffer holds about 90 packets. A longer queue at
+# one port would make all other ports lose packets.
+USERSPACE_QUEUE_PACKETS = 40
 
 
 @functools.cache
@@ -100,15 +103,34 @@ class Wire:
         self._processes.clear()
 
 
-class ShapedIntf(TCIntf):
-    """Mininet's TCIntf for a kernel without netem. It still limits the bandwidth and the queue."""
+class VantageIntf(TCIntf):
+    """Mininet's TCIntf, which here also limits the bandwidth and the queue on a kernel without netem."""
+
+    def config(self, **params: Any) -> Any:
+        """Applies the parameters. Without any for tc, it takes no longer than a plain interface."""
+        if all(params.get(key) is None for key in (*TC_PARAMETERS, "txo", "rxo")):
+            return Intf.config(self, **params)
+        # The userspace datapath does not fill in the checksums that an interface leaves to its hardware.
+        ends = [getattr(self.link, name, None) for name in ("intf1", "intf2")]
+        if any(is_userspace_switch(end.node) for end in ends if end):
+            params.setdefault("txo", False)
+        return super().config(**params)
 
     def delayCmds(self, parent: str, max_queue_size: int | None = None, **netem: Any) -> tuple[list[str], str]:
         """Returns the tc commands that follow those for the bandwidth."""
+        if any(netem.values()) and has_netem():
+            return super().delayCmds(parent, max_queue_size=max_queue_size, **netem)  # type: ignore[no-any-return]
         if any(netem.values()):
             warn(f"*** {self}: delay, jitter and loss cannot be changed later, because this kernel has no netem\n")
+        if max_queue_size is None and is_userspace_switch(self.node):
+            max_queue_size = USERSPACE_QUEUE_PACKETS
         queue = f"%s qdisc add dev %s {parent} handle 10: pfifo limit {max_queue_size}"
         return [] if max_queue_size is None else [queue], parent
+
+
+def is_userspace_switch(node: Node) -> bool:
+    """Returns whether a node is an Open vSwitch without the kernel module."""
+    return getattr(node, "datapath", None) == "user"
 
 
 class VantageLink(Link):
@@ -122,9 +144,7 @@ class VantageLink(Link):
         if not has_netem():
             self._start_wire(f"{node1}-{node2}", ends)
             ends = [{key: value for key, value in end.items() if key not in NETEM_PARAMETERS} for end in ends]
-        if any(end.get(key) is not None for end in ends for key in TC_PARAMETERS) or "txo" in params:
-            shaped = TCIntf if has_netem() else ShapedIntf
-            params = {"cls1": shaped, "cls2": shaped, **params}
+        params = {"cls1": VantageIntf, "cls2": VantageIntf, **params}
         if self._wire:
             params["fast"] = True  # so that makeIntfPair is told the nodes
         super().__init__(node1, node2, params1=ends[0], params2=ends[1], **params)

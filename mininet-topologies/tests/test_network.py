@@ -15,10 +15,11 @@ from unittest import mock
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 
 import echoes
+import links
 import network
 import openvswitch
 from echoes import Echo
-from mininet.link import Link, TCIntf
+from mininet.link import Link
 
 
 class MachineTest(unittest.TestCase):
@@ -51,25 +52,32 @@ class MachineTest(unittest.TestCase):
             network.VantageSwitch.setup()
         self.assertFalse(network.VantageSwitch.isOldOVS())
 
-    def link(self, netem: bool, **params: Any) -> tuple[network.VantageLink, dict[str, Any]]:
-        with mock.patch.object(network, "has_netem", return_value=netem), mock.patch.object(Link, "__init__") as init:
-            init.return_value = None
-            return network.VantageLink("s1", "s2", **params), dict(init.call_args.kwargs)
+    def link(self, netem: bool, **params: Any) -> dict[str, Any]:
+        """Returns what Mininet's Link is given, on a machine without wirefilter."""
+        with (
+            mock.patch.object(links, "has_netem", return_value=netem),
+            mock.patch.object(links, "has_wirefilter", return_value=False),
+            mock.patch.object(Link, "__init__", return_value=None) as init,
+        ):
+            links.VantageLink("s1", "s2", **params)
+        return dict(init.call_args.kwargs)
 
-    def test_should_delay_a_link_where_the_kernel_can(self) -> None:
-        link, given = self.link(True, delay="5.30ms", km=1060.0, port1=3)
-        self.assertEqual(given, {"port1": 3, "intf": TCIntf, "delay": "5.30ms"})
-        self.assertEqual(link.delay_ms, 5.3)
+    def test_should_delay_a_link_with_netem_where_the_kernel_has_it(self) -> None:
+        given = self.link(True, delay="1s", port1=3)
+        self.assertEqual((given["cls1"], given["params1"], given["port1"]), (links.VantageIntf, {"delay": "1s"}, 3))
 
-    def test_should_know_the_delay_also_where_the_kernel_cannot(self) -> None:
-        link, given = self.link(False, delay="5.30ms", km=1060.0)
-        self.assertEqual(given, {})
-        self.assertEqual(link.delay_ms, 5.3)
+    def test_should_warn_of_a_delay_that_cannot_be_applied(self) -> None:
+        with mock.patch.object(links, "warn") as warn:
+            given = self.link(False, delay="5.30ms", bw=10)
+        self.assertIn("s1-s2 gets no delay", warn.call_args.args[0])
+        self.assertEqual(given["params1"], {"bw": 10})
 
-    def test_should_not_touch_a_link_without_delay(self) -> None:
-        link, given = self.link(True)
-        self.assertEqual(given, {})
-        self.assertIsNone(link.delay_ms)
+    def test_should_limit_the_bandwidth_later_with_a_short_queue_in_userspace(self) -> None:
+        switch = mock.Mock(datapath="user", **{"cmd.return_value": ""})
+        intf = links.VantageIntf("s1-eth1", node=switch)
+        self.assertNotIn("qdisc", str(switch.cmd.call_args_list))
+        intf.config(bw=1)
+        self.assertRegex(str(switch.cmd.call_args_list), r"(?s)htb rate 1\.0+Mbit.*pfifo limit 40")
 
 
 class BatchTest(unittest.TestCase):

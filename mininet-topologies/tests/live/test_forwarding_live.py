@@ -57,8 +57,9 @@ def network(topo: Topo, replicas: int) -> Iterator[Any]:
     try:
         emulation.start()
         switches = emulation.net.switches
+        links = links_between(switches)
         for address in addresses[:replicas]:
-            eventually(lambda at=address: not cluster.await_network(at, len(switches), links_between(switches)), "links")
+            eventually(lambda at=address: not cluster.await_network(at, len(switches), links), "links")
         yield emulation.net
     finally:
         emulation.close()
@@ -145,7 +146,8 @@ def probes_of(forest: Forest, seed: int) -> list[Probe]:
 
 def send_all(net: Any, frames: Frames, probes: list[Probe]) -> Callable[[], dict[Probe, tuple[Counter[str], set[str]]]]:
     """Sends the probes. The result returns who has received each one so far, and which links it has crossed."""
-    addresses = {host.name: (host.MAC(), host.IP()) for host in net.hosts} | {"broadcast": BROADCAST, "multicast": MULTICAST}
+    addresses = {host.name: (host.MAC(), host.IP()) for host in net.hosts}
+    addresses |= {"broadcast": BROADCAST, "multicast": MULTICAST}
     numbers = {}
     for probe in probes:
         numbers[probe] = frames.send(net[probe.source], addresses[probe.target], probe.port)
@@ -342,15 +344,34 @@ class EverydayTest(LiveTest):
         with network(DelayedLink(), 1) as net:
             net.staticArp()
             times: list[str] = []
-            eventually(lambda: times.extend(re.findall(r"time=(\d+)", net["h1"].cmd("ping -c 1 10.0.0.2"))) or bool(times), "a ping")
+
+            def is_answered() -> bool:
+                times.extend(re.findall(r"time=(\d+)", net["h1"].cmd("ping -c 1 10.0.0.2")))
+                return bool(times)
+
+            eventually(is_answered, "a ping")
             self.assertGreaterEqual(int(times[0]), 400)
             self.assertIn("htb", net["s1"].cmd("tc qdisc show dev s1-eth1"))
+
+    def test_should_keep_an_overloaded_link(self) -> None:
+        with network(topology("linear,3"), 1) as net:
+            net.staticArp()
+            net["s1"].connectionsTo(net["s2"])[0][0].config(bw=1)
+            eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.3"), "a ping")
+            server = net["h3"].popen("iperf3 --server --one-off")
+            self.addCleanup(server.kill)
+            eventually(lambda: ":5201" in net["h3"].cmd("ss -ltn"), "iperf3")
+            stream = net["h1"].popen("iperf3 --client 10.0.0.3 --udp --bitrate 8M --time 15")
+            self.addCleanup(stream.kill)
+            deadline = time.monotonic() + 15
+            while time.monotonic() < deadline:
+                self.assertEqual(len(vantage("links")["links"]), 4)
+                time.sleep(0.02)
+            self.assertRegex(net["s1"].cmd("tc -s qdisc show dev s1-eth2"), r"dropped \d{4}")
 
     def test_should_reach_the_address_of_a_switch(self) -> None:
         with network(topology("linear,2"), 1) as net:
             net["s2"].cmd("ip address add 10.0.0.101/8 dev s2; ip link set s2 up")
-            eventually(lambda: "local" in json.dumps(vantage("ports")).lower() or "4294967294" in json.dumps(vantage("ports")), "LOCAL")
-            net["h1"].cmd(f"ip neigh replace 10.0.0.101 lladdr {net['s2'].cmd('cat /sys/class/net/s2/address').strip()} dev h1-eth0")
             eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.101"), "a ping")
 
     def test_should_rewrite_the_port_of_a_fragmented_datagram(self) -> None:
