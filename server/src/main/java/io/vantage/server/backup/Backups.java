@@ -139,7 +139,8 @@ public record Backups(
         state.flows().stream().filter(rule -> !isInternalOwner.test(rule.owner())).toList(),
         Maps.filterKeys(
             state.entries(), key -> !isInternalOwner.test(key.app()) && !isIntentStatus(key)),
-        Maps.filterKeys(state.configuration(), key -> !isInternalKey.test(key)));
+        Maps.filterKeys(
+            state.configuration(), key -> !isInternalKey.test(key) && !key.equals(RESTORED_KEY)));
   }
 
   /** A status names the version of its intent, which differs after a restore; the app renews it. */
