@@ -106,6 +106,7 @@ public final class Apps implements AutoCloseable {
             app -> {
               app.close();
               running = running.stream().filter(each -> each != app).toList();
+              dispatcher.floodRules.removeAll();
             });
   }
 

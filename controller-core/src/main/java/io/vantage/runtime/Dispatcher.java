@@ -3,8 +3,11 @@ package io.vantage.runtime;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.concurrent.Async;
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Egress;
 import io.vantage.network.Network;
@@ -15,6 +18,7 @@ import io.vantage.northbound.PacketInterceptor;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Backlog.OtherLeaderAction;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import io.vantage.southbound.WarningLimiter;
 import java.time.Duration;
 import java.util.List;
@@ -150,6 +154,36 @@ public final class Dispatcher implements AutoCloseable {
       deliver(packet, handle);
     } else {
       router.take(new ForwardedPacket.Arrival(packet), otherLeaderAction(channel, handle));
+    }
+  }
+
+  /**
+   * Passes on a frame that a switch has refused to send, because it has a new master. A frame that
+   * the controller created is sent through that master, and one that it forwarded is handled there
+   * as a packet-in again. Must be called on the event loop of the switch.
+   */
+  public void packetOutRefused(SwitchChannel channel, PacketOut refused) {
+    byte[] frame = refused.data();
+    List<Action> actions = refused.actions();
+    if (!EthernetHeader.isComplete(frame)
+        || EthernetHeader.isDiscovery(frame)
+        || actions.contains(new Action.Output(PortNumbers.TABLE))) {
+      return;
+    }
+    int inPort = refused.inPort();
+    if (PortNumbers.mayHaveHost(inPort)
+        && !actions.contains(new Action.Output(PortNumbers.IN_PORT))) {
+      packetIn(
+          channel,
+          new PacketIn(
+              channel.device(), inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
+    } else if (actions.size() == 1 && actions.get(0) instanceof Action.Output output) {
+      int port = output.port() == PortNumbers.IN_PORT ? inPort : output.port();
+      if (PortNumbers.mayHaveHost(port)) {
+        router.take(
+            new ForwardedPacket.Departure(new ConnectPoint(channel.device(), port), frame),
+            OtherLeaderAction.CARRY);
+      }
     }
   }
 

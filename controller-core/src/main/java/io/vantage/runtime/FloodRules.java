@@ -115,6 +115,11 @@ final class FloodRules {
     }
   }
 
+  /** Has all rules removed soon. The streams that an app still floods get new ones. */
+  synchronized void removeAll() {
+    madeFor.replaceAll((at, ports) -> List.of());
+  }
+
   /**
    * Removes the rules of the switches whose flood ports have changed. Must be called periodically.
    */

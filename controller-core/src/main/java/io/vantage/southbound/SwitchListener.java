@@ -20,10 +20,8 @@ public interface SwitchListener {
 
   /**
    * Called when the switch has refused a packet-out, because another replica has become its master.
-   *
-   * @param packet the packet-in that the packet-out was to forward
    */
-  default void packetOutRefused(SwitchChannel channel, PacketIn packet) {}
+  default void packetOutRefused(SwitchChannel channel, SwitchMessage.PacketOut packet) {}
 
   /** Called when a port was added or changed. */
   void portChanged(SwitchChannel channel, Port port);

@@ -29,6 +29,7 @@ import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +70,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private final Cluster cluster;
   private final NetworkView view;
   private final BiConsumer<SwitchChannel, PacketIn> packets;
+  private final BiConsumer<SwitchChannel, PacketOut> refused;
   private final Consumer<DatapathId> counted;
 
   /** Knows which ports have settled. */
@@ -89,7 +91,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    *     switch, whether or not this replica is the switch's master; where every replica gets a copy
    *     (OpenFlow 1.0, switches without slaves, and any switch before it has a partition), one of
    *     them passes it on, but all do while no leader is known, since any may be the next
-   * @param counted gets the switch of each of these packets
+   * @param refused receives the packet-outs that came too late, because the switch had a new master
+   * @param counted gets the switch of each packet-in
    * @param mastered called when this replica has become the master of a switch, with the leadership
    *     that the switch has confirmed; must not block
    * @param unmastered called when this replica is no longer the master of a switch on this
@@ -105,6 +108,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       Network network,
       LinkDiscovery discovery,
       BiConsumer<SwitchChannel, PacketIn> packets,
+      BiConsumer<SwitchChannel, PacketOut> refused,
       Consumer<DatapathId> counted,
       BiConsumer<SwitchChannel, Leadership> mastered,
       Consumer<SwitchChannel> unmastered,
@@ -118,6 +122,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.view = network.view();
     this.discovery = discovery;
     this.packets = packets;
+    this.refused = refused;
     this.counted = counted;
     this.mastered = mastered;
     this.unmastered = unmastered;
@@ -221,8 +226,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * until this replica knows that it has lost the switch, because it would only be refused again.
    */
   @Override
-  public void packetOutRefused(SwitchChannel channel, PacketIn packet) {
-    with(channel, session -> session.whenUnmastered(() -> packets.accept(channel, packet)));
+  public void packetOutRefused(SwitchChannel channel, PacketOut packet) {
+    with(channel, session -> session.whenUnmastered(() -> refused.accept(channel, packet)));
   }
 
   /** Returns whether to pass on packets from the switch. */

@@ -141,6 +141,7 @@ public final class Controller implements AutoCloseable {
             network,
             discovery,
             dispatcher::packetIn,
+            dispatcher::packetOutRefused,
             traffic.packetInCounter(),
             dispatcher::mastered,
             dispatcher::unmastered,

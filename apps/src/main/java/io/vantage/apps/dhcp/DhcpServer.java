@@ -230,10 +230,11 @@ public final class DhcpServer implements App {
     return address -> !leases.isOfferedTo(request.client(), address) || isUsed(address, request);
   }
 
-  /** Returns whether another host of the client's VLAN is known to have an address. */
+  /** Returns whether another host of the client's broadcast domain is known to have an address. */
   private boolean isUsed(long address, Request request) {
     return context.network().topology().hostsWith(Address.of(address)).stream()
         .filter(host -> host.vlan() == request.frame().vlan())
+        .filter(host -> context.paths().areJoined(host.location().device(), request.at().device()))
         .anyMatch(host -> !host.mac().equals(request.message().hardware()));
   }
 

@@ -187,6 +187,7 @@ public final class Forwarding implements App {
       }
       return true;
     }
+    path.ifPresent(way -> addRules(pair, way, packet));
     // Sending a packet back could loop. It may be on a longer path whose rule here is still
     // pending.
     Optional<ConnectPoint> output =
@@ -196,7 +197,6 @@ public final class Forwarding implements App {
     if (output.isPresent() && !from.packetOut(packet, output.get().port())) {
       context.send(output.get(), packet.data()); // through the switch's new master
     }
-    path.ifPresent(way -> addRules(pair, way, packet));
     return output.isPresent();
   }
 

@@ -62,7 +62,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
   }
 
   private static Endpoint host(String text) {
-    String rule = "'" + text + "' is not a host; write h1, or an IP or MAC address";
+    String rule = "'" + text + "' is not a host; write h1, or an IP or MAC address of one";
     Endpoint host = PolicyLine.parse(text, Endpoint::parse, Endpoint::isHost, rule);
     return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
   }

@@ -142,7 +142,8 @@ class BalancerTest {
               new byte[0]));
     }
 
-    fabric.until("both to arrive", () -> packets(client, WEB).size() == 1);
+    fabric.until(
+        "both to arrive", () -> packets(client, WEB).size() + packets(client, NAMES).size() == 2);
     assertThat(packets(client, NAMES)).extracting(Ip::src).containsExactly(SERVICE);
     assertThat(packets(client, WEB)).extracting(Ip::src).containsExactly(one.address());
   }

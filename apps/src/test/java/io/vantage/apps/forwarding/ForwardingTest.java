@@ -207,8 +207,10 @@ class ForwardingTest {
                 }
               })
           .isInstanceOf(OverloadedException.class);
+      byte[] stray =
+          Frames.ethernet(new MacAddress(99), hosts.get(0).mac(), 0, 0x88b5, new byte[0]);
       for (int i = 0; i < 1_000; i++) {
-        crowded.inject(at(2, 1), early);
+        crowded.inject(at(2, 1), stray);
       }
       crowded.advance(Duration.ofSeconds(2));
 
@@ -216,6 +218,7 @@ class ForwardingTest {
       crowded.advance(Duration.ofMillis(10));
       crowded.network().apply(known(hosts.get(2)));
       crowded.until("the last packet", () -> hosts.get(2).heard("early") == 1);
+      assertThat(hosts.get(1).heard("early")).as("kept, and not flooded").isZero();
     }
   }
 
@@ -469,6 +472,22 @@ class ForwardingTest {
     assertThat(hosts.get(1).heard("early")).as("behind the new link of the tree").isZero();
     assertThat(hosts.subList(1, 4))
         .allMatch(host -> host.heard("by rules") == 1 && host.heard("late") == 1);
+  }
+
+  @Test
+  void shouldEndTheRulesOfAStreamWhenItStops() {
+    List<FakeHost> hosts = fabric.linear(2);
+    for (String text : List.of("first", "second")) {
+      hosts.get(0).tellAll(text);
+      fabric.advance(Duration.ofMillis(600));
+    }
+
+    fabric.stop(new Forwarding());
+    fabric.advance(Duration.ofMillis(200));
+    hosts.get(0).tellAll("stopped");
+    fabric.rest();
+
+    assertThat(hosts.get(1).heard("stopped")).isZero();
   }
 
   @Test

@@ -34,6 +34,7 @@ import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -240,8 +241,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     if (transactions.error(MessageType.xid(frame), error)) {
       return;
     }
-    Optional<PacketIn> refused =
-        error.isOneOf("OFPBRC_IS_SLAVE") ? Errors.refusedPacket(frame, device()) : Optional.empty();
+    Optional<PacketOut> refused =
+        error.isOneOf("OFPBRC_IS_SLAVE")
+            ? Errors.quotedPacketOut(frame, device())
+            : Optional.empty();
     if (refused.isPresent()) {
       tell(listener -> listener.packetOutRefused(this, refused.get()));
     } else {

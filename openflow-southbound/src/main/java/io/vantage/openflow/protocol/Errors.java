@@ -1,12 +1,10 @@
 package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
-import io.vantage.model.PortNumbers;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,15 +16,11 @@ import java.util.Optional;
  * and code.
  */
 public final class Errors {
-  // Sizes and types of OpenFlow 1.3, sections 7.2.5, 7.3.7 and 7.4.4.
-  private static final int QUOTE_OFFSET = 12;
-  private static final int PACKET_OUT_HEADER = 24;
-  private static final int OUTPUT_ACTION = 0;
-
   /** Type of an error that no switch sent: the protocol version cannot express the message. */
   public static final int NOT_EXPRESSIBLE = -1;
 
   private static final int EXPERIMENTER = 0xffff;
+  private static final int QUOTE_OFFSET = 12;
   private static final int QUOTED_BYTES = 64;
 
   /** In each line: an error type, the prefix of its codes, and their names from 0 on. */
@@ -104,13 +98,21 @@ public final class Errors {
     return new SwitchError(type, code, text(version, type, code));
   }
 
-  /** Appends the answer to a refused message, with its beginning unless it is a hello. */
+  /**
+   * Appends the answer to a refused message. It quotes nothing of a hello, all of a packet-out, and
+   * the beginning of any other message.
+   */
   public static void write(SwitchError error, ByteBuf request, ByteBuf out) {
-    boolean hello = MessageType.of(request) == MessageType.HELLO;
-    int quoted = hello ? 0 : Math.min(QUOTED_BYTES, request.readableBytes());
+    int limit =
+        switch (MessageType.of(request)) {
+          case MessageType.HELLO -> 0;
+          case MessageType.PACKET_OUT -> 0xffff - QUOTE_OFFSET;
+          default -> QUOTED_BYTES;
+        };
+    int quoted = Math.min(limit, request.readableBytes());
     out.writeByte(MessageType.version(request))
         .writeByte(MessageType.ERROR)
-        .writeShort(12 + quoted);
+        .writeShort(QUOTE_OFFSET + quoted);
     out.writeInt(MessageType.xid(request)).writeShort(error.type()).writeShort(error.code());
     out.writeBytes(request, request.readerIndex(), quoted);
   }
@@ -132,31 +134,16 @@ public final class Errors {
   }
 
   /**
-   * Returns the packet-in behind a packet-out of OpenFlow 1.3 that an error quotes in full, as Open
-   * vSwitch does. Empty for any other quote, for a frame that the controller created, and for one
-   * that was sent back to the flow tables, because that has not passed them yet.
+   * Returns the packet-out that an error quotes in full, as Open vSwitch does. Empty if it quotes
+   * another message, or only the beginning of one.
    */
-  public static Optional<PacketIn> refusedPacket(ByteBuf error, DatapathId device) {
+  public static Optional<PacketOut> quotedPacketOut(ByteBuf error, DatapathId device) {
     ByteBuf quote = error.slice().skipBytes(QUOTE_OFFSET).slice();
-    if (quote.readableBytes() < PACKET_OUT_HEADER
-        || MessageType.of(quote) != MessageType.PACKET_OUT
-        || quote.getUnsignedShort(2) != quote.readableBytes()) {
-      return Optional.empty();
-    }
-    int inPort = quote.getInt(12);
-    int frameOffset = PACKET_OUT_HEADER + quote.getUnsignedShort(16);
-    if (!PortNumbers.mayHaveHost(inPort) || frameOffset >= quote.readableBytes()) {
-      return Optional.empty();
-    }
-    for (int at = PACKET_OUT_HEADER;
-        at + 8 <= frameOffset;
-        at += Math.max(8, quote.getUnsignedShort(at + 2))) {
-      if (quote.getShort(at) == OUTPUT_ACTION && quote.getInt(at + 4) == PortNumbers.TABLE) {
-        return Optional.empty();
-      }
-    }
-    byte[] frame = ByteBufUtil.getBytes(quote.skipBytes(frameOffset));
-    return Optional.of(
-        new PacketIn(device, inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
+    boolean complete =
+        quote.readableBytes() >= MessageType.HEADER_BYTES
+            && quote.getUnsignedShort(2) == quote.readableBytes();
+    return complete && MessageType.of(quote) == MessageType.PACKET_OUT
+        ? Optional.of((PacketOut) Commands.read(quote, device))
+        : Optional.empty();
   }
 }

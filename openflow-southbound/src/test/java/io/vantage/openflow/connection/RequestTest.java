@@ -10,6 +10,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
+import io.vantage.model.PortNumbers;
 import io.vantage.openflow.session.MemoryBudget;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
@@ -313,6 +314,7 @@ class RequestTest extends ServerTest {
               + "0000000000000001 0000000000000002 0001 0004 00000000");
       RecordingListener.Event changed = listener.next();
       assertThat(((Port) changed.detail()).up()).isFalse();
+      assertThat(((Port) listener.next().detail()).number()).isEqualTo(PortNumbers.LOCAL);
       assertThat(listener.next().what()).isEqualTo("portRemoved");
       FlowRemoved removed = (FlowRemoved) listener.next().detail();
       assertThat(removed.key().table()).isEqualTo(5);

@@ -75,6 +75,7 @@ public final class Scenario {
               network,
               new LinkDiscovery(network, clock, random, PROBE_INTERVAL),
               (channel, packet) -> received.add(packet),
+              (channel, packet) -> {},
               device -> {},
               (channel, leadership) -> devices.add(channel.device()),
               channel -> devices.remove(channel.device()),
