@@ -33,7 +33,7 @@ class DemoTest {
     assertThat(demo("")).as("%s", err).isZero();
 
     assertThat(err.toString())
-        .contains("abilene with Open vSwitch", "11 switches and 14 links", "All 110 pings")
+        .contains("'abilene' on Open vSwitch", "11 switches and 14 links", "All 110 pings")
         .containsPattern("Its reason, with the times that it predicts: \"r\\d saves [\\d.]+ ms")
         .contains("took over", "vantage demo --keep");
     assertThat(out.toString()).containsPattern("after SEER's move +\\d+ ms +#");
