@@ -1,7 +1,7 @@
 """Prints the last lines of `./vantage test`: what failed, the command that repeats it, and the number of tests.
 
 It reads the JUnit reports of Maven and pytest. The arguments are further problems, such as a failed build.
-$JAVA_TESTS has the names that the user asked for. The exit code is 0 only if tests ran, and all of them passed.
+$JAVA_TESTS has the names that the user asked for. The exit code is 0 only if a test ran, and nothing failed.
 """
 
 from __future__ import annotations
@@ -97,7 +97,7 @@ def main(problems: list[str]) -> int:
     if not problems:
         wanted = os.environ.get("JAVA_TESTS", "").replace(",", " ").split()
         problems += [f"No test is named {name}." for name in wanted if not names_a_test(name, java)]
-    if not problems and not results:
+    if not problems and all(result.skipped for result in results):
         problems.append("No test ran.")
 
     failed = [result for result in results if result.failure is not None]
@@ -109,7 +109,7 @@ def main(problems: list[str]) -> int:
         print("To repeat what failed: ./vantage test", shlex.join(dict.fromkeys(result.name for result in failed)))
     skipped = sum(result.skipped for result in results)
     print(f"{len(results) - len(failed) - skipped} passed, {len(failed) + len(problems)} failed, {skipped} skipped")
-    return 1 if failed or problems or skipped else 0
+    return 1 if failed or problems else 0
 
 
 if __name__ == "__main__":

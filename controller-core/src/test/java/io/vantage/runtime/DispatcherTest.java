@@ -17,6 +17,7 @@ import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
@@ -205,6 +206,30 @@ class DispatcherTest {
         ((ForwardedPacket.Arrival) ForwardedPacket.decode(atR2.get(0)).orElseThrow()).packet();
     assertThat(carried.receivedAt()).isEqualTo(new ConnectPoint(device, 1));
     assertThat(carried.data()).isEqualTo(packet(1, 5).data());
+  }
+
+  @Test
+  void shouldHandRefusedFramesToTheNewMaster() {
+    answerAtR2((byte) 1);
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(device));
+    network.cluster().lead(P1, Optional.of(R2));
+
+    refuse(1, 2);
+    refuse(PortNumbers.CONTROLLER, 3);
+    refuse(4, PortNumbers.IN_PORT);
+    refuse(1, PortNumbers.TABLE);
+
+    assertThat(atR2)
+        .map(message -> ForwardedPacket.decode(message).orElseThrow())
+        .map(packet -> packet.getClass().getSimpleName() + " at " + packet.place().port())
+        .containsExactly("Arrival at 1", "Departure at 3", "Departure at 4");
+  }
+
+  private void refuse(int inPort, int outPort) {
+    List<Action> output = List.of(new Action.Output(outPort));
+    dispatcher.packetOutRefused(
+        channel.channel(), new PacketOut(PacketIn.NO_BUFFER, inPort, output, packet(1, 5).data()));
   }
 
   @Test
