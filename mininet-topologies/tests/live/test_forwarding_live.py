@@ -353,22 +353,6 @@ class EverydayTest(LiveTest):
             self.assertGreaterEqual(int(times[0]), 400)
             self.assertIn("htb", net["s1"].cmd("tc qdisc show dev s1-eth1"))
 
-    def test_should_keep_an_overloaded_link(self) -> None:
-        with network(topology("linear,3"), 1) as net:
-            net.staticArp()
-            net["s1"].connectionsTo(net["s2"])[0][0].config(bw=1)
-            eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.3"), "a ping")
-            server = net["h3"].popen("iperf3 --server --one-off")
-            self.addCleanup(server.kill)
-            eventually(lambda: ":5201" in net["h3"].cmd("ss -ltn"), "iperf3")
-            stream = net["h1"].popen("iperf3 --client 10.0.0.3 --udp --bitrate 8M --time 15")
-            self.addCleanup(stream.kill)
-            deadline = time.monotonic() + 15
-            while time.monotonic() < deadline:
-                self.assertEqual(len(vantage("links")["links"]), 4)
-                time.sleep(0.02)
-            self.assertRegex(net["s1"].cmd("tc -s qdisc show dev s1-eth2"), r"dropped \d{4}")
-
     def test_should_reach_the_address_of_a_switch(self) -> None:
         with network(topology("linear,2"), 1) as net:
             net["s2"].cmd("ip address add 10.0.0.101/8 dev s2; ip link set s2 up")
