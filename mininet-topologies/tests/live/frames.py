@@ -53,6 +53,12 @@ class Frames:
         self._sockets[host.name].send(udp_frame((source_mac or host.MAC(), host.IP()), destination, port, payload))
         return number
 
+    def announce(self, host: Any) -> None:
+        """Sends a gratuitous ARP request, from which a controller learns the IP address of a host."""
+        mac, ip = bytes.fromhex(host.MAC().replace(":", "")), socket.inet_aton(host.IP())
+        arp = struct.pack("!HHBBH6s4s6s4s", 1, 0x0800, 6, 4, 1, mac, ip, bytes(6), ip)
+        self._sockets[host.name].send(b"\xff" * 6 + mac + b"\x08\x06" + arp)
+
     def hosts(self, number: int) -> Counter[str]:
         """Returns how often each host has received a frame."""
         with self._lock:

@@ -86,6 +86,19 @@ def await_broadcasts(net: Any, frames: Frames, parts: list[set[str]]) -> None:
     eventually(all_arrive, "broadcasts arrive")
 
 
+def await_addresses(net: Any, frames: Frames) -> None:
+    """Waits until Vantage knows every IP address. The probes do not ensure that, because they use no ARP."""
+
+    def all_known() -> bool:
+        known = {address for host in vantage("hosts")["hosts"] for address in host["addresses"]}
+        missing = [host for host in net.hosts if host.IP() not in known]
+        for host in missing:
+            frames.announce(host)
+        return not missing
+
+    eventually(all_known, "the addresses of all hosts")
+
+
 class Forest(Topo):
     """A random network without loops, in one to three parts, with random drop rules."""
 
@@ -213,6 +226,7 @@ class DifferentialTest(LiveTest):
                 self.assertEqual(received, expected[probe], f"seed {seed}: {probe}")
                 for host in received:
                     self.assertLessEqual(forest.path(probe.source, host), crossed, f"seed {seed}: {probe} to {host}")
+            await_addresses(net, frames)
             for probe, received in expected.items():
                 if probe.round == 0 and probe.target in net:
                     ends = f"from={net[probe.source].IP()}&to={net[probe.target].IP()}"
@@ -352,6 +366,22 @@ class EverydayTest(LiveTest):
             eventually(is_answered, "a ping")
             self.assertGreaterEqual(int(times[0]), 400)
             self.assertIn("htb", net["s1"].cmd("tc qdisc show dev s1-eth1"))
+
+    def test_should_keep_an_overloaded_link(self) -> None:
+        with network(topology("linear,3"), 1) as net:
+            net.staticArp()
+            net["s1"].connectionsTo(net["s2"])[0][0].config(bw=1)
+            eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.3"), "a ping")
+            server = net["h3"].popen("iperf3 --server --one-off")
+            self.addCleanup(server.kill)
+            eventually(lambda: ":5201" in net["h3"].cmd("ss -ltn"), "iperf3")
+            stream = net["h1"].popen("iperf3 --client 10.0.0.3 --udp --bitrate 8M --time 15")
+            self.addCleanup(stream.kill)
+            deadline = time.monotonic() + 15
+            while time.monotonic() < deadline:
+                self.assertEqual(len(vantage("links")["links"]), 4)
+                time.sleep(0.02)
+            self.assertRegex(net["s1"].cmd("tc -s qdisc show dev s1-eth2"), r"dropped \d{4}")
 
     def test_should_reach_the_address_of_a_switch(self) -> None:
         with network(topology("linear,2"), 1) as net:

@@ -26,14 +26,17 @@ import org.slf4j.LoggerFactory;
  * <p>A link that only BDDP shows crosses unmanaged switches, or a managed one that is not
  * programmed yet. It counts if the port has received no LLDP for three rounds, and BDDP in two.
  * Some unmanaged switches forward LLDP too: only a direct probe shows that a port is at the end of
- * a direct cable. Any LLDP keeps that knowledge fresh, because an overloaded link loses most
- * probes.
+ * a direct cable.
+ *
+ * <p>An overloaded link loses most probes. While its port receives other traffic, it therefore
+ * stays for up to thirty rounds without a probe, and its cable still counts as direct.
  */
 final class LinkSightings {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSightings.class);
 
   private static final int ROUNDS_MISSED = 3;
   private static final int ROUNDS_UNCONFIRMED = 10;
+  private static final int ROUNDS_CONGESTED = 30;
   private static final int ROUNDS_OF_BDDP = 2;
 
   private final SwitchContext context;
@@ -50,6 +53,9 @@ final class LinkSightings {
 
   /** The round in which a probe over a missing link was confirmed to have left. */
   private final Map<Link, Integer> probed = new HashMap<>();
+
+  /** The round in which the port of a link last received traffic, but no probe. */
+  private final Map<Link, Integer> congested = new HashMap<>();
 
   private final Set<NetworkCommand> underWay = new HashSet<>();
   private int round;
@@ -79,6 +85,7 @@ final class LinkSightings {
   void reset() {
     seen.clear();
     probed.clear();
+    congested.clear();
     lldp.clear();
     direct.clear();
     indirect.clear();
@@ -111,6 +118,12 @@ final class LinkSightings {
     }
   }
 
+  /** Notes that a link loses its probes while its port receives other traffic. */
+  void congested(Link link) {
+    congested.put(link, round);
+    direct.replace(link.to().port(), round);
+  }
+
   /**
    * Ends a round of probes. A switch that is disconnected or has no master sends none, although its
    * cables may still carry traffic: its links stay until a port goes down.
@@ -135,11 +148,15 @@ final class LinkSightings {
     }
     seen.keySet().retainAll(ending);
     probed.keySet().retainAll(ending);
+    congested.keySet().retainAll(ending);
   }
 
   /** Returns whether a link must go; asks for the evidence in time. */
   private boolean isLost(Link link) {
     int last = seen.computeIfAbsent(link, unseen -> round - 1);
+    if (congested.containsKey(link) && !isOver(congested.get(link))) {
+      return round - last > ROUNDS_CONGESTED;
+    }
     int confirmed = probed.getOrDefault(link, last);
     if (confirmed > last) {
       return isOver(last) && round - confirmed > 1; // the probe has had a whole round

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -51,6 +52,7 @@ final class LinkWatch {
   private final LinkDiscovery discovery;
   private final ProbeRequests requests;
   private final BiConsumer<Link, Boolean> silent;
+  private final Consumer<Link> congested;
   private final Map<Link, Watched> watched = new HashMap<>();
 
   /** Loopbacks under way, by the time that they carry. */
@@ -60,16 +62,19 @@ final class LinkWatch {
 
   /**
    * @param silent gets a link that carries nothing, and whether it did in this mastership
+   * @param congested gets a link that loses its probes, but carries other traffic
    */
   LinkWatch(
       SwitchContext context,
       LinkDiscovery discovery,
       ProbeRequests requests,
-      BiConsumer<Link, Boolean> silent) {
+      BiConsumer<Link, Boolean> silent,
+      Consumer<Link> congested) {
     this.context = context;
     this.discovery = discovery;
     this.requests = requests;
     this.silent = silent;
+    this.congested = congested;
   }
 
   /** Expects probes over a link from now on, unless it does already. */
@@ -215,6 +220,7 @@ final class LinkWatch {
 
     private void conclude(boolean carriesTraffic) {
       if (carriesTraffic) {
+        congested.accept(link);
         giveUp();
       } else {
         watched.remove(link);

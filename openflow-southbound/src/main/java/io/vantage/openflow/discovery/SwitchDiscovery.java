@@ -80,7 +80,8 @@ public final class SwitchDiscovery {
     this.context = context;
     this.discovery = discovery;
     this.sightings = new LinkSightings(context, discovery, requests, served);
-    this.watch = new LinkWatch(context, discovery, requests, this::fellSilent);
+    this.watch =
+        new LinkWatch(context, discovery, requests, this::fellSilent, sightings::congested);
     this.damping = new FlapDamping(context);
     context.every(context.device(), discovery.interval, this::round);
   }

@@ -186,9 +186,11 @@ class LinkFaultsTest {
     congested = true;
 
     switches.get(0).silence(1, true);
-    simulation.sleep(SECOND.multipliedBy(4));
-
+    simulation.sleep(SECOND.multipliedBy(40));
     assertThat(linksLost).isZero();
+
+    // The traffic may come from something else that the cable now leads to.
+    within(SECOND.multipliedBy(40), () -> linksLost > 0);
   }
 
   @Test
