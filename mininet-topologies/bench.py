@@ -90,7 +90,7 @@ def lab(name: str, apps: str) -> Iterator[tuple[Emulation, float]]:
     emulation = Emulation(topo, replicas_at(",".join(REPLICAS)), "OpenFlow13")
 
     def discovery() -> float:
-        first = until("a switch", lambda: api("devices?limit=1")["total"], 2 * DEADLINE_SECONDS)
+        first = until("a switch", lambda: api("switches?limit=1")["total"], 2 * DEADLINE_SECONDS)
         for replica in range(len(REPLICAS)):
             until(f"{links} links", lambda r=replica: api("links?limit=1", replica=r)["total"] == links, 120, 0.2)
         return time.monotonic() - first
@@ -115,7 +115,7 @@ def rules(options: argparse.Namespace) -> Results:
         ofctl, ours = ["ovs-ofctl", "-O", "OpenFlow13"], "table=1,ip,ip_dst=10.9.0.0/16"
         wait = f"wait=ADDED&timeoutMs={1000 * DEADLINE_SECONDS}"
         ways: dict[str, Callable[[str], Any]] = {
-            "vantage": lambda s: api(f"devices/{s}/flows?{wait}", "POST", body, int(s[1:]) % len(REPLICAS)),
+            "vantage": lambda s: api(f"switches/{s}/flows?{wait}", "POST", body, int(s[1:]) % len(REPLICAS)),
             "ovs-ofctl": lambda s: output(*ofctl, "add-flows", s, file.name),
             "ovs-ofctl --bundle": lambda s: output(*ofctl, "--bundle", "add-flows", s, file.name),
         }
@@ -180,8 +180,8 @@ def reroute(options: argparse.Namespace) -> Results:
 
             def has_moved() -> bool:
                 flows = api("flows?owner=intents")["flows"]
-                return sorted((int(f["device"], 16), f["state"]) for f in flows) == [
-                    (device, "ADDED") for device in sorted([1, used, 3])
+                return sorted((int(f["dpid"], 16), f["state"]) for f in flows) == [
+                    (dpid, "ADDED") for dpid in sorted([1, used, 3])
                 ]
 
             until(f"the path by s{used}", has_moved, pause=0.05)

@@ -236,7 +236,7 @@ def await_network(ip: str, switches: int, links: int) -> str | None:
     deadline = time.monotonic() + NETWORK_DEADLINE_SECONDS
     while True:
         try:
-            connected = sum(device["connected"] for device in _list(ip, "devices"))
+            connected = sum(switch["connected"] for switch in _list(ip, "switches"))
             directions = len(_list(ip, "links"))
             if connected >= switches and directions >= 2 * links:
                 return None

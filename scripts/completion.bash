@@ -161,7 +161,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} alarms" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} apps" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} audit" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} devices" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} switches" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flows" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} groups" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} hosts" ];    then _picocli_vantage; return $?; fi
@@ -179,7 +179,7 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partition" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer" ];    then _picocli_vantage; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device" ];    then _picocli_vantage; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} dpid" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} queue" ];    then _picocli_vantage; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} flow" ];    then _picocli_vantage; return $?; fi
@@ -228,8 +228,8 @@ function _complete_vantage() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer explain" ];    then _picocli_vantage_seer; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer status" ];    then _picocli_vantage_seer; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} seer strategy" ];    then _picocli_vantage_seer; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device forget" ];    then _picocli_vantage_device; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} device move" ];    then _picocli_vantage_device; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} switch forget" ];    then _picocli_vantage_device; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} switch move" ];    then _picocli_vantage_device; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port disable" ];    then _picocli_vantage_port; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} port enable" ];    then _picocli_vantage_port; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} queue list" ];    then _picocli_vantage_queue; return $?; fi
@@ -279,7 +279,7 @@ function _complete_vantage() {
   local cmds4=(alarms)
   local cmds5=(apps)
   local cmds6=(audit)
-  local cmds7=(devices)
+  local cmds7=(switches)
   local cmds8=(flows)
   local cmds9=(groups)
   local cmds10=(hosts)
@@ -297,7 +297,7 @@ function _complete_vantage() {
   local cmds22=(partition)
   local cmds23=(leader)
   local cmds24=(seer)
-  local cmds25=(device)
+  local cmds25=(dpid)
   local cmds26=(port)
   local cmds27=(queue)
   local cmds28=(flow)
@@ -346,8 +346,8 @@ function _complete_vantage() {
   local cmds71=(seer explain)
   local cmds72=(seer status)
   local cmds73=(seer strategy)
-  local cmds74=(device forget)
-  local cmds75=(device move)
+  local cmds74=(switch forget)
+  local cmds75=(switch move)
   local cmds76=(port disable)
   local cmds77=(port enable)
   local cmds78=(queue list)
@@ -515,7 +515,7 @@ function _picocli_vantage() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps audit devices flows groups hosts intents links meters partitions ports replicas tokens topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events token login certificates doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
+  local commands="run init node cluster alarms apps audit switches flows groups hosts intents links meters partitions ports replicas tokens topology member replica upgrade partition leader seer dpid port queue flow intent app policy counters trace events token login certificates doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import help"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -753,7 +753,7 @@ function _picocli_vantage_audit() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `devices` subcommand.
+# Generates completions for the options and subcommands of the `switches` subcommand.
 function _picocli_vantage_devices() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
@@ -1278,7 +1278,7 @@ function _picocli_vantage_seer() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `device` subcommand.
+# Generates completions for the options and subcommands of the `dpid` subcommand.
 function _picocli_vantage_device() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
@@ -1472,7 +1472,7 @@ function _picocli_vantage_events() {
 
   local commands=""
   local flag_opts="'--json' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--url' '--types' '--partition' '--device' '--from' '--count'"
+  local arg_opts="'--url' '--types' '--partition' '--switch' '--from' '--count'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -1486,7 +1486,7 @@ function _picocli_vantage_events() {
     '--partition')
       return
       ;;
-    '--device')
+    '--switch')
       return
       ;;
     '--from')
@@ -2075,7 +2075,7 @@ function _picocli_vantage_help() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="run init node cluster alarms apps audit devices flows groups hosts intents links meters partitions ports replicas tokens topology member replica upgrade partition leader seer device port queue flow intent app policy counters trace events token login certificates doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
+  local commands="run init node cluster alarms apps audit switches flows groups hosts intents links meters partitions ports replicas tokens topology member replica upgrade partition leader seer dpid port queue flow intent app policy counters trace events token login certificates doctor support completion demo docs bench evaluate experiment hunt places wan backup restore export import"
   local flag_opts="'-h' '--help'"
   local arg_opts=""
 

@@ -32,13 +32,13 @@ class Answer(BaseHTTPRequestHandler):
     server: Api
 
     def do_GET(self) -> None:
-        """Returns devices or links, after the refusals."""
+        """Returns switches or links, after the refusals."""
         if self.server.refusals:
             self.server.refusals -= 1
             self.send_error(self.server.refusal)
             return
         kind = self.path.rsplit("/", 1)[-1]
-        if kind == "devices":
+        if kind == "switches":
             rows: list[dict[str, Any]] = [{"connected": i < self.server.switches} for i in range(5)]
         else:
             self.server.asked += 1
@@ -105,7 +105,7 @@ class AwaitNetworkTest(unittest.TestCase):
         self.assertIsNone(self.wait(api.server_port, 3, 2))
 
     def test_should_not_wait_for_another_api(self) -> None:
-        with mock.patch.object(cluster.json, "load", return_value={"devices": "none"}):
+        with mock.patch.object(cluster.json, "load", return_value={"switches": "none"}):
             self.assertIsNone(self.wait(self.api(0, 0).server_port, 3, 2))
 
     def test_should_ask_the_replica_and_not_a_proxy(self) -> None:

@@ -67,9 +67,9 @@ def network(topo: Topo, replicas: int) -> Iterator[Any]:
 
 def forget_network() -> None:
     """Removes the switches of the last network from Vantage, because the next one has the same datapath IDs."""
-    eventually(lambda: not any(device["connected"] for device in vantage("devices")["devices"]), "switches gone")
-    for device in vantage("devices")["devices"]:
-        vantage(f"devices/{device['id']}", "DELETE")
+    eventually(lambda: not any(switch["connected"] for switch in vantage("switches")["switches"]), "switches gone")
+    for switch in vantage("switches")["switches"]:
+        vantage(f"switches/{switch['id']}", "DELETE")
     eventually(lambda: not vantage("hosts")["hosts"], "hosts gone")
 
 
@@ -216,7 +216,7 @@ class DifferentialTest(LiveTest):
         with network(forest, replicas) as net, contextlib.closing(Frames(net)) as frames:
             for name, match in forest.drops:
                 rule = {"priority": 200, "match": match, "actions": "drop"}
-                vantage(f"devices/{name[1:]}/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
+                vantage(f"switches/{name[1:]}/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
             await_broadcasts(net, frames, forest.parts())
             outcomes = send_all(net, frames, list(expected))
             with contextlib.suppress(AssertionError):  # The comparison below names what is missing.
@@ -393,7 +393,7 @@ class EverydayTest(LiveTest):
             net.staticArp()
             for family in ("udp", "eth_type=0x86dd,ip_proto=17"):
                 rule = {"match": f"{family},udp_dst=53", "actions": "set_field:udp_dst=5353,output:2"}
-                vantage("devices/1/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
+                vantage("switches/1/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
             states = lambda: Counter(flow["state"] for flow in vantage("flows?owner=fragments")["flows"])
             eventually(lambda: states()["ADDED"] == 7 or bool(states()["FAILED"]), "rules for fragments")
             self.assertFalse(states()["FAILED"])

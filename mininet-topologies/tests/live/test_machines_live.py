@@ -138,9 +138,9 @@ class SeveralMachinesTest(unittest.TestCase):
 
         connect(foreign)
         eventually(lambda: "fails at TLS" in log.read_text(), "the refusal")
-        self.assertIn('"total" : 0', run(f"{LAUNCHER} devices --json"))
+        self.assertIn('"total" : 0', run(f"{LAUNCHER} switches --json"))
         connect(ours)
-        eventually(lambda: '"connected" : true' in run(f"{LAUNCHER} devices --json"), "the switch")
+        eventually(lambda: '"connected" : true' in run(f"{LAUNCHER} switches --json"), "the switch")
         eventually(lambda: "cookie=0x5641" in run("ovs-ofctl dump-flows secure"), "its first rules")
 
     def test_should_accept_the_configuration_for_kubernetes(self) -> None:

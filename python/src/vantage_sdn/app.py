@@ -94,7 +94,7 @@ class App(Client):
         def register(handler: OnPacket) -> OnPacket:
             self._require_stopped()
             wanted = "" if match is handler else match_json(match)
-            self._filters.append({"match": wanted, "devices": [switch_json(each) for each in switches]})
+            self._filters.append({"match": wanted, "switches": [switch_json(each) for each in switches]})
             self._packet_handlers.append(handler)
             return handler
 
@@ -102,7 +102,7 @@ class App(Client):
 
     def on_switch(self, handler: OnSwitch) -> OnSwitch:
         """Calls a function with each `Switch` that is connected at the start, connects, or disconnects."""
-        return self._on("device", handler)
+        return self._on("switch", handler)
 
     def on_port(self, handler: OnPort) -> OnPort:
         """Calls a function with each `Port` that is up at the start, comes up, or goes down."""
@@ -162,12 +162,12 @@ class App(Client):
         for kind in ("groups", "meters"):
             for each in self._list(kind, owner=self.name):
                 if each["state"] != "PENDING_REMOVE":
-                    self.request("DELETE", f"devices/{each['device']}/{kind}/{each['id']}")
+                    self.request("DELETE", f"switches/{each['dpid']}/{kind}/{each['id']}")
 
     def _clear_ephemeral(self) -> None:
         if self._connection:
             for switch in self.switches():
-                self._send({"type": "clear-flows", "device": switch_json(switch)})
+                self._send({"type": "clear-flows", "dpid": switch_json(switch)})
 
     def _send(self, message: Json) -> None:
         if connection := self._connection:
@@ -271,12 +271,12 @@ class App(Client):
             await asyncio.sleep(_MEMBERS_SECONDS)
 
     def _kinds(self) -> list[str]:
-        return [kind for kind in KINDS if kind == "device" or self._handlers[kind]]
+        return [kind for kind in KINDS if kind == "switch" or self._handlers[kind]]
 
     def _read_topology(self, again: bool = False) -> None:
         self._tables.clear()
         for kind in self._kinds():
-            self._topology[kind].replace(self._list(kind + "s"), again)
+            self._topology[kind].replace(self._list(KINDS[kind].plural), again)
 
     def _event(self, event: Json) -> None:
         kind = event["type"].removesuffix("-changed")

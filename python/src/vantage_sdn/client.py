@@ -47,17 +47,17 @@ class Client:
         self._tables: dict[str, int] = {}
 
     def request(self, /, method: str, path: str, body: Any = None, **query: Any) -> Any:
-        """Calls any operation of the REST API, such as `request("PUT", "devices/1/meters/3", {...})`."""
+        """Calls any operation of the REST API, such as `request("PUT", "switches/1/meters/3", {...})`."""
         return self._replicas.request(method, path, body, query, repeat=method != "POST")
 
     def _list(self, what: str, switch: int | Switch | None = None, **query: Any) -> list[Json]:
-        device = None if switch is None else switch_json(switch)
-        items: list[Json] = self.request("GET", what, device=device, **query)[what]
+        dpid = None if switch is None else switch_json(switch)
+        items: list[Json] = self.request("GET", what, dpid=dpid, **query)[what]
         return items
 
     def switches(self) -> list[Switch]:
         """Returns the connected switches."""
-        return [Switch.from_json(each) for each in self._list("devices") if each["connected"]]
+        return [Switch.from_json(each) for each in self._list("switches") if each["connected"]]
 
     def ports(self, switch: int | Switch | None = None) -> list[Port]:
         """Returns the ports of all switches or one."""
@@ -148,11 +148,11 @@ class Client:
         items: list[Json] = [{"actions": actions_json(bucket)} for bucket in buckets]
         for item in items if kind == "fast-failover" else []:
             item["watchPort"] = next((each[7:] for each in item["actions"] if each.startswith("output:")), None)
-        self._store("PUT", f"devices/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
+        self._store("PUT", f"switches/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
 
     def add_meter(self, switch: int | Switch, meter: int, kbps: int) -> None:
         """Adds or replaces a meter for `add_flow(..., meter=ID)`; it drops what exceeds this many kbit/s."""
-        self._store("PUT", f"devices/{switch_json(switch)}/meters/{meter}", {"unit": "kbps", "rate": kbps})
+        self._store("PUT", f"switches/{switch_json(switch)}/meters/{meter}", {"unit": "kbps", "rate": kbps})
 
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name."""
@@ -163,12 +163,12 @@ class Client:
         return SharedMap(self._replicas, f"apps/{quote(self.name, '')}/maps/{quote(name, '')}/entries")
 
     def _key(self, switch: int | Switch, match: Match, priority: int, table: int | None) -> Json:
-        device = switch_json(switch)
+        dpid = switch_json(switch)
         if table is None:
-            if device not in self._tables:
-                self._tables[device] = self.request("GET", f"devices/{device}").get("forwardingTable", 0)
-            table = self._tables[device]
-        return {"device": device, "table": table, "priority": priority, "match": match_json(match)}
+            if dpid not in self._tables:
+                self._tables[dpid] = self.request("GET", f"switches/{dpid}").get("forwardingTable", 0)
+            table = self._tables[dpid]
+        return {"dpid": dpid, "table": table, "priority": priority, "match": match_json(match)}
 
     def _store(self, method: str, path: str, item: Json, **query: str) -> None:
         for warning in self._replicas.request(method, path, {**item, "owner": self.name}, query).get("warnings", []):

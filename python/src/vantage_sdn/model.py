@@ -53,7 +53,7 @@ def port_number(port: int | str) -> int:
 
 
 def _place(json: Json) -> tuple[int, int]:
-    return int(json["device"], 16), port_number(json["port"])
+    return int(json["dpid"], 16), port_number(json["port"])
 
 
 @dataclass(frozen=True)
@@ -136,7 +136,7 @@ class Hop:
     @staticmethod
     def along(path: Json) -> list[Hop]:
         ends = [path["from"], *(link[end] for link in path["links"] for end in ("from", "to")), path["to"]]
-        return [Hop(int(a["device"], 16), a.get("port"), b.get("port")) for a, b in zip(ends[::2], ends[1::2])]
+        return [Hop(int(a["dpid"], 16), a.get("port"), b.get("port")) for a, b in zip(ends[::2], ends[1::2])]
 
 
 @dataclass(frozen=True)
@@ -183,4 +183,4 @@ class Flow:
     @staticmethod
     def from_json(json: Json) -> Flow:
         values = [json[key] for key in ("table", "priority", "match", "actions", "owner", "state")]
-        return Flow(int(json["device"], 16), *values, *[json.get(key, 0) for key in ("packets", "bytes")])
+        return Flow(int(json["dpid"], 16), *values, *[json.get(key, 0) for key in ("packets", "bytes")])

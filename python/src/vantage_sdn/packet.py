@@ -27,7 +27,7 @@ def packet_out(switch: str, in_port: int | str, actions: Actions, data: bytes) -
     encoded = b2a_base64(data, newline=False).decode()
     return {
         "type": "packet-out",
-        "device": switch,
+        "dpid": switch,
         "inPort": in_port,
         "actions": actions_json(actions),
         "data": encoded,
@@ -64,7 +64,7 @@ class Packet:
     arp_tha = _Field[Optional[str]]()
 
     def __init__(self, json: Json, answer: Callable[[Json], None], send: Callable[[Json], None]) -> None:
-        self.switch = int(json["device"], 16)
+        self.switch = int(json["dpid"], 16)
         """The datapath ID of the switch."""
         self.in_port = port_number(json["inPort"])
         self.fields: Json = json["fields"]
@@ -115,7 +115,7 @@ class Packet:
     def output(self, actions: Actions) -> None:
         """Sends it out of a port, or applies other actions. Call it again, even much later, to send a copy."""
         if self._answer is None:
-            self._send(packet_out(self._json["device"], self._json["inPort"], actions, self.data))
+            self._send(packet_out(self._json["dpid"], self._json["inPort"], actions, self.data))
         else:
             self._settle({"type": "answer", "id": self._json["id"], "actions": actions_json(actions)})
 

@@ -12,15 +12,16 @@ from .rest import PREFIX
 
 
 class _Kind(NamedTuple):
+    plural: str
     parse: Callable[[Json, bool], Any]
     key: Callable[[Any], Any]
 
 
 KINDS = {
-    "device": _Kind(Switch.from_json, lambda switch: switch.id),
-    "port": _Kind(Port.from_json, lambda port: (port.switch, port.number)),
-    "link": _Kind(Link.from_json, lambda link: (link.src, link.src_port, link.dst, link.dst_port)),
-    "host": _Kind(Host.from_json, lambda host: (host.mac, host.vlan)),
+    "switch": _Kind("switches", Switch.from_json, lambda switch: switch.id),
+    "port": _Kind("ports", Port.from_json, lambda port: (port.switch, port.number)),
+    "link": _Kind("links", Link.from_json, lambda link: (link.src, link.src_port, link.dst, link.dst_port)),
+    "host": _Kind("hosts", Host.from_json, lambda host: (host.mac, host.vlan)),
 }
 """By their names in the API, in the order in which an app learns of them."""
 

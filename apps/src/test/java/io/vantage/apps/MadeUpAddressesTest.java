@@ -101,7 +101,7 @@ class MadeUpAddressesTest {
           IntStream.range(0, 4_096)
               .mapToObj(
                   i ->
-                      FlowRule.on(FLOODED.device())
+                      FlowRule.on(FLOODED.dpid())
                           .match(Field.IN_PORT.is(Fabric.HOST_PORT), Field.ETH_SRC.is(madeUp(i)))
                           .owner("forwarding")
                           .build())
@@ -114,7 +114,7 @@ class MadeUpAddressesTest {
       fabric.rest();
 
       assertThat(near.heard("first")).isEqualTo(1);
-      assertThat(fabric.network().view().flows(FLOODED.device()))
+      assertThat(fabric.network().view().flows(FLOODED.dpid()))
           .noneMatch(
               entry ->
                   entry.rule().match().fields().contains(Field.ETH_SRC.is(hosts.get(0).mac())));

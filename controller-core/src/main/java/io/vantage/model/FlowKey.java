@@ -4,7 +4,7 @@ import com.google.common.collect.Comparators;
 import java.util.Comparator;
 
 /** The identity of a flow rule: a switch holds at most one rule per key (OpenFlow 1.3, 6.4). */
-public record FlowKey(DatapathId device, int table, int priority, Match match)
+public record FlowKey(DatapathId dpid, int table, int priority, Match match)
     implements DesiredKey, Comparable<FlowKey> {
   private static final Comparator<MatchField> FIELDS =
       Comparator.comparing(MatchField::field)
@@ -14,7 +14,7 @@ public record FlowKey(DatapathId device, int table, int priority, Match match)
           .thenComparingLong(MatchField::mask);
 
   private static final Comparator<FlowKey> ORDER =
-      Comparator.comparing(FlowKey::device)
+      Comparator.comparing(FlowKey::dpid)
           .thenComparingInt(FlowKey::table)
           .thenComparingInt(FlowKey::priority)
           .thenComparing(key -> key.match.fields(), Comparators.lexicographical(FIELDS));
@@ -32,6 +32,6 @@ public record FlowKey(DatapathId device, int table, int priority, Match match)
     for (int i = 0; i < match.fields().size(); i++) {
       hash = 31 * hash + match.fields().get(i).hashCode();
     }
-    return 31 * (31 * (31 * device.hashCode() + table) + priority) + hash;
+    return 31 * (31 * (31 * dpid.hashCode() + table) + priority) + hash;
   }
 }

@@ -19,7 +19,7 @@ import java.util.OptionalInt;
  * @param owner name of the app or user that requested it
  */
 public record FlowRule(
-    DatapathId device,
+    DatapathId dpid,
     int table,
     int priority,
     Match match,
@@ -45,7 +45,7 @@ public record FlowRule(
   }
 
   public FlowKey key() {
-    return new FlowKey(device, table, priority, match);
+    return new FlowKey(dpid, table, priority, match);
   }
 
   /** Returns whether the rule has a timeout, after which the switch removes it on its own. */
@@ -64,7 +64,7 @@ public record FlowRule(
 
   /** Returns a builder for a rule that differs from this one. */
   public Builder toBuilder() {
-    Builder same = on(device).table(table).priority(priority).match(match).actions(actions);
+    Builder same = on(dpid).table(table).priority(priority).match(match).actions(actions);
     same.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
     same.gotoTable = gotoTable;
     same.meter = meter;
@@ -72,13 +72,13 @@ public record FlowRule(
   }
 
   /** Returns a builder for a rule in table 0 with priority 100 that drops every packet. */
-  public static Builder on(DatapathId device) {
-    return new Builder(device);
+  public static Builder on(DatapathId dpid) {
+    return new Builder(dpid);
   }
 
   /** Collects the parts of a rule; not thread-safe. */
   public static final class Builder {
-    private final DatapathId device;
+    private final DatapathId dpid;
     private int table;
     private int priority = 100;
     private Match match = Match.ANY;
@@ -90,8 +90,8 @@ public record FlowRule(
     private int hardTimeoutSeconds;
     private String owner = "";
 
-    private Builder(DatapathId device) {
-      this.device = device;
+    private Builder(DatapathId dpid) {
+      this.dpid = dpid;
     }
 
     public Builder table(int value) {
@@ -159,7 +159,7 @@ public record FlowRule(
 
     public FlowRule build() {
       return new FlowRule(
-          device,
+          dpid,
           table,
           priority,
           match,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /** A group (OpenFlow 1.3, section 5.6). Not supported by OpenFlow 1.0. */
-public record Group(DatapathId device, int id, Type type, List<Bucket> buckets, String owner) {
+public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, String owner) {
   public Group {
     buckets = List.copyOf(buckets);
   }

@@ -6,7 +6,7 @@ package io.vantage.model;
  * @param rate limit in {@code unit}; the excess is dropped
  * @param burst allowed burst in kilobits or packets, 0 for none
  */
-public record Meter(DatapathId device, int id, Unit unit, long rate, long burst, String owner) {
+public record Meter(DatapathId dpid, int id, Unit unit, long rate, long burst, String owner) {
   /** The unit of {@link #rate}. */
   public enum Unit {
     KBPS,

@@ -12,22 +12,22 @@ package io.vantage.model;
  */
 // One per packet: no copy on the hot path.
 public record PacketIn(
-    DatapathId device, int inPort, int bufferId, int reason, int table, long cookie, byte[] data) {
+    DatapathId dpid, int inPort, int bufferId, int reason, int table, long cookie, byte[] data) {
   public static final int NO_BUFFER = -1;
   public static final int NO_MATCH = 0;
   public static final int ACTION = 1;
 
   /** Returns this packet for use on another connection, where its buffer is unknown. */
   public PacketIn withoutBuffer() {
-    return new PacketIn(device, inPort, NO_BUFFER, reason, table, cookie, data);
+    return new PacketIn(dpid, inPort, NO_BUFFER, reason, table, cookie, data);
   }
 
   /** Returns another frame, as if it had arrived at the same port. */
   public PacketIn withData(byte[] frame) {
-    return new PacketIn(device, inPort, NO_BUFFER, reason, table, cookie, frame);
+    return new PacketIn(dpid, inPort, NO_BUFFER, reason, table, cookie, frame);
   }
 
   public ConnectPoint receivedAt() {
-    return new ConnectPoint(device, inPort);
+    return new ConnectPoint(dpid, inPort);
   }
 }

@@ -7,8 +7,8 @@ package io.vantage.model;
  * @param speedKbps current speed, 0 if unknown
  */
 public record Port(
-    DatapathId device, int number, String name, MacAddress mac, boolean up, long speedKbps) {
+    DatapathId dpid, int number, String name, MacAddress mac, boolean up, long speedKbps) {
   public ConnectPoint connectPoint() {
-    return new ConnectPoint(device, number);
+    return new ConnectPoint(dpid, number);
   }
 }

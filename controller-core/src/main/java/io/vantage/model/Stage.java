@@ -3,7 +3,7 @@ package io.vantage.model;
 /**
  * The purpose of a flow table, in the order in which packets pass the tables. Each stage has its
  * own table because a packet matches only one rule per table: policies that shared a table would
- * hide each other. {@link Device#table} returns the number of that table on a switch.
+ * hide each other. {@link SwitchInfo#table} returns the number of that table on a switch.
  */
 public enum Stage {
   /** Which packets may pass. Also holds the rules that capture probes. */

@@ -31,8 +31,8 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
   }
 
   /** Returns whether the choice depends on round trips, so that it pays to wait for them. */
-  public boolean isRegional(DatapathId device) {
-    return regional && !listed.containsKey(device);
+  public boolean isRegional(DatapathId dpid) {
+    return regional && !listed.containsKey(dpid);
   }
 
   /**
@@ -45,7 +45,7 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
    * @param roundTrips round-trip times from replicas to the switch, where known
    */
   public PartitionId choose(
-      DatapathId device,
+      DatapathId dpid,
       List<ReplicaId> members,
       List<PartitionId> partitions,
       Map<ReplicaId, Duration> roundTrips) {
@@ -55,13 +55,13 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
             .filter(roundTrips::containsKey)
             .map(roundTrips::get)
             .min(Duration::compareTo);
-    if (!isRegional(device) || nearest.isEmpty()) {
-      return listed.getOrDefault(device, spread(device, partitions));
+    if (!isRegional(dpid) || nearest.isEmpty()) {
+      return listed.getOrDefault(dpid, spread(dpid, partitions));
     }
     Duration noise = nearest.get().dividedBy(SHARE_OF_NOISE);
     Duration limit = nearest.get().plus(noise.compareTo(NOISE) > 0 ? noise : NOISE);
     return spread(
-        device,
+        dpid,
         IntStream.range(0, partitions.size())
             .filter(i -> isWithin(limit, roundTrips.get(members.get(i % homes))))
             .mapToObj(partitions::get)
@@ -72,7 +72,7 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
     return roundTrip != null && roundTrip.compareTo(limit) <= 0;
   }
 
-  private static PartitionId spread(DatapathId device, List<PartitionId> among) {
-    return among.get((int) Long.remainderUnsigned(device.value(), among.size()));
+  private static PartitionId spread(DatapathId dpid, List<PartitionId> among) {
+    return among.get((int) Long.remainderUnsigned(dpid.value(), among.size()));
   }
 }

@@ -44,7 +44,7 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
   }
 
   private static StateKey key(ConnectPoint port) {
-    return new StateKey(StateKey.CORE, COLLECTION, port.device() + "/" + port.port());
+    return new StateKey(StateKey.CORE, COLLECTION, port.dpid() + "/" + port.port());
   }
 
   public boolean isValid(long nowMillis) {

@@ -1,10 +1,10 @@
 package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Meter;
+import io.vantage.model.SwitchInfo;
 import java.util.List;
 import java.util.Map;
 
@@ -24,5 +24,5 @@ public record DesiredState(
     Map<String, String> configuration) {
 
   /** A switch, as if it were not connected, and its partition. */
-  public record KnownSwitch(Device device, PartitionId partition) {}
+  public record KnownSwitch(SwitchInfo sw, PartitionId partition) {}
 }

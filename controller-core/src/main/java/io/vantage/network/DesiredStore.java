@@ -48,7 +48,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   /** How to build, take apart and order entries of one kind. */
   record Kind<K, V, E extends DesiredEntry>(
       String name,
-      Function<V, DatapathId> device,
+      Function<V, DatapathId> dpid,
       Function<V, K> key,
       Maker<V, E> entry,
       Function<E, V> value,
@@ -57,7 +57,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     static final Kind<FlowKey, FlowRule, FlowEntry> FLOWS =
         new Kind<>(
             "flow rule",
-            FlowRule::device,
+            FlowRule::dpid,
             FlowRule::key,
             FlowEntry::new,
             FlowEntry::rule,
@@ -66,7 +66,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     static final Kind<Integer, Group, GroupEntry> GROUPS =
         new Kind<>(
             "group",
-            Group::device,
+            Group::dpid,
             Group::id,
             GroupEntry::new,
             GroupEntry::group,
@@ -75,7 +75,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     static final Kind<Integer, Meter, MeterEntry> METERS =
         new Kind<>(
             "meter",
-            Meter::device,
+            Meter::dpid,
             Meter::id,
             MeterEntry::new,
             MeterEntry::meter,
@@ -90,14 +90,14 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   }
 
   /** Returns the entries of a switch, live and unordered. */
-  Map<K, E> of(DatapathId device) {
-    ConcurrentHashMap<K, E> found = entries.get(device);
+  Map<K, E> of(DatapathId dpid) {
+    ConcurrentHashMap<K, E> found = entries.get(dpid);
     return found == null ? Map.of() : found;
   }
 
   /** Returns the entries of a switch in the same order on all replicas. */
-  List<E> inOrder(DatapathId device) {
-    return of(device).values().stream().sorted(kind.order()).toList();
+  List<E> inOrder(DatapathId dpid) {
+    return of(dpid).values().stream().sorted(kind.order()).toList();
   }
 
   /**
@@ -106,26 +106,26 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
    */
   Iterable<E> capture() {
     Map<DatapathId, List<E>> now = new TreeMap<>();
-    entries.forEach((device, here) -> now.put(device, new ArrayList<>(here.values())));
+    entries.forEach((dpid, here) -> now.put(dpid, new ArrayList<>(here.values())));
     return Iterables.concat(
         Iterables.transform(now.values(), here -> here.stream().sorted(kind.order()).toList()));
   }
 
   /** Returns the revision of an entry, or 0 if there is none. */
-  long revision(DatapathId device, K key) {
-    E entry = of(device).get(key);
+  long revision(DatapathId dpid, K key) {
+    E entry = of(dpid).get(key);
     return entry == null ? 0 : entry.revision();
   }
 
-  void add(DatapathId device, List<V> values) {
-    boolean known = partition.topology.knows(device);
-    rejectUnless(known, "%s for unknown switch %s", kind.name(), device);
+  void add(DatapathId dpid, List<V> values) {
+    boolean known = partition.topology.knows(dpid);
+    rejectUnless(known, "%s for unknown switch %s", kind.name(), dpid);
     for (V value : values) {
-      DatapathId other = kind.device().apply(value);
-      boolean same = other.equals(device);
-      rejectUnless(same, "a command for switch %s holds one for switch %s", device, other);
+      DatapathId other = kind.dpid().apply(value);
+      boolean same = other.equals(dpid);
+      rejectUnless(same, "a command for switch %s holds one for switch %s", dpid, other);
     }
-    Map<K, E> here = entries.computeIfAbsent(device, d -> new ConcurrentHashMap<>());
+    Map<K, E> here = entries.computeIfAbsent(dpid, d -> new ConcurrentHashMap<>());
     for (V value : values) {
       E old = here.get(kind.key().apply(value));
       if (old == null || !isInPlace(old) || !kind.value().apply(old).equals(value)) {
@@ -144,8 +144,8 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
         || entry.state() == FlowState.ADDED && !mayHaveExpired;
   }
 
-  void remove(DatapathId device, List<K> keys) {
-    Map<K, E> here = of(device);
+  void remove(DatapathId dpid, List<K> keys) {
+    Map<K, E> here = of(dpid);
     for (K key : keys) {
       E old = here.get(key);
       if (old != null && old.state() != FlowState.PENDING_REMOVE) {
@@ -155,8 +155,8 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     }
   }
 
-  void report(DatapathId device, List<Report<K>> reports) {
-    Map<K, E> here = of(device);
+  void report(DatapathId dpid, List<Report<K>> reports) {
+    Map<K, E> here = of(dpid);
     for (Report<K> report : reports) {
       E old = here.get(report.key());
       if (old == null || old.revision() != report.revision()) {
@@ -190,15 +190,15 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   }
 
   /** Forgets a switch's entries without events; the removal of the switch has its own event. */
-  void forget(DatapathId device) {
-    entries.remove(device);
+  void forget(DatapathId dpid) {
+    entries.remove(dpid);
   }
 
   /** Restores an entry of a snapshot or of a copied switch, without an event. */
   void restore(E entry) {
     V value = kind.value().apply(entry);
     entries
-        .computeIfAbsent(kind.device().apply(value), d -> new ConcurrentHashMap<>())
+        .computeIfAbsent(kind.dpid().apply(value), d -> new ConcurrentHashMap<>())
         .put(kind.key().apply(value), entry);
     partition.revisions.accumulateAndGet(entry.revision(), Math::max);
   }

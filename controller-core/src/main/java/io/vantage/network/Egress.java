@@ -3,7 +3,6 @@ package io.vantage.network;
 import com.google.common.collect.ImmutableSortedSet;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -13,6 +12,7 @@ import io.vantage.model.GroupEntry;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +55,8 @@ public record Egress(int table, SortedSet<Integer> ports) {
   public static Egress of(NetworkView view, DatapathId id) {
     boolean entered =
         view.flow(entry(id)).filter(rule -> rule.state() != FlowState.PENDING_REMOVE).isPresent();
-    Device device = entered ? view.topology().devices().get(id) : null;
-    if (device == null) {
+    SwitchInfo sw = entered ? view.topology().switches().get(id) : null;
+    if (sw == null) {
       return NONE;
     }
     SortedSet<Integer> ports = new TreeSet<>();
@@ -66,7 +66,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
         ports.add(port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port);
       }
     }
-    return new Egress(tableOf(device), ImmutableSortedSet.copyOf(ports));
+    return new Egress(tableOf(sw), ImmutableSortedSet.copyOf(ports));
   }
 
   /**
@@ -74,18 +74,18 @@ public record Egress(int table, SortedSet<Integer> ports) {
    */
   public static Optional<DatapathId> changedBy(NetworkEvent event) {
     if (event instanceof NetworkEvent.GroupChanged changed && isOurs(changed.entry().group())) {
-      return Optional.of(changed.entry().group().device());
+      return Optional.of(changed.entry().group().dpid());
     }
     return event instanceof NetworkEvent.FlowChanged changed
             && changed.entry().rule().priority() == ENTRY_PRIORITY
             && changed.entry().rule().table() == 0
-        ? Optional.of(changed.entry().rule().device())
+        ? Optional.of(changed.entry().rule().dpid())
         : Optional.empty();
   }
 
   /** Returns whether egress groups of a switch are to go; rules there may still refer to them. */
-  public static boolean isShrinking(NetworkView view, DatapathId device) {
-    return view.groups(device).stream()
+  public static boolean isShrinking(NetworkView view, DatapathId dpid) {
+    return view.groups(dpid).stream()
         .anyMatch(entry -> entry.state() == FlowState.PENDING_REMOVE && isOurs(entry.group()));
   }
 
@@ -93,14 +93,14 @@ public record Egress(int table, SortedSet<Integer> ports) {
     return (group.id() & ~0xffff) == GROUPS;
   }
 
-  /** Returns the egress table of a switch that {@linkplain Device#canResubmit can have one}. */
-  public static int tableOf(Device device) {
-    return device.tables() - 1;
+  /** Returns the egress table of a switch that {@linkplain SwitchInfo#canResubmit can have one}. */
+  public static int tableOf(SwitchInfo sw) {
+    return sw.tables() - 1;
   }
 
   /** Returns the key of the rule that takes {@link #LEAVING} frames from table 0 on their way. */
-  public static FlowKey entry(DatapathId device) {
-    return new FlowKey(device, 0, ENTRY_PRIORITY, Match.of(LEAVING));
+  public static FlowKey entry(DatapathId dpid) {
+    return new FlowKey(dpid, 0, ENTRY_PRIORITY, Match.of(LEAVING));
   }
 
   /** Matches frames that are to leave by a port. */
@@ -109,11 +109,11 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   /** Returns the egress group of a port. */
-  public static Group group(DatapathId device, int port, String owner) {
+  public static Group group(DatapathId dpid, int port, String owner) {
     List<Action> resubmit =
         List.of(new Action.SetField(leavingBy(port)), new Action.Output(PortNumbers.TABLE));
     Group.Bucket bucket = new Group.Bucket(0, PortNumbers.ANY, resubmit);
-    return new Group(device, groupId(port), Group.Type.INDIRECT, List.of(bucket), owner);
+    return new Group(dpid, groupId(port), Group.Type.INDIRECT, List.of(bucket), owner);
   }
 
   private static int groupId(int port) {
@@ -152,6 +152,6 @@ public record Egress(int table, SortedSet<Integer> ports) {
         group.buckets().stream()
             .map(each -> new Group.Bucket(each.weight(), each.watchPort(), apply(each.actions())))
             .toList();
-    return new Group(group.device(), group.id(), group.type(), buckets, group.owner());
+    return new Group(group.dpid(), group.id(), group.type(), buckets, group.owner());
   }
 }

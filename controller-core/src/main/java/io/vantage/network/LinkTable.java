@@ -31,17 +31,17 @@ final class LinkTable extends ForwardingSortedSet<Link> {
             () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))));
   }
 
-  SortedSet<Link> from(DatapathId device) {
-    return from(device, links);
+  SortedSet<Link> from(DatapathId dpid) {
+    return from(dpid, links);
   }
 
-  List<Link> to(DatapathId device) {
-    return from(device, reversed.get()).stream().map(Link::reversed).toList();
+  List<Link> to(DatapathId dpid) {
+    return from(dpid, reversed.get()).stream().map(Link::reversed).toList();
   }
 
-  private static SortedSet<Link> from(DatapathId device, SortedSet<Link> links) {
-    Link first = new Link(new ConnectPoint(device, 0), ConnectPoint.NOWHERE);
-    Link beyond = new Link(new ConnectPoint(device, -1), ConnectPoint.NOWHERE);
+  private static SortedSet<Link> from(DatapathId dpid, SortedSet<Link> links) {
+    Link first = new Link(new ConnectPoint(dpid, 0), ConnectPoint.NOWHERE);
+    Link beyond = new Link(new ConnectPoint(dpid, -1), ConnectPoint.NOWHERE);
     return links.subSet(first, beyond);
   }
 

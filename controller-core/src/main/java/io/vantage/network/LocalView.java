@@ -127,56 +127,56 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public List<FlowEntry> flows(DatapathId device, Predicate<FlowEntry> wanted) {
+  public List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> wanted) {
     return read(
-        device,
+        dpid,
         List.of(),
         state ->
-            state.flows.of(device).values().stream().filter(wanted).sorted(TABLE_ORDER).toList());
+            state.flows.of(dpid).values().stream().filter(wanted).sorted(TABLE_ORDER).toList());
   }
 
   @Override
-  public int flowCount(DatapathId device) {
-    return read(device, 0, state -> state.flows.of(device).size());
+  public int flowCount(DatapathId dpid) {
+    return read(dpid, 0, state -> state.flows.of(dpid).size());
   }
 
   @Override
   public Optional<FlowEntry> flow(FlowKey key) {
     return read(
-        key.device(),
+        key.dpid(),
         Optional.empty(),
-        state -> Optional.ofNullable(state.flows.of(key.device()).get(key)));
+        state -> Optional.ofNullable(state.flows.of(key.dpid()).get(key)));
   }
 
   @Override
-  public List<GroupEntry> groups(DatapathId device) {
-    return read(device, List.of(), state -> state.groups.inOrder(device));
+  public List<GroupEntry> groups(DatapathId dpid) {
+    return read(dpid, List.of(), state -> state.groups.inOrder(dpid));
   }
 
   @Override
-  public List<MeterEntry> meters(DatapathId device) {
-    return read(device, List.of(), state -> state.meters.inOrder(device));
+  public List<MeterEntry> meters(DatapathId dpid) {
+    return read(dpid, List.of(), state -> state.meters.inOrder(dpid));
   }
 
   @Override
-  public Optional<PartitionId> partitionOf(DatapathId device) {
-    Optional<SwitchCopies.Holder> holder = copies.holder(device);
+  public Optional<PartitionId> partitionOf(DatapathId dpid) {
+    Optional<SwitchCopies.Holder> holder = copies.holder(dpid);
     if (holder.isPresent()) {
       return Optional.of(holder.get().partition());
     }
-    PartitionId assigned = assignments().get(device);
+    PartitionId assigned = assignments().get(dpid);
     if (assigned != null && !dataPartitions().contains(assigned)) {
-      return foundAt(device); // it was just added, and is not open here yet
-    } else if (assigned != null && machines.get(assigned).state().topology.hasTraceOf(device)) {
+      return foundAt(dpid); // it was just added, and is not open here yet
+    } else if (assigned != null && machines.get(assigned).state().topology.hasTraceOf(dpid)) {
       return Optional.of(assigned);
     }
-    return foundAt(device).or(() -> Optional.ofNullable(assigned));
+    return foundAt(dpid).or(() -> Optional.ofNullable(assigned));
   }
 
   @Override
-  public boolean isReleased(DatapathId device) {
-    return partitionOf(device)
-        .map(partition -> stateMachine(partition).state().migration.of(device))
+  public boolean isReleased(DatapathId dpid) {
+    return partitionOf(dpid)
+        .map(partition -> stateMachine(partition).state().migration.of(dpid))
         .filter(migration -> migration instanceof MigrationState.Gone)
         .isPresent();
   }
@@ -186,9 +186,9 @@ public final class LocalView implements NetworkView {
    * move that it belongs to. Partitions are applied independently, and a caller that has awaited a
    * command in one of them must see its effect.
    */
-  private Optional<PartitionId> foundAt(DatapathId device) {
+  private Optional<PartitionId> foundAt(DatapathId dpid) {
     return machines.entrySet().stream()
-        .filter(entry -> entry.getValue().state().topology.hasTraceOf(device))
+        .filter(entry -> entry.getValue().state().topology.hasTraceOf(dpid))
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -199,12 +199,12 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public long generationBase(DatapathId device) {
-    return read(device, 0L, state -> state.topology.generations.getOrDefault(device, 0L));
+  public long generationBase(DatapathId dpid) {
+    return read(dpid, 0L, state -> state.topology.generations.getOrDefault(dpid, 0L));
   }
 
   @Override
-  public Map<DatapathId, DeviceMove> moves() {
+  public Map<DatapathId, SwitchMove> moves() {
     return system.state().system.moves();
   }
 
@@ -258,16 +258,16 @@ public final class LocalView implements NetworkView {
   /**
    * Reads from the partition that has the switch on this replica; again if it was moved meanwhile.
    */
-  private <T> T read(DatapathId device, T unknown, Function<PartitionState, T> reader) {
+  private <T> T read(DatapathId dpid, T unknown, Function<PartitionState, T> reader) {
     while (true) {
-      Optional<SwitchCopies.Holder> holder = copies.holder(device);
+      Optional<SwitchCopies.Holder> holder = copies.holder(dpid);
       T value =
           holder
               .flatMap(SwitchCopies.Holder::kept)
-              .or(() -> partitionOf(device).map(partition -> machines.get(partition).state()))
+              .or(() -> partitionOf(dpid).map(partition -> machines.get(partition).state()))
               .map(reader)
               .orElse(unknown);
-      if (copies.holder(device).equals(holder)) {
+      if (copies.holder(dpid).equals(holder)) {
         return value;
       }
     }

@@ -2,7 +2,7 @@ package io.vantage.network;
 
 import com.google.common.collect.ImmutableList;
 import io.vantage.model.DatapathId;
-import io.vantage.network.NetworkCommand.StageDevice;
+import io.vantage.network.NetworkCommand.StageSwitch;
 import java.util.List;
 
 /**
@@ -23,27 +23,27 @@ import java.util.List;
  * <p>Snapshots contain these records, except {@link Staged}: see {@link Snapshots.Staged}.
  */
 sealed interface MigrationState {
-  DatapathId device();
+  DatapathId dpid();
 
   /** Returns the newest move that this partition knows to have begun or ended. */
   long move();
 
   /** The switch belongs to this partition. If it has never been moved, the move is 0. */
-  record Held(DatapathId device, long move) implements MigrationState {}
+  record Held(DatapathId dpid, long move) implements MigrationState {}
 
   /**
    * The switch is about to leave; its state no longer changes.
    *
    * @param generation the last generation ID that a role request may have carried before the freeze
    */
-  record Frozen(DatapathId device, long move, long generation) implements MigrationState {}
+  record Frozen(DatapathId dpid, long move, long generation) implements MigrationState {}
 
   /**
    * The switch may arrive; its state is being copied.
    *
    * @param parts those of the newest attempt that have arrived; not empty
    */
-  record Staged(DatapathId device, long move, List<StageDevice> parts) implements MigrationState {
+  record Staged(DatapathId dpid, long move, List<StageSwitch> parts) implements MigrationState {
     long attempt() {
       return parts.get(0).attempt();
     }
@@ -52,12 +52,12 @@ sealed interface MigrationState {
       return parts.get(parts.size() - 1).last();
     }
 
-    Staged plus(StageDevice part) {
+    Staged plus(StageSwitch part) {
       return new Staged(
-          device, move, ImmutableList.<StageDevice>builder().addAll(parts).add(part).build());
+          dpid, move, ImmutableList.<StageSwitch>builder().addAll(parts).add(part).build());
     }
   }
 
   /** The switch has left, or did not arrive. */
-  record Gone(DatapathId device, long move) implements MigrationState {}
+  record Gone(DatapathId dpid, long move) implements MigrationState {}
 }

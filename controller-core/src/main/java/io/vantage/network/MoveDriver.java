@@ -5,7 +5,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.DatapathId;
-import io.vantage.network.NetworkCommand.StageDevice;
+import io.vantage.network.NetworkCommand.StageSwitch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +30,12 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * old partition       system partition         new partition
- *       |                    |--- StageDevice 0 ---->|  shows that it can commit
- *       |<-- FreezeDevice ---|                       |  from now on, senders hold commands
- *       |                    |--- StageDevice 1.. -->|  copies the state in parts
+ *       |                    |--- StageSwitch 0 ---->|  shows that it can commit
+ *       |<-- FreezeSwitch ---|                       |  from now on, senders hold commands
+ *       |                    |--- StageSwitch 1.. -->|  copies the state in parts
  *       |                DecideMove                  |  commits, or aborts after LIMIT
- *       |                    |--- ActivateDevice --->|  if aborted: UnstageDevice
- *       |<-- ReleaseDevice --|                       |  if aborted: UnfreezeDevice
+ *       |                    |--- ActivateSwitch --->|  if aborted: UnstageSwitch
+ *       |<-- ReleaseSwitch --|                       |  if aborted: UnfreezeSwitch
  *       |                 EndMove                    |  forgets the move
  * }</pre>
  *
@@ -108,14 +108,14 @@ public final class MoveDriver implements AutoCloseable {
     if (closed || !system.isSettledLeader()) {
       return;
     }
-    for (DeviceMove move : view.moves().values()) {
-      if (busy.add(move.device())) {
+    for (SwitchMove move : view.moves().values()) {
+      if (busy.add(move.dpid())) {
         drive(move);
       }
     }
   }
 
-  private void drive(DeviceMove move) {
+  private void drive(SwitchMove move) {
     CompletableFuture<?> phase;
     try {
       phase =
@@ -129,17 +129,17 @@ public final class MoveDriver implements AutoCloseable {
     }
     phase.whenComplete(
         (done, error) -> {
-          busy.remove(move.device());
+          busy.remove(move.dpid());
           if (error == null) {
             look();
           } else {
             LOG.info(
-                "Move of {}: {} failed: {}", move.device(), move.phase(), unwrap(error).toString());
+                "Move of {}: {} failed: {}", move.dpid(), move.phase(), unwrap(error).toString());
           }
         });
   }
 
-  private CompletableFuture<?> prepare(DeviceMove move) {
+  private CompletableFuture<?> prepare(SwitchMove move) {
     long now = nanoTime.getAsLong();
     Duration left = LIMIT.minusNanos(now - seen.computeIfAbsent(move.id(), id -> now));
     if (left.isNegative()) {
@@ -155,24 +155,24 @@ public final class MoveDriver implements AutoCloseable {
   }
 
   /** Freezes the switch and copies its state. */
-  private CompletableFuture<?> stage(DeviceMove move) {
+  private CompletableFuture<?> stage(SwitchMove move) {
     Leadership leadership = system.leadership();
     long attempt = leadership.term() * ATTEMPTS_PER_TERM + attempts.incrementAndGet();
-    return propose(move.to(), part(move, attempt, 0, false, DeviceImage.EMPTY))
+    return propose(move.to(), part(move, attempt, 0, false, SwitchImage.EMPTY))
         .thenCompose(ready -> freeze(move))
         .thenCompose(still -> copy(move, attempt));
   }
 
-  private CompletableFuture<?> freeze(DeviceMove move) {
+  private CompletableFuture<?> freeze(SwitchMove move) {
     frozen.putIfAbsent(move.id(), nanoTime.getAsLong());
-    return apply(move.from(), new NetworkCommand.FreezeDevice(move.device(), move.id()));
+    return apply(move.from(), new NetworkCommand.FreezeSwitch(move.dpid(), move.id()));
   }
 
-  private CompletableFuture<?> copy(DeviceMove move, long attempt) {
-    List<StageDevice> parts = new ArrayList<>();
+  private CompletableFuture<?> copy(SwitchMove move, long attempt) {
+    List<StageSwitch> parts = new ArrayList<>();
     NetworkCommands.split(
-        view.stateMachine(move.from()).state().items(move.device()),
-        items -> part(move, attempt, 1, false, DeviceImage.of(items)),
+        view.stateMachine(move.from()).state().items(move.dpid()),
+        items -> part(move, attempt, 1, false, SwitchImage.of(items)),
         parts);
     CompletableFuture<?>[] copied = new CompletableFuture<?>[parts.size()];
     for (int i = 0; i < copied.length; i++) {
@@ -182,40 +182,37 @@ public final class MoveDriver implements AutoCloseable {
     return CompletableFuture.allOf(copied);
   }
 
-  private static StageDevice part(
-      DeviceMove move, long attempt, int number, boolean last, DeviceImage image) {
-    return new StageDevice(move.device(), move.id(), attempt, number, last, image);
+  private static StageSwitch part(
+      SwitchMove move, long attempt, int number, boolean last, SwitchImage image) {
+    return new StageSwitch(move.dpid(), move.id(), attempt, number, last, image);
   }
 
-  private CompletableFuture<?> decide(DeviceMove move, boolean commit, String reason) {
+  private CompletableFuture<?> decide(SwitchMove move, boolean commit, String reason) {
     return apply(
-        PartitionId.SYSTEM,
-        new NetworkCommand.DecideMove(move.device(), move.id(), commit, reason));
+        PartitionId.SYSTEM, new NetworkCommand.DecideMove(move.dpid(), move.id(), commit, reason));
   }
 
-  private CompletableFuture<?> complete(DeviceMove move) {
+  private CompletableFuture<?> complete(SwitchMove move) {
     return activate(move)
         .thenCompose(
             active -> {
               long pause = pauseNanos(move);
-              return propose(
-                      move.from(), new NetworkCommand.ReleaseDevice(move.device(), move.id()))
+              return propose(move.from(), new NetworkCommand.ReleaseSwitch(move.dpid(), move.id()))
                   .thenCompose(released -> end(move, pause));
             });
   }
 
   /** The old partition keeps its copy until this succeeds, so it can be copied again. */
-  private CompletableFuture<?> activate(DeviceMove move) {
-    MigrationState old = view.stateMachine(move.from()).state().migration.of(move.device());
+  private CompletableFuture<?> activate(SwitchMove move) {
+    MigrationState old = view.stateMachine(move.from()).state().migration.of(move.dpid());
     if (old.move() > move.id() || old instanceof MigrationState.Gone && old.move() == move.id()) {
       return CompletableFuture.completedFuture(null);
     }
     if (!(old instanceof MigrationState.Frozen still && still.move() == move.id())) {
       return freeze(move).thenCompose(caughtUp -> activate(move));
     }
-    NetworkCommand.ActivateDevice activation =
-        new NetworkCommand.ActivateDevice(
-            move.device(), move.id(), still.generation() + LATER_TERMS);
+    NetworkCommand.ActivateSwitch activation =
+        new NetworkCommand.ActivateSwitch(move.dpid(), move.id(), still.generation() + LATER_TERMS);
     return propose(move.to(), activation)
         .exceptionallyCompose(
             error ->
@@ -224,28 +221,27 @@ public final class MoveDriver implements AutoCloseable {
                     : CompletableFuture.failedFuture(error));
   }
 
-  private long pauseNanos(DeviceMove move) {
+  private long pauseNanos(SwitchMove move) {
     Long since = frozen.get(move.id());
     return since == null ? 0 : nanoTime.getAsLong() - since;
   }
 
-  private CompletableFuture<?> takeBack(DeviceMove move) {
+  private CompletableFuture<?> takeBack(SwitchMove move) {
     return CompletableFuture.allOf(
-            propose(move.to(), new NetworkCommand.UnstageDevice(move.device(), move.id())),
-            propose(move.from(), new NetworkCommand.UnfreezeDevice(move.device(), move.id())))
+            propose(move.to(), new NetworkCommand.UnstageSwitch(move.dpid(), move.id())),
+            propose(move.from(), new NetworkCommand.UnfreezeSwitch(move.dpid(), move.id())))
         .thenCompose(done -> end(move, pauseNanos(move)));
   }
 
-  private CompletableFuture<?> end(DeviceMove move, long pauseNanos) {
-    return apply(
-            PartitionId.SYSTEM, new NetworkCommand.EndMove(move.device(), move.id(), pauseNanos))
+  private CompletableFuture<?> end(SwitchMove move, long pauseNanos) {
+    return apply(PartitionId.SYSTEM, new NetworkCommand.EndMove(move.dpid(), move.id(), pauseNanos))
         .thenAccept(
             over -> {
               seen.remove(move.id());
               frozen.remove(move.id());
               LOG.info(
                   "Move of switch {} from {} to {}: {}; commands waited for {} ms {}",
-                  move.device(),
+                  move.dpid(),
                   move.from(),
                   move.to(),
                   move.phase(),

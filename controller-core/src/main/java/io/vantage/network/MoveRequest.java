@@ -2,9 +2,9 @@ package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.network.DeviceMove.Phase;
 import io.vantage.network.NetworkEvent.MoveChanged;
 import io.vantage.network.NetworkEvent.MoveEnded;
+import io.vantage.network.SwitchMove.Phase;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** A request to move a switch, made at any replica; a {@link MoveDriver} carries it out. */
 public final class MoveRequest implements NetworkListener {
   private final Network network;
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final PartitionId to;
   private final CompletableFuture<MoveEnded> end = new CompletableFuture<>();
 
@@ -27,9 +27,9 @@ public final class MoveRequest implements NetworkListener {
   /** Index of the newest change of a move of the switch, or -1. */
   private volatile long changed = -1;
 
-  public MoveRequest(Network network, DatapathId device, PartitionId to) {
+  public MoveRequest(Network network, DatapathId dpid, PartitionId to) {
     this.network = network;
-    this.device = device;
+    this.dpid = dpid;
     this.to = to;
   }
 
@@ -40,12 +40,12 @@ public final class MoveRequest implements NetworkListener {
    * java.util.concurrent.TimeoutException} at the deadline; the move then continues.
    */
   public CompletableFuture<MoveEnded> submit(Duration deadline) {
-    if (network.view().assignments().get(device) == null) {
-      return CompletableFuture.failedFuture(new UnknownDeviceException(device));
+    if (network.view().assignments().get(dpid) == null) {
+      return CompletableFuture.failedFuture(new UnknownSwitchException(dpid));
     }
     NetworkView.Subscription subscription = network.view().subscribe(this);
     network
-        .submit(new NetworkCommand.BeginMove(device, to))
+        .submit(new NetworkCommand.BeginMove(dpid, to))
         .thenCompose(
             receipt -> {
               begun = receipt.index();
@@ -66,10 +66,10 @@ public final class MoveRequest implements NetworkListener {
 
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    if (event instanceof MoveEnded over && over.move().device().equals(device)) {
+    if (event instanceof MoveEnded over && over.move().dpid().equals(dpid)) {
       ended.put(index, over);
       settle();
-    } else if (event instanceof MoveChanged change && change.move().device().equals(device)) {
+    } else if (event instanceof MoveChanged change && change.move().dpid().equals(dpid)) {
       changed = index;
     } else if (event instanceof NetworkEvent.PartitionRestored && partition.isSystem()) {
       changed = -1;
@@ -88,12 +88,12 @@ public final class MoveRequest implements NetworkListener {
 
   /** Completes with what the view shows, unless the move is ongoing. */
   private void look() {
-    if (!network.view().moves().containsKey(device)) {
-      PartitionId at = network.view().assignments().get(device);
+    if (!network.view().moves().containsKey(dpid)) {
+      PartitionId at = network.view().assignments().get(dpid);
       boolean arrived = at.equals(to);
       Phase phase = arrived ? Phase.COMMITTED : Phase.ABORTED;
       String reason = arrived ? "" : "the move is over and the switch did not arrive";
-      end.complete(new MoveEnded(new DeviceMove(device, 0, at, to, phase, reason), 0));
+      end.complete(new MoveEnded(new SwitchMove(dpid, 0, at, to, phase, reason), 0));
     }
   }
 }

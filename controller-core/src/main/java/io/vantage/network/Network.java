@@ -18,7 +18,7 @@ public interface Network {
    * commands may share a log entry.
    *
    * <p>Fails with {@link CommandRejectedException} if the state machine rejected it, {@link
-   * StaleVersionException} if its condition did not hold, {@link UnknownDeviceException} if the
+   * StaleVersionException} if its condition did not hold, {@link UnknownSwitchException} if the
    * switch has no partition, {@link io.vantage.cluster.OverloadedException} or {@link
    * java.util.concurrent.TimeoutException}.
    */

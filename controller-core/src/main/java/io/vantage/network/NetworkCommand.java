@@ -6,7 +6,6 @@ import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -16,6 +15,7 @@ import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Meter;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import java.util.Set;
 
 /**
  * A change of the network's state. {@link ForSystem} commands go to the system partition, {@link
- * ForDevice} commands to the partition of their switch, {@link ForMove} commands to one of the two
+ * ForSwitch} commands to the partition of their switch, {@link ForMove} commands to one of the two
  * partitions involved in a move, {@link ForPartition} commands to the partition they name.
  */
 public sealed interface NetworkCommand {
@@ -35,9 +35,9 @@ public sealed interface NetworkCommand {
   /** A command for the system partition. */
   sealed interface ForSystem extends NetworkCommand {}
 
-  /** A command for the partition that owns {@link #device}. */
-  sealed interface ForDevice extends NetworkCommand {
-    DatapathId device();
+  /** A command for the partition that owns {@link #dpid}. */
+  sealed interface ForSwitch extends NetworkCommand {
+    DatapathId dpid();
   }
 
   /**
@@ -45,9 +45,9 @@ public sealed interface NetworkCommand {
    * repeated or late changes nothing.
    */
   sealed interface ForMove extends NetworkCommand {
-    DatapathId device();
+    DatapathId dpid();
 
-    /** Returns the ID of the {@link DeviceMove}. */
+    /** Returns the ID of the {@link SwitchMove}. */
     long move();
   }
 
@@ -86,7 +86,7 @@ public sealed interface NetworkCommand {
   record ForgetState(PartitionId partition, String app) implements ForPartition {}
 
   /** Assigns a switch to a partition unless it already has one. */
-  record AssignSwitch(DatapathId device, PartitionId partition) implements ForSystem {}
+  record AssignSwitch(DatapathId dpid, PartitionId partition) implements ForSystem {}
 
   /** Sets a configuration value. */
   record SetConfiguration(String key, String value) implements ForSystem {}
@@ -106,14 +106,14 @@ public sealed interface NetworkCommand {
       implements ForSystem {}
 
   /** Starts to move a switch, with all its state, to another partition. */
-  record BeginMove(DatapathId device, PartitionId to) implements ForSystem {}
+  record BeginMove(DatapathId dpid, PartitionId to) implements ForSystem {}
 
   /**
    * Commits or aborts a move that is being prepared; the first decision is final.
    *
    * @param reason why it is aborted, else empty
    */
-  record DecideMove(DatapathId device, long move, boolean commit, String reason)
+  record DecideMove(DatapathId dpid, long move, boolean commit, String reason)
       implements ForSystem {}
 
   /**
@@ -121,10 +121,10 @@ public sealed interface NetworkCommand {
    *
    * @param pauseNanos how long commands for the switch had to wait, if known
    */
-  record EndMove(DatapathId device, long move, long pauseNanos) implements ForSystem {}
+  record EndMove(DatapathId dpid, long move, long pauseNanos) implements ForSystem {}
 
   /** Tells the old partition to stop changing the switch's state. */
-  record FreezeDevice(DatapathId device, long move) implements ForMove {}
+  record FreezeSwitch(DatapathId dpid, long move) implements ForMove {}
 
   /**
    * Sends a part of the switch's state to the new partition.
@@ -132,8 +132,8 @@ public sealed interface NetworkCommand {
    * @param attempt number of the copy; a later one starts over
    * @param part counted from 0, without gaps
    */
-  record StageDevice(
-      DatapathId device, long move, long attempt, int part, boolean last, DeviceImage image)
+  record StageSwitch(
+      DatapathId dpid, long move, long attempt, int part, boolean last, SwitchImage image)
       implements ForMove {}
 
   /**
@@ -141,22 +141,22 @@ public sealed interface NetworkCommand {
    *
    * @param generation the last generation ID that a role request of the old partition may carry
    */
-  record ActivateDevice(DatapathId device, long move, long generation) implements ForMove {}
+  record ActivateSwitch(DatapathId dpid, long move, long generation) implements ForMove {}
 
   /** Tells the new partition that the switch will not arrive. */
-  record UnstageDevice(DatapathId device, long move) implements ForMove {}
+  record UnstageSwitch(DatapathId dpid, long move) implements ForMove {}
 
   /** Tells the old partition that the switch stays. */
-  record UnfreezeDevice(DatapathId device, long move) implements ForMove {}
+  record UnfreezeSwitch(DatapathId dpid, long move) implements ForMove {}
 
   /** Tells the old partition that the switch has arrived in the new one. */
-  record ReleaseDevice(DatapathId device, long move) implements ForMove {}
+  record ReleaseSwitch(DatapathId dpid, long move) implements ForMove {}
 
   /**
    * A command for a switch that has been moved. It takes effect only in the partition that got the
    * switch by this move, and only until the next move begins.
    */
-  record InMigration(long move, ForDevice command) implements ForDevice {
+  record InMigration(long move, ForSwitch command) implements ForSwitch {
     public InMigration {
       checkArgument(move > 0 && !(command instanceof InMigration), "move %s of %s", move, command);
     }
@@ -167,8 +167,8 @@ public sealed interface NetworkCommand {
     }
 
     @Override
-    public DatapathId device() {
-      return command.device();
+    public DatapathId dpid() {
+      return command.dpid();
     }
   }
 
@@ -179,7 +179,7 @@ public sealed interface NetworkCommand {
    * @param revision as the view shows it; 0 for any existing one
    * @param command puts or removes one group or meter
    */
-  record IfRevision(long revision, ForDevice command) implements ForDevice {
+  record IfRevision(long revision, ForSwitch command) implements ForSwitch {
     public IfRevision {
       boolean fits =
           command instanceof PutGroup
@@ -190,54 +190,54 @@ public sealed interface NetworkCommand {
     }
 
     @Override
-    public DatapathId device() {
-      return command.device();
+    public DatapathId dpid() {
+      return command.dpid();
     }
   }
 
   /** Records that a switch is connected, with exactly these ports; none leaves them as they are. */
-  record ConnectDevice(Device description, List<Port> ports) implements ForDevice {
-    public ConnectDevice {
+  record ConnectSwitch(SwitchInfo description, List<Port> ports) implements ForSwitch {
+    public ConnectSwitch {
       ports = List.copyOf(ports);
     }
 
     @Override
-    public DatapathId device() {
+    public DatapathId dpid() {
       return description.id();
     }
   }
 
   /** Records a switch as not connected, unless it is known, so that it can have rules. */
-  record DeclareDevice(Device description) implements ForDevice {
+  record DeclareSwitch(SwitchInfo description) implements ForSwitch {
     @Override
     public Level since() {
       return Level.V1;
     }
 
     @Override
-    public DatapathId device() {
+    public DatapathId dpid() {
       return description.id();
     }
   }
 
   /** Records that the leader of its partition has no connection to the switch. */
-  record DisconnectDevice(DatapathId device) implements ForDevice {}
+  record DisconnectSwitch(DatapathId dpid) implements ForSwitch {}
 
   /** Removes a switch with its ports, rules, groups and meters; rejected while it is connected. */
-  record RemoveDevice(DatapathId device) implements ForDevice {}
+  record RemoveSwitch(DatapathId dpid) implements ForSwitch {}
 
-  record UpdatePort(Port port) implements ForDevice {
+  record UpdatePort(Port port) implements ForSwitch {
     @Override
-    public DatapathId device() {
-      return port.device();
+    public DatapathId dpid() {
+      return port.dpid();
     }
   }
 
-  record RemovePort(DatapathId device, int number) implements ForDevice {}
+  record RemovePort(DatapathId dpid, int number) implements ForSwitch {}
 
   /** Changes many ports of a switch in one step, which costs about as much as changing one. */
-  record UpdatePorts(DatapathId device, List<Port> changed, List<Integer> removed)
-      implements ForDevice {
+  record UpdatePorts(DatapathId dpid, List<Port> changed, List<Integer> removed)
+      implements ForSwitch {
     @Override
     public Level since() {
       return Level.V1;
@@ -248,17 +248,17 @@ public sealed interface NetworkCommand {
    * Adds a link to the partition of the switch where it starts. If it is the first link at its
    * port, the hosts there are removed: they had been seen through the link.
    */
-  record UpdateLink(Link link) implements ForDevice {
+  record UpdateLink(Link link) implements ForSwitch {
     @Override
-    public DatapathId device() {
-      return link.from().device();
+    public DatapathId dpid() {
+      return link.from().dpid();
     }
   }
 
-  record RemoveLink(Link link) implements ForDevice {
+  record RemoveLink(Link link) implements ForSwitch {
     @Override
-    public DatapathId device() {
-      return link.from().device();
+    public DatapathId dpid() {
+      return link.from().dpid();
     }
   }
 
@@ -266,17 +266,17 @@ public sealed interface NetworkCommand {
    * Adds a host, or addresses that it was seen with, to the partition of the switch it is attached
    * to. Rejected if the switch or the port is unknown.
    */
-  record UpdateHost(Host host) implements ForDevice {
+  record UpdateHost(Host host) implements ForSwitch {
     @Override
-    public DatapathId device() {
-      return host.location().device();
+    public DatapathId dpid() {
+      return host.location().dpid();
     }
   }
 
   /** Removes addresses from a host, if it is still at this port. */
   record RemoveAddresses(
       ConnectPoint location, MacAddress mac, int vlan, Set<InetAddress> addresses)
-      implements ForDevice {
+      implements ForSwitch {
     public RemoveAddresses {
       addresses = Set.copyOf(addresses);
     }
@@ -286,8 +286,8 @@ public sealed interface NetworkCommand {
     }
 
     @Override
-    public DatapathId device() {
-      return location.device();
+    public DatapathId dpid() {
+      return location.dpid();
     }
   }
 
@@ -297,10 +297,10 @@ public sealed interface NetworkCommand {
    *
    * @param sinceMillis wall-clock time at which the host to be removed was learned
    */
-  record RemoveHost(DatapathId device, MacAddress mac, int vlan, long sinceMillis)
-      implements ForDevice {
+  record RemoveHost(DatapathId dpid, MacAddress mac, int vlan, long sinceMillis)
+      implements ForSwitch {
     public RemoveHost(Host host) {
-      this(host.location().device(), host.mac(), host.vlan(), host.sinceMillis());
+      this(host.location().dpid(), host.mac(), host.vlan(), host.sinceMillis());
     }
   }
 
@@ -308,51 +308,51 @@ public sealed interface NetworkCommand {
    * Adds flow rules to a switch; a rule with the same key is replaced. Adding the same rule again
    * restarts its timeouts, and otherwise has no effect.
    */
-  record AddFlows(DatapathId device, List<FlowRule> rules) implements ForDevice {
+  record AddFlows(DatapathId dpid, List<FlowRule> rules) implements ForSwitch {
     public AddFlows {
       rules = List.copyOf(rules);
     }
   }
 
   /** Deletes flow rules from a switch. */
-  record RemoveFlows(DatapathId device, List<FlowKey> keys) implements ForDevice {
+  record RemoveFlows(DatapathId dpid, List<FlowKey> keys) implements ForSwitch {
     public RemoveFlows {
       keys = List.copyOf(keys);
     }
   }
 
   /** Reports what a switch did with the rules that were sent to it. */
-  record ReportFlows(DatapathId device, List<Report<FlowKey>> reports) implements ForDevice {
+  record ReportFlows(DatapathId dpid, List<Report<FlowKey>> reports) implements ForSwitch {
     public ReportFlows {
       reports = List.copyOf(reports);
     }
   }
 
-  record PutGroup(Group group) implements ForDevice {
+  record PutGroup(Group group) implements ForSwitch {
     @Override
-    public DatapathId device() {
-      return group.device();
+    public DatapathId dpid() {
+      return group.dpid();
     }
   }
 
-  record RemoveGroup(DatapathId device, int id) implements ForDevice {}
+  record RemoveGroup(DatapathId dpid, int id) implements ForSwitch {}
 
-  record ReportGroups(DatapathId device, List<Report<Integer>> reports) implements ForDevice {
+  record ReportGroups(DatapathId dpid, List<Report<Integer>> reports) implements ForSwitch {
     public ReportGroups {
       reports = List.copyOf(reports);
     }
   }
 
-  record PutMeter(Meter meter) implements ForDevice {
+  record PutMeter(Meter meter) implements ForSwitch {
     @Override
-    public DatapathId device() {
-      return meter.device();
+    public DatapathId dpid() {
+      return meter.dpid();
     }
   }
 
-  record RemoveMeter(DatapathId device, int id) implements ForDevice {}
+  record RemoveMeter(DatapathId dpid, int id) implements ForSwitch {}
 
-  record ReportMeters(DatapathId device, List<Report<Integer>> reports) implements ForDevice {
+  record ReportMeters(DatapathId dpid, List<Report<Integer>> reports) implements ForSwitch {
     public ReportMeters {
       reports = List.copyOf(reports);
     }
@@ -362,7 +362,7 @@ public sealed interface NetworkCommand {
    * Ensures that the switch's next generation IDs exceed {@code observed}, an ID that the switch
    * has reported; see {@link NetworkView#generationBase}.
    */
-  record RaiseGeneration(DatapathId device, long observed) implements ForDevice {}
+  record RaiseGeneration(DatapathId dpid, long observed) implements ForSwitch {}
 
   /**
    * A report on one flow rule, group or meter; ignored unless {@code revision} is still the newest

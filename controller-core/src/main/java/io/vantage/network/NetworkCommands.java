@@ -29,24 +29,24 @@ public final class NetworkCommands {
   private NetworkCommands() {}
 
   public static List<AddFlows> addFlows(Collection<FlowRule> rules) {
-    return byDevice(rules, FlowRule::device, AddFlows::new);
+    return bySwitch(rules, FlowRule::dpid, AddFlows::new);
   }
 
   public static List<RemoveFlows> removeFlows(Collection<FlowKey> keys) {
-    return byDevice(keys, FlowKey::device, RemoveFlows::new);
+    return bySwitch(keys, FlowKey::dpid, RemoveFlows::new);
   }
 
   public static List<ReportFlows> reportFlows(Collection<Report<FlowKey>> reports) {
-    return byDevice(reports, report -> report.key().device(), ReportFlows::new);
+    return bySwitch(reports, report -> report.key().dpid(), ReportFlows::new);
   }
 
-  private static <T, C extends NetworkCommand> List<C> byDevice(
+  private static <T, C extends NetworkCommand> List<C> bySwitch(
       Collection<T> items,
-      Function<T, DatapathId> device,
+      Function<T, DatapathId> dpid,
       BiFunction<DatapathId, List<T>, C> command) {
     List<C> commands = new ArrayList<>();
     items.stream()
-        .collect(groupingBy(device, TreeMap::new, toList()))
+        .collect(groupingBy(dpid, TreeMap::new, toList()))
         .forEach((id, all) -> split(all, part -> command.apply(id, part), commands));
     return commands;
   }

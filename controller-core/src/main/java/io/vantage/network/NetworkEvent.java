@@ -3,13 +3,13 @@ package io.vantage.network;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import java.util.Optional;
 
 /** A change of the network's state, published after the local view shows it. */
@@ -21,13 +21,13 @@ public sealed interface NetworkEvent {
   }
 
   /** A switch was added, changed or removed; its rules, groups and meters go without events. */
-  record DeviceChanged(Change change, Device device) implements NetworkEvent {}
+  record SwitchChanged(Change change, SwitchInfo sw) implements NetworkEvent {}
 
   record PortChanged(Change change, Port port) implements NetworkEvent {}
 
   /**
    * A link was reported or removed. The topology shows it only while both of its ports are up:
-   * follow {@link PortChanged} and {@link DeviceChanged} too.
+   * follow {@link PortChanged} and {@link SwitchChanged} too.
    */
   record LinkChanged(Change change, Link link) implements NetworkEvent {}
 
@@ -43,10 +43,10 @@ public sealed interface NetworkEvent {
   record MeterChanged(Change change, MeterEntry entry) implements NetworkEvent {}
 
   /** A switch was assigned to a partition, or a partition holds it after a move. */
-  record SwitchAssigned(DatapathId device, PartitionId partition) implements NetworkEvent {}
+  record SwitchAssigned(DatapathId dpid, PartitionId partition) implements NetworkEvent {}
 
   /** A move has begun or has been decided. */
-  record MoveChanged(DeviceMove move) implements NetworkEvent {}
+  record MoveChanged(SwitchMove move) implements NetworkEvent {}
 
   /**
    * A move is over.
@@ -54,7 +54,7 @@ public sealed interface NetworkEvent {
    * @param move with its last phase, {@code COMMITTED} or {@code ABORTED}
    * @param pauseNanos how long commands for the switch had to wait, if known
    */
-  record MoveEnded(DeviceMove move, long pauseNanos) implements NetworkEvent {}
+  record MoveEnded(SwitchMove move, long pauseNanos) implements NetworkEvent {}
 
   /** A configuration value was set, or removed if {@code value} is empty. */
   record ConfigurationChanged(String key, Optional<String> value) implements NetworkEvent {}

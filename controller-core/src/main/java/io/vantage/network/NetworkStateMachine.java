@@ -105,14 +105,14 @@ public final class NetworkStateMachine implements StateMachine {
     PartitionState restored = new PartitionState(partition, copies, pending::add);
     Snapshots.read(restored, in);
     PartitionState old = state;
-    restored.migration.byDevice.forEach(
-        (device, migration) -> {
-          if (migration instanceof MigrationState.Gone && old.topology.hasTraceOf(device)) {
-            copies.keep(device, partition, old);
+    restored.migration.bySwitch.forEach(
+        (dpid, migration) -> {
+          if (migration instanceof MigrationState.Gone && old.topology.hasTraceOf(dpid)) {
+            copies.keep(dpid, partition, old);
           }
         });
     state = restored;
-    restored.migration.byDevice.values().forEach(now -> copies.offer(partition, now));
+    restored.migration.bySwitch.values().forEach(now -> copies.offer(partition, now));
     copies.changedHolders();
     listeners.tell(partition, index, new NetworkEvent.PartitionRestored(partition));
   }

@@ -22,44 +22,44 @@ public interface NetworkView {
   Topology topology();
 
   /** Returns the desired rules of a switch by table, highest priority first; empty if unknown. */
-  default List<FlowEntry> flows(DatapathId device) {
-    return flows(device, any -> true);
+  default List<FlowEntry> flows(DatapathId dpid) {
+    return flows(dpid, any -> true);
   }
 
   /** Returns some of the rules, in the same order; much faster than sorting all of them first. */
-  List<FlowEntry> flows(DatapathId device, Predicate<FlowEntry> wanted);
+  List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> wanted);
 
   /** Returns the number of {@link #flows}, in constant time. */
-  int flowCount(DatapathId device);
+  int flowCount(DatapathId dpid);
 
   Optional<FlowEntry> flow(FlowKey key);
 
-  List<GroupEntry> groups(DatapathId device);
+  List<GroupEntry> groups(DatapathId dpid);
 
-  List<MeterEntry> meters(DatapathId device);
+  List<MeterEntry> meters(DatapathId dpid);
 
   /**
    * Returns the partition that owns a switch, once assigned. During a move, it is the one whose
    * copy of the switch this view shows.
    */
-  Optional<PartitionId> partitionOf(DatapathId device);
+  Optional<PartitionId> partitionOf(DatapathId dpid);
 
   /**
    * Returns whether that partition has released the switch to another, which lags behind in this
    * view.
    */
-  boolean isReleased(DatapathId device);
+  boolean isReleased(DatapathId dpid);
 
   Map<DatapathId, PartitionId> assignments();
 
   /** Returns the ongoing moves of switches to another partition. */
-  Map<DatapathId, DeviceMove> moves();
+  Map<DatapathId, SwitchMove> moves();
 
   /**
    * Returns the offset added to the Raft term to form the switch's generation ID; raised when the
    * switch reports a greater ID than the cluster would send, as after the cluster was wiped.
    */
-  long generationBase(DatapathId device);
+  long generationBase(DatapathId dpid);
 
   Map<String, String> configuration();
 

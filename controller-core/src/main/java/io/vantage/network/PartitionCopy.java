@@ -36,15 +36,15 @@ record PartitionCopy(
 
   /** Copies references only. No command may be applied meanwhile. */
   static PartitionCopy of(PartitionState state) {
-    Map<DatapathId, MigrationState> migrations = new HashMap<>(state.migration.byDevice);
+    Map<DatapathId, MigrationState> migrations = new HashMap<>(state.migration.bySwitch);
     Map<DatapathId, Contents> switches = new HashMap<>();
-    state.topology.devices.forEach(
+    state.topology.switches.forEach(
         (id, here) -> {
           migrations.put(id, state.migration.of(id));
           switches.put(
               id,
               new Contents(
-                  new KnownSwitch(here.device().withConnected(false), state.partition),
+                  new KnownSwitch(here.sw().withConnected(false), state.partition),
                   List.copyOf(state.meters.of(id).values()),
                   List.copyOf(state.groups.of(id).values()),
                   List.copyOf(state.flows.of(id).values())));

@@ -16,21 +16,21 @@ import io.vantage.network.MigrationState.Frozen;
 import io.vantage.network.MigrationState.Gone;
 import io.vantage.network.MigrationState.Held;
 import io.vantage.network.MigrationState.Staged;
-import io.vantage.network.NetworkCommand.ActivateDevice;
-import io.vantage.network.NetworkCommand.ForDevice;
+import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.ForMove;
 import io.vantage.network.NetworkCommand.ForPartition;
+import io.vantage.network.NetworkCommand.ForSwitch;
 import io.vantage.network.NetworkCommand.ForSystem;
-import io.vantage.network.NetworkCommand.FreezeDevice;
+import io.vantage.network.NetworkCommand.FreezeSwitch;
 import io.vantage.network.NetworkCommand.IfRevision;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
 import io.vantage.network.NetworkCommand.RaiseGeneration;
-import io.vantage.network.NetworkCommand.ReleaseDevice;
+import io.vantage.network.NetworkCommand.ReleaseSwitch;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommand.SetConfiguration;
-import io.vantage.network.NetworkCommand.StageDevice;
-import io.vantage.network.NetworkCommand.UnfreezeDevice;
-import io.vantage.network.NetworkCommand.UnstageDevice;
+import io.vantage.network.NetworkCommand.StageSwitch;
+import io.vantage.network.NetworkCommand.UnfreezeSwitch;
+import io.vantage.network.NetworkCommand.UnstageSwitch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -87,47 +87,47 @@ final class PartitionState {
   }
 
   private void addRulesForSwitches() {
-    on(20, NetworkCommand.ConnectDevice.class, c -> topology.connect(c.description(), c.ports()));
-    on(120, NetworkCommand.DeclareDevice.class, c -> topology.declare(c.description()));
-    on(21, NetworkCommand.DisconnectDevice.class, c -> topology.disconnect(c.device()));
-    on(22, NetworkCommand.RemoveDevice.class, c -> remove(c.device()));
+    on(20, NetworkCommand.ConnectSwitch.class, c -> topology.connect(c.description(), c.ports()));
+    on(120, NetworkCommand.DeclareSwitch.class, c -> topology.declare(c.description()));
+    on(21, NetworkCommand.DisconnectSwitch.class, c -> topology.disconnect(c.dpid()));
+    on(22, NetworkCommand.RemoveSwitch.class, c -> remove(c.dpid()));
     on(23, NetworkCommand.UpdatePort.class, c -> topology.updatePort(c.port()));
     on(150, NetworkCommand.UpdatePorts.class, topology::updatePorts);
-    on(24, NetworkCommand.RemovePort.class, c -> topology.removePort(c.device(), c.number()));
+    on(24, NetworkCommand.RemovePort.class, c -> topology.removePort(c.dpid(), c.number()));
     on(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
     on(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));
     on(27, NetworkCommand.UpdateHost.class, c -> topology.updateHost(c.host()));
     on(28, NetworkCommand.RemoveHost.class, topology::removeHost);
     on(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
-    on(29, NetworkCommand.AddFlows.class, c -> flows.add(c.device(), c.rules()));
-    on(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.device(), c.keys()));
-    on(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.device(), c.reports()));
-    on(32, NetworkCommand.PutGroup.class, c -> groups.add(c.device(), List.of(c.group())));
-    on(33, NetworkCommand.RemoveGroup.class, c -> groups.remove(c.device(), List.of(c.id())));
-    on(34, NetworkCommand.ReportGroups.class, c -> groups.report(c.device(), c.reports()));
-    on(35, NetworkCommand.PutMeter.class, c -> meters.add(c.device(), List.of(c.meter())));
-    on(36, NetworkCommand.RemoveMeter.class, c -> meters.remove(c.device(), List.of(c.id())));
-    on(37, NetworkCommand.ReportMeters.class, c -> meters.report(c.device(), c.reports()));
-    on(38, RaiseGeneration.class, c -> topology.raiseGeneration(c.device(), c.observed(), term));
+    on(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));
+    on(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
+    on(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
+    on(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));
+    on(33, NetworkCommand.RemoveGroup.class, c -> groups.remove(c.dpid(), List.of(c.id())));
+    on(34, NetworkCommand.ReportGroups.class, c -> groups.report(c.dpid(), c.reports()));
+    on(35, NetworkCommand.PutMeter.class, c -> meters.add(c.dpid(), List.of(c.meter())));
+    on(36, NetworkCommand.RemoveMeter.class, c -> meters.remove(c.dpid(), List.of(c.id())));
+    on(37, NetworkCommand.ReportMeters.class, c -> meters.report(c.dpid(), c.reports()));
+    on(38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
     on(47, IfRevision.class, this::applyIf);
   }
 
   private void addRulesForMoves() {
-    on(40, NetworkCommand.FreezeDevice.class, migration::freeze);
-    on(41, NetworkCommand.StageDevice.class, migration::stage);
-    on(42, NetworkCommand.ActivateDevice.class, migration::activate);
-    on(43, UnstageDevice.class, c -> migration.cancel(new Gone(c.device(), c.move())));
-    on(44, UnfreezeDevice.class, c -> migration.cancel(new Held(c.device(), c.move())));
-    on(45, NetworkCommand.ReleaseDevice.class, migration::release);
+    on(40, NetworkCommand.FreezeSwitch.class, migration::freeze);
+    on(41, NetworkCommand.StageSwitch.class, migration::stage);
+    on(42, NetworkCommand.ActivateSwitch.class, migration::activate);
+    on(43, UnstageSwitch.class, c -> migration.cancel(new Gone(c.dpid(), c.move())));
+    on(44, UnfreezeSwitch.class, c -> migration.cancel(new Held(c.dpid(), c.move())));
+    on(45, NetworkCommand.ReleaseSwitch.class, migration::release);
     on(46, NetworkCommand.InMigration.class, c -> applyHere(c.command()));
   }
 
   private void addRulesForAll() {
-    on(10, NetworkCommand.AssignSwitch.class, c -> system.assign(c.device(), c.partition()));
+    on(10, NetworkCommand.AssignSwitch.class, c -> system.assign(c.dpid(), c.partition()));
     on(11, SetConfiguration.class, c -> system.configure(c.key(), Optional.of(c.value())));
     on(12, InitializeConfiguration.class, c -> system.initialize(c.key(), c.value()));
     on(13, RemoveConfiguration.class, c -> system.configure(c.key(), Optional.empty()));
-    on(14, NetworkCommand.BeginMove.class, c -> system.begin(c.device(), c.to()));
+    on(14, NetworkCommand.BeginMove.class, c -> system.begin(c.dpid(), c.to()));
     on(15, NetworkCommand.DecideMove.class, system::decide);
     on(16, NetworkCommand.EndMove.class, system::end);
     on(17, NetworkCommand.ReplaceConfiguration.class, system::replace);
@@ -150,7 +150,7 @@ final class PartitionState {
     }
     term = inTerm;
     long move = command instanceof NetworkCommand.InMigration moved ? moved.move() : 0;
-    if (command instanceof ForDevice sent && !migration.takes(sent.device(), move)) {
+    if (command instanceof ForSwitch sent && !migration.takes(sent.dpid(), move)) {
       return new CommandResult.Moving();
     }
     try {
@@ -170,7 +170,7 @@ final class PartitionState {
   }
 
   private void applyIf(IfRevision conditional) {
-    ForDevice command = conditional.command();
+    ForSwitch command = conditional.command();
     if (command instanceof NetworkCommand.PutGroup put) {
       requireRevision(conditional, groups, put.group().id());
     } else if (command instanceof NetworkCommand.RemoveGroup remove) {
@@ -185,26 +185,26 @@ final class PartitionState {
 
   private static void requireRevision(
       IfRevision conditional, DesiredStore<Integer, ?, ?> store, int id) {
-    DatapathId device = conditional.device();
-    long revision = store.revision(device, id);
+    DatapathId dpid = conditional.dpid();
+    long revision = store.revision(dpid, id);
     if (revision == 0 || (conditional.revision() != 0 && conditional.revision() != revision)) {
       String what = store.kind.name() + " " + Integer.toUnsignedString(id);
       throw new StaleVersionException(
           revision == 0
-              ? "switch " + device + " has no " + what
-              : what + " of switch " + device + " has revision " + revision + " by now");
+              ? "switch " + dpid + " has no " + what
+              : what + " of switch " + dpid + " has revision " + revision + " by now");
     }
   }
 
-  private void remove(DatapathId device) {
-    topology.remove(device);
-    forgetDesired(device);
+  private void remove(DatapathId dpid) {
+    topology.remove(dpid);
+    forgetDesired(dpid);
   }
 
-  private void forgetDesired(DatapathId device) {
-    flows.forget(device);
-    groups.forget(device);
-    meters.forget(device);
+  private void forgetDesired(DatapathId dpid) {
+    flows.forget(dpid);
+    groups.forget(dpid);
+    meters.forget(dpid);
   }
 
   /**
@@ -212,11 +212,11 @@ final class PartitionState {
    * Not atomic: call it on the apply thread, or while the switch is frozen.
    */
   List<Object> items(DatapathId id) {
-    DeviceState device = topology.devices.get(id);
+    SwitchState sw = topology.switches.get(id);
     return ImmutableList.copyOf(
         Iterables.concat(
-            device == null ? List.of() : device.items(),
-            Iterables.filter(topology.hosts(), host -> host.location().device().equals(id)),
+            sw == null ? List.of() : sw.items(),
+            Iterables.filter(topology.hosts(), host -> host.location().dpid().equals(id)),
             flows.inOrder(id),
             groups.inOrder(id),
             meters.inOrder(id)));
@@ -233,11 +233,11 @@ final class PartitionState {
   }
 
   /** Returns a state that contains only this switch. */
-  PartitionState copyOf(DatapathId device) {
+  PartitionState copyOf(DatapathId dpid) {
     PartitionState copy = detached();
-    copy.adopt(items(device).stream());
+    copy.adopt(items(dpid).stream());
     copy.topology.restore(
-        new Snapshots.Generation(device, topology.generations.getOrDefault(device, 0L)));
+        new Snapshots.Generation(dpid, topology.generations.getOrDefault(dpid, 0L)));
     return copy;
   }
 
@@ -246,52 +246,52 @@ final class PartitionState {
    * partition. Written by the apply thread only; read by any thread.
    */
   final class MigrationStore {
-    final Map<DatapathId, MigrationState> byDevice = new ConcurrentHashMap<>();
+    final Map<DatapathId, MigrationState> bySwitch = new ConcurrentHashMap<>();
 
-    MigrationState of(DatapathId device) {
-      MigrationState known = byDevice.get(device);
-      return known == null ? new Held(device, 0) : known;
+    MigrationState of(DatapathId dpid) {
+      MigrationState known = bySwitch.get(dpid);
+      return known == null ? new Held(dpid, 0) : known;
     }
 
-    boolean takes(DatapathId device, long move) {
-      return of(device) instanceof Held held && held.move() == move;
+    boolean takes(DatapathId dpid, long move) {
+      return of(dpid) instanceof Held held && held.move() == move;
     }
 
     private void put(MigrationState next) {
       restore(next);
       copies.offer(partition, next);
       if (next instanceof Held) {
-        events.accept(new NetworkEvent.SwitchAssigned(next.device(), partition));
+        events.accept(new NetworkEvent.SwitchAssigned(next.dpid(), partition));
       }
     }
 
     /** Restores a state of a snapshot, which is not to be shown yet. */
     void restore(MigrationState known) {
-      byDevice.put(known.device(), known);
+      bySwitch.put(known.dpid(), known);
     }
 
     /** Restores a part of a copied switch. */
-    void restore(StageDevice part) {
-      restore(of(part.device()) instanceof Staged staged ? staged.plus(part) : first(part));
+    void restore(StageSwitch part) {
+      restore(of(part.dpid()) instanceof Staged staged ? staged.plus(part) : first(part));
     }
 
-    private static Staged first(StageDevice part) {
-      return new Staged(part.device(), part.move(), List.of(part));
+    private static Staged first(StageSwitch part) {
+      return new Staged(part.dpid(), part.move(), List.of(part));
     }
 
-    void freeze(FreezeDevice freeze) {
-      MigrationState now = of(freeze.device());
+    void freeze(FreezeSwitch freeze) {
+      MigrationState now = of(freeze.dpid());
       if (now instanceof Held && now.move() < freeze.move()) {
-        long generation = topology.generation(freeze.device(), term);
-        put(new Frozen(freeze.device(), freeze.move(), generation));
+        long generation = topology.generation(freeze.dpid(), term);
+        put(new Frozen(freeze.dpid(), freeze.move(), generation));
       } else {
         boolean done = now instanceof Frozen && now.move() == freeze.move();
         check(freeze, done, "it is at " + now.move());
       }
     }
 
-    void stage(StageDevice stage) {
-      MigrationState now = of(stage.device());
+    void stage(StageSwitch stage) {
+      MigrationState now = of(stage.dpid());
       if (now instanceof Staged staged && staged.move() == stage.move()) {
         int expected = staged.parts().size();
         check(stage, stage.attempt() >= staged.attempt(), "it is at " + now.move());
@@ -308,26 +308,26 @@ final class PartitionState {
       put(first(stage));
     }
 
-    void activate(ActivateDevice activate) {
-      DatapathId device = activate.device();
-      MigrationState now = of(device);
+    void activate(ActivateSwitch activate) {
+      DatapathId dpid = activate.dpid();
+      MigrationState now = of(dpid);
       if (now instanceof Staged staged && staged.move() == activate.move() && staged.isWhole()) {
         adopt(staged.parts().stream().flatMap(part -> part.image().items()));
-        topology.raiseGeneration(device, activate.generation(), term);
-        put(new Held(device, activate.move()));
+        topology.raiseGeneration(dpid, activate.generation(), term);
+        put(new Held(dpid, activate.move()));
       } else {
         boolean done = now instanceof Held && now.move() == activate.move();
         check(activate, done || now.move() > activate.move(), "it is not all here");
       }
     }
 
-    void release(ReleaseDevice release) {
-      MigrationState now = of(release.device());
+    void release(ReleaseSwitch release) {
+      MigrationState now = of(release.dpid());
       if (now instanceof Frozen && now.move() == release.move()) {
-        copies.keep(release.device(), partition, PartitionState.this);
-        put(new Gone(release.device(), release.move()));
-        forgetDesired(release.device()); // without events: the switch is now in another partition
-        topology.drop(release.device());
+        copies.keep(release.dpid(), partition, PartitionState.this);
+        put(new Gone(release.dpid(), release.move()));
+        forgetDesired(release.dpid()); // without events: the switch is now in another partition
+        topology.drop(release.dpid());
       } else {
         check(release, now.move() >= release.move(), "it was never frozen");
       }
@@ -335,7 +335,7 @@ final class PartitionState {
 
     /** Cancels a step, even one that has not arrived yet: it is then refused as too late. */
     void cancel(MigrationState next) {
-      MigrationState now = of(next.device());
+      MigrationState now = of(next.dpid());
       boolean atWork = now instanceof Frozen || now instanceof Staged;
       if (now.move() < next.move() || now.move() == next.move() && atWork) {
         put(next);
@@ -346,7 +346,7 @@ final class PartitionState {
       if (!isInTime) {
         throw new CommandRejectedException(
             "%s of move %d comes at the wrong time for switch %s: %s"
-                .formatted(step.getClass().getSimpleName(), step.move(), step.device(), why));
+                .formatted(step.getClass().getSimpleName(), step.move(), step.dpid(), why));
       }
     }
   }

@@ -33,7 +33,7 @@ public final class ReplicatedNetwork implements Network {
   private final LocalView view;
   private final Duration patience;
   private final StartGate gate;
-  private final Map<DatapathId, DeviceCommandQueue> queues = new ConcurrentHashMap<>();
+  private final Map<DatapathId, SwitchCommandQueue> queues = new ConcurrentHashMap<>();
 
   /**
    * @param view whose state machines apply the cluster's logs
@@ -60,12 +60,12 @@ public final class ReplicatedNetwork implements Network {
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
     if (event instanceof NetworkEvent.SwitchAssigned assigned) {
-      DeviceCommandQueue queue = queues.get(assigned.device());
+      SwitchCommandQueue queue = queues.get(assigned.dpid());
       if (queue != null) {
         queue.wake();
       }
     } else if (event instanceof NetworkEvent.PartitionRestored) {
-      queues.values().forEach(DeviceCommandQueue::wake);
+      queues.values().forEach(SwitchCommandQueue::wake);
     }
   }
 
@@ -101,12 +101,12 @@ public final class ReplicatedNetwork implements Network {
   }
 
   private CompletableFuture<Committed> propose(NetworkCommand command, byte[] update) {
-    if (command instanceof NetworkCommand.ForDevice forDevice) {
-      return queue(forDevice.device()).submit(forDevice, update);
+    if (command instanceof NetworkCommand.ForSwitch forSwitch) {
+      return queue(forSwitch.dpid()).submit(forSwitch, update);
     } else if (command instanceof NetworkCommand.AssignSwitch assign) {
-      requirePartition(assign.device(), assign.partition());
+      requirePartition(assign.dpid(), assign.partition());
     } else if (command instanceof NetworkCommand.BeginMove move) {
-      requirePartition(move.device(), move.to());
+      requirePartition(move.dpid(), move.to());
     } else if (command instanceof NetworkCommand.ForPartition forPartition) {
       if (command instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
         throw new CommandRejectedException(
@@ -122,22 +122,22 @@ public final class ReplicatedNetwork implements Network {
   }
 
   /** Only switches with a partition get a queue, which bounds the number of queues. */
-  private DeviceCommandQueue queue(DatapathId device) {
-    DeviceCommandQueue known = queues.get(device);
+  private SwitchCommandQueue queue(DatapathId dpid) {
+    SwitchCommandQueue known = queues.get(dpid);
     if (known != null) {
       return known;
     }
-    if (view.partitionOf(device).isEmpty()) {
-      throw new UnknownDeviceException(device);
+    if (view.partitionOf(dpid).isEmpty()) {
+      throw new UnknownSwitchException(dpid);
     }
-    return queues.computeIfAbsent(device, DeviceCommandQueue::new);
+    return queues.computeIfAbsent(dpid, SwitchCommandQueue::new);
   }
 
-  private void requirePartition(DatapathId device, PartitionId partition) {
+  private void requirePartition(DatapathId dpid, PartitionId partition) {
     if (!cluster.partitions().containsKey(partition)) {
       throw new CommandRejectedException(
           "switch %s cannot belong to partition %s; there are %s"
-              .formatted(device, partition, cluster.partitions().keySet()));
+              .formatted(dpid, partition, cluster.partitions().keySet()));
     }
   }
 
@@ -164,8 +164,8 @@ public final class ReplicatedNetwork implements Network {
    * were submitted. While the switch is being moved they wait here; commands refused because of the
    * move are resent before any later ones. Thread-safe.
    */
-  private final class DeviceCommandQueue {
-    private final DatapathId device;
+  private final class SwitchCommandQueue {
+    private final DatapathId dpid;
 
     /** Waiting commands, by number. */
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
@@ -179,19 +179,19 @@ public final class ReplicatedNetwork implements Network {
     private boolean resending;
 
     private record Waiting(
-        long number, NetworkCommand.ForDevice command, CompletableFuture<Committed> answer) {}
+        long number, NetworkCommand.ForSwitch command, CompletableFuture<Committed> answer) {}
 
     /** The destination of a command, and the migration state that it relies on. */
     private record Address(PartitionId partition, long move) {}
 
-    DeviceCommandQueue(DatapathId device) {
-      this.device = device;
+    SwitchCommandQueue(DatapathId dpid) {
+      this.dpid = dpid;
     }
 
     /**
      * @param plain the encoded command, as sent if the switch has never been moved
      */
-    CompletableFuture<Committed> submit(NetworkCommand.ForDevice command, byte[] plain) {
+    CompletableFuture<Committed> submit(NetworkCommand.ForSwitch command, byte[] plain) {
       Waiting own;
       Runnable follow;
       synchronized (this) {
@@ -237,23 +237,22 @@ public final class ReplicatedNetwork implements Network {
 
     /** Returns where this replica believes commands are accepted; empty while they are not. */
     private Optional<Address> address() {
-      Optional<SwitchCopies.Holder> holder = view.copies.holder(device);
+      Optional<SwitchCopies.Holder> holder = view.copies.holder(dpid);
       if (holder.isPresent()) {
         return holder
             .filter(SwitchCopies.Holder::held)
             .map(held -> new Address(held.partition(), held.move()));
       }
       PartitionId owner =
-          view.partitionOf(device).orElseThrow(() -> new UnknownDeviceException(device));
-      boolean takes = view.stateMachine(owner).state().migration.takes(device, 0);
+          view.partitionOf(dpid).orElseThrow(() -> new UnknownSwitchException(dpid));
+      boolean takes = view.stateMachine(owner).state().migration.takes(dpid, 0);
       return takes ? Optional.of(new Address(owner, 0)) : Optional.empty();
     }
 
     private void keep(Waiting command) {
       if (waiting.size() >= MAX_WAITING) {
         command.answer.completeExceptionally(
-            new OverloadedException(
-                MAX_WAITING + " commands wait for the move of switch " + device));
+            new OverloadedException(MAX_WAITING + " commands wait for the move of switch " + dpid));
         return;
       }
       waiting.put(command.number, command);

@@ -15,13 +15,13 @@ import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -55,11 +55,11 @@ final class Snapshots {
    */
   record Header(PartitionId partition, long revision) {}
 
-  record Assignment(DatapathId device, PartitionId partition) {}
+  record Assignment(DatapathId dpid, PartitionId partition) {}
 
   record Configuration(String key, String value) {}
 
-  record Generation(DatapathId device, long base) {}
+  record Generation(DatapathId dpid, long base) {}
 
   /**
    * Precedes the ongoing moves; absent if there never was one.
@@ -76,7 +76,7 @@ final class Snapshots {
   record States(long newest) {}
 
   /** A part of a copied switch, as it was received. */
-  record Staged(NetworkCommand.StageDevice part) {}
+  record Staged(NetworkCommand.StageSwitch part) {}
 
   /**
    * @param items number of preceding messages, which reveals a truncated snapshot
@@ -117,9 +117,9 @@ final class Snapshots {
             items(state.system.configuration(), Configuration::new),
             items(state.topology.generations, Generation::new),
             newestMove > 0 ? List.of(new Moves(newestMove)) : List.of(),
-            items(state.system.moves(), (device, move) -> move),
-            concat(items(state.migration.byDevice, (device, migration) -> items(migration))),
-            concat(items(state.topology.devices, (id, device) -> device.items())),
+            items(state.system.moves(), (dpid, move) -> move),
+            concat(items(state.migration.bySwitch, (dpid, migration) -> items(migration))),
+            concat(items(state.topology.switches, (id, sw) -> sw.items())),
             List.copyOf(state.topology.hosts()),
             state.flows.capture(),
             state.groups.capture(),
@@ -195,25 +195,25 @@ final class Snapshots {
     private final Map<Class<?>, Consumer<Object>> places = new HashMap<>();
     private final Map<DatapathId, PartitionId> assignments = new HashMap<>();
     private final Map<String, String> configuration = new TreeMap<>();
-    private final Map<DatapathId, DeviceMove> moves = new HashMap<>();
-    private final List<Device> devices = new ArrayList<>();
+    private final Map<DatapathId, SwitchMove> moves = new HashMap<>();
+    private final List<SwitchInfo> switches = new ArrayList<>();
     private final TreeBasedTable<DatapathId, ConnectPoint, Port> ports = TreeBasedTable.create();
     private final ListMultimap<DatapathId, Link> links = ArrayListMultimap.create();
 
     Loader(PartitionState state) {
       this.state = state;
-      on(61, Assignment.class, item -> assignments.put(item.device(), item.partition()));
+      on(61, Assignment.class, item -> assignments.put(item.dpid(), item.partition()));
       on(62, Configuration.class, item -> configuration.put(item.key(), item.value()));
       on(63, Generation.class, state.topology::restore);
       on(53, Moves.class, item -> state.system.restore(item.newest()));
-      on(54, DeviceMove.class, move -> moves.put(move.device(), move));
+      on(54, SwitchMove.class, move -> moves.put(move.dpid(), move));
       on(55, MigrationState.Held.class, state.migration::restore);
       on(56, MigrationState.Frozen.class, state.migration::restore);
       on(57, MigrationState.Gone.class, state.migration::restore);
       on(58, Staged.class, item -> state.migration.restore(item.part()));
-      on(65, Device.class, devices::add);
-      on(66, Port.class, port -> ports.put(port.device(), port.connectPoint(), port));
-      on(67, Link.class, link -> links.put(link.from().device(), link));
+      on(65, SwitchInfo.class, switches::add);
+      on(66, Port.class, port -> ports.put(port.dpid(), port.connectPoint(), port));
+      on(67, Link.class, link -> links.put(link.from().dpid(), link));
       on(68, Host.class, state.topology::restore);
       on(69, FlowEntry.class, state.flows::restore);
       on(70, GroupEntry.class, state.groups::restore);
@@ -237,12 +237,12 @@ final class Snapshots {
 
     /** Must be called after the last record. */
     void finish() {
-      for (Device device : devices) {
+      for (SwitchInfo sw : switches) {
         state.topology.restore(
-            new DeviceState(
-                device,
-                ImmutableSortedMap.copyOf(ports.row(device.id())),
-                ImmutableSortedSet.copyOf(links.get(device.id()))));
+            new SwitchState(
+                sw,
+                ImmutableSortedMap.copyOf(ports.row(sw.id())),
+                ImmutableSortedSet.copyOf(links.get(sw.id()))));
       }
       state.system.restore(assignments, configuration, moves); // all empty for a copied switch
     }

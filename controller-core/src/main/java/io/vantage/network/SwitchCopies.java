@@ -44,8 +44,8 @@ final class SwitchCopies {
   private volatile Topology newest = draft.build(0);
 
   /** Must be called after the switch, its ports or the links from it have changed. */
-  void changed(DatapathId device) {
-    changedSwitches.add(device);
+  void changed(DatapathId dpid) {
+    changedSwitches.add(dpid);
     changes.incrementAndGet();
   }
 
@@ -93,7 +93,7 @@ final class SwitchCopies {
       shown(machines, TopologyStore::hosts, SwitchCopies::switchOf)
           .forEach(host -> hosts.add(HostKey.of(host)));
       switches.addAll(draft.switches());
-      shown(machines, store -> store.devices.keySet(), id -> id).forEach(switches::add);
+      shown(machines, store -> store.switches.keySet(), id -> id).forEach(switches::add);
     }
     for (HostKey key : hosts) {
       draft.set(
@@ -102,7 +102,8 @@ final class SwitchCopies {
               .max(HostKey.BY_SIGHTING));
     }
     for (DatapathId id : switches) {
-      draft.set(id, shown(machines, store -> store.device(id), state -> id).reduce((a, b) -> b));
+      draft.set(
+          id, shown(machines, store -> store.switchStates(id), state -> id).reduce((a, b) -> b));
     }
   }
 
@@ -114,18 +115,18 @@ final class SwitchCopies {
   }
 
   private static DatapathId switchOf(Host host) {
-    return host.location().device();
+    return host.location().dpid();
   }
 
   /** Returns the records of all partitions; of two copies of a moved switch, only one. */
   private <T> Stream<T> shown(
       Collection<NetworkStateMachine> machines,
       Function<TopologyStore, Collection<T>> records,
-      Function<T, DatapathId> device) {
+      Function<T, DatapathId> dpid) {
     Stream.Builder<T> shown = Stream.builder();
     for (NetworkStateMachine machine : machines) {
       for (T record : records.apply(machine.state().topology)) {
-        Holder holder = moved.get(device.apply(record));
+        Holder holder = moved.get(dpid.apply(record));
         if (holder == null || holder.isAt(machine.partition)) {
           shown.add(record);
         }
@@ -155,8 +156,8 @@ final class SwitchCopies {
   }
 
   /** Returns where a switch is that has ever been moved. */
-  Optional<Holder> holder(DatapathId device) {
-    return holders.isEmpty() ? Optional.empty() : Optional.ofNullable(holders.get(device));
+  Optional<Holder> holder(DatapathId dpid) {
+    return holders.isEmpty() ? Optional.empty() : Optional.ofNullable(holders.get(dpid));
   }
 
   /**
@@ -167,19 +168,19 @@ final class SwitchCopies {
     boolean held = now instanceof MigrationState.Held;
     if (held && now.move() > 0 || now instanceof MigrationState.Frozen) {
       Holder next = new Holder(partition, now.move(), held, Optional.empty());
-      holders.merge(now.device(), next, (old, given) -> given.isNewerThan(old) ? given : old);
+      holders.merge(now.dpid(), next, (old, given) -> given.isNewerThan(old) ? given : old);
       changedHolders();
     }
   }
 
   /** Keeps the copy of a switch that the partition is about to drop, if it is the newest. */
-  void keep(DatapathId device, PartitionId partition, PartitionState last) {
-    long move = last.migration.of(device).move();
+  void keep(DatapathId dpid, PartitionId partition, PartitionState last) {
+    long move = last.migration.of(dpid).move();
     holders.compute(
-        device,
+        dpid,
         (id, old) ->
             old == null || old.isAt(partition)
-                ? new Holder(partition, move, false, Optional.of(last.copyOf(device)))
+                ? new Holder(partition, move, false, Optional.of(last.copyOf(dpid)))
                 : old);
     changedHolders();
   }

@@ -4,7 +4,7 @@ import static io.vantage.network.CommandRejectedException.rejectUnless;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.network.DeviceMove.Phase;
+import io.vantage.network.SwitchMove.Phase;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class SystemStore {
   private final Consumer<NetworkEvent> events;
   private volatile Map<DatapathId, PartitionId> assignments = Map.of();
   private volatile Map<String, String> configuration = Map.of();
-  private volatile Map<DatapathId, DeviceMove> moves = Map.of();
+  private volatile Map<DatapathId, SwitchMove> moves = Map.of();
   private long newestMove;
 
   SystemStore(Consumer<NetworkEvent> events) {
@@ -38,7 +38,7 @@ final class SystemStore {
   }
 
   /** Returns the ongoing moves. */
-  Map<DatapathId, DeviceMove> moves() {
+  Map<DatapathId, SwitchMove> moves() {
     return moves;
   }
 
@@ -46,66 +46,65 @@ final class SystemStore {
     return newestMove;
   }
 
-  void assign(DatapathId device, PartitionId partition) {
-    rejectUnless(
-        !partition.isSystem(), "switch %s cannot belong to partition %s", device, partition);
-    if (!assignments.containsKey(device)) {
-      assignTo(device, partition);
+  void assign(DatapathId dpid, PartitionId partition) {
+    rejectUnless(!partition.isSystem(), "switch %s cannot belong to partition %s", dpid, partition);
+    if (!assignments.containsKey(dpid)) {
+      assignTo(dpid, partition);
     }
   }
 
-  private void assignTo(DatapathId device, PartitionId partition) {
-    assignments = with(new HashMap<>(assignments), device, Optional.of(partition));
-    events.accept(new NetworkEvent.SwitchAssigned(device, partition));
+  private void assignTo(DatapathId dpid, PartitionId partition) {
+    assignments = with(new HashMap<>(assignments), dpid, Optional.of(partition));
+    events.accept(new NetworkEvent.SwitchAssigned(dpid, partition));
   }
 
-  void begin(DatapathId device, PartitionId to) {
-    PartitionId from = assignments.get(device);
-    DeviceMove known = moves.get(device);
+  void begin(DatapathId dpid, PartitionId to) {
+    PartitionId from = assignments.get(dpid);
+    SwitchMove known = moves.get(dpid);
     if (known != null) {
       boolean same = known.to().equals(to) && known.phase() != Phase.ABORTED;
-      rejectUnless(same, "switch %s is being moved to partition %s", device, known.to());
+      rejectUnless(same, "switch %s is being moved to partition %s", dpid, known.to());
       return;
     }
-    rejectUnless(from != null, "switch %s has no partition yet", device);
-    rejectUnless(!to.isSystem(), "switch %s cannot belong to partition %s", device, to);
+    rejectUnless(from != null, "switch %s has no partition yet", dpid);
+    rejectUnless(!to.isSystem(), "switch %s cannot belong to partition %s", dpid, to);
     if (!to.equals(from)) {
       newestMove++;
-      put(new DeviceMove(device, newestMove, from, to, Phase.PREPARING, ""));
+      put(new SwitchMove(dpid, newestMove, from, to, Phase.PREPARING, ""));
     }
   }
 
   /** Returns a move; rejects the command if it is not the ongoing one of its switch. */
-  private DeviceMove ongoing(DatapathId device, long id) {
-    DeviceMove move = moves.get(device);
+  private SwitchMove ongoing(DatapathId dpid, long id) {
+    SwitchMove move = moves.get(dpid);
     boolean ongoing = move != null && move.id() == id;
-    rejectUnless(ongoing, "move %s of switch %s is not under way", id, device);
+    rejectUnless(ongoing, "move %s of switch %s is not under way", id, dpid);
     return move;
   }
 
   void decide(NetworkCommand.DecideMove decide) {
-    DeviceMove move = ongoing(decide.device(), decide.move());
+    SwitchMove move = ongoing(decide.dpid(), decide.move());
     Phase decision = decide.commit() ? Phase.COMMITTED : Phase.ABORTED;
     if (move.phase() == Phase.PREPARING) {
       if (decide.commit()) {
-        assignTo(move.device(), move.to());
+        assignTo(move.dpid(), move.to());
       }
       put(move.decided(decision, decide.reason()));
     } else {
       boolean same = move.phase() == decision;
-      rejectUnless(same, "the move of switch %s is %s already", move.device(), move.phase());
+      rejectUnless(same, "the move of switch %s is %s already", move.dpid(), move.phase());
     }
   }
 
   void end(NetworkCommand.EndMove end) {
-    DeviceMove move = ongoing(end.device(), end.move());
+    SwitchMove move = ongoing(end.dpid(), end.move());
     rejectUnless(move.phase() != Phase.PREPARING, "move %s is not decided yet", move.id());
-    moves = with(new HashMap<>(moves), end.device(), Optional.empty());
+    moves = with(new HashMap<>(moves), end.dpid(), Optional.empty());
     events.accept(new NetworkEvent.MoveEnded(move, end.pauseNanos()));
   }
 
-  private void put(DeviceMove move) {
-    moves = with(new HashMap<>(moves), move.device(), Optional.of(move));
+  private void put(SwitchMove move) {
+    moves = with(new HashMap<>(moves), move.dpid(), Optional.of(move));
     events.accept(new NetworkEvent.MoveChanged(move));
   }
 
@@ -146,7 +145,7 @@ final class SystemStore {
   void restore(
       Map<DatapathId, PartitionId> assigned,
       Map<String, String> configured,
-      Map<DatapathId, DeviceMove> ongoing) {
+      Map<DatapathId, SwitchMove> ongoing) {
     assignments = Collections.unmodifiableMap(assigned);
     configuration = Collections.unmodifiableMap(configured);
     moves = Collections.unmodifiableMap(ongoing);

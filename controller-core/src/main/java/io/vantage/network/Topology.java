@@ -5,12 +5,12 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  */
 public record Topology(
     long version,
-    SortedMap<DatapathId, Device> devices,
+    SortedMap<DatapathId, SwitchInfo> switches,
     SortedMap<ConnectPoint, Port> ports,
     SortedSet<Link> links,
     List<Host> hosts) {
@@ -67,18 +67,18 @@ public record Topology(
   }
 
   /** Returns the links that start at a switch. */
-  public SortedSet<Link> linksFrom(DatapathId device) {
-    return ((LinkTable) links).from(device);
+  public SortedSet<Link> linksFrom(DatapathId dpid) {
+    return ((LinkTable) links).from(dpid);
   }
 
   /** Returns the links that end at a switch. */
-  public List<Link> linksTo(DatapathId device) {
-    return ((LinkTable) links).to(device);
+  public List<Link> linksTo(DatapathId dpid) {
+    return ((LinkTable) links).to(dpid);
   }
 
   /** Returns the connected switches, in order. */
   public Set<DatapathId> connected() {
-    return Maps.filterValues(devices, Device::connected).keySet();
+    return Maps.filterValues(switches, SwitchInfo::connected).keySet();
   }
 
   /** Returns whether the port is known and up. */
@@ -90,17 +90,17 @@ public record Topology(
   /** Returns the same topology with only some of its links. */
   public Topology only(Predicate<Link> which) {
     SortedSet<Link> some = ImmutableSortedSet.copyOf(Sets.filter(links, which::test));
-    return new Topology(version, devices, ports, some, hosts);
+    return new Topology(version, switches, ports, some, hosts);
   }
 
   /** Returns the table for the rules of a stage on a switch; 0 if the switch is unknown. */
-  public int table(DatapathId device, Stage stage) {
-    Device known = devices.get(device);
+  public int table(DatapathId dpid, Stage stage) {
+    SwitchInfo known = switches.get(dpid);
     return known == null ? 0 : known.table(stage);
   }
 
   /** Returns the ports of one switch in ascending order. */
-  public Collection<Port> portsOf(DatapathId device) {
-    return ports.subMap(new ConnectPoint(device, 0), new ConnectPoint(device, -1)).values();
+  public Collection<Port> portsOf(DatapathId dpid) {
+    return ports.subMap(new ConnectPoint(dpid, 0), new ConnectPoint(dpid, -1)).values();
   }
 }

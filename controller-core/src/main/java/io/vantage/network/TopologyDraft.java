@@ -9,10 +9,10 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,12 +25,12 @@ import org.pcollections.TreePSet;
  * has not changed stays the same instance. Not thread-safe.
  */
 final class TopologyDraft {
-  private final Map<DatapathId, DeviceState> states = new HashMap<>();
+  private final Map<DatapathId, SwitchState> states = new HashMap<>();
 
   /** The links in {@link #states} by the switch where they end, whether they carry or not. */
   private final SetMultimap<DatapathId, Link> ending = HashMultimap.create();
 
-  private TreePMap<DatapathId, Device> devices = TreePMap.empty();
+  private TreePMap<DatapathId, SwitchInfo> switches = TreePMap.empty();
   private TreePMap<ConnectPoint, Port> ports = TreePMap.empty();
   private TreePSet<Link> links = TreePSet.empty();
   private TreePSet<Link> reversed = TreePSet.empty();
@@ -38,7 +38,7 @@ final class TopologyDraft {
   private HostTable hosts = HostTable.EMPTY;
 
   Topology build(long version) {
-    return new Topology(version, devices, ports, linkTable, hosts);
+    return new Topology(version, switches, ports, linkTable, hosts);
   }
 
   /** Sets or removes a host. */
@@ -47,25 +47,25 @@ final class TopologyDraft {
   }
 
   /** Sets or removes a switch with its ports and the links that start there. */
-  void set(DatapathId id, Optional<DeviceState> now) {
-    Optional<DeviceState> old =
+  void set(DatapathId id, Optional<SwitchState> now) {
+    Optional<SwitchState> old =
         Optional.ofNullable(now.isPresent() ? states.put(id, now.get()) : states.remove(id));
     if (now.equals(old)) {
       return;
     }
-    if (!now.map(DeviceState::device).equals(old.map(DeviceState::device))) {
-      devices = now.isPresent() ? devices.plus(id, now.get().device()) : devices.minus(id);
+    if (!now.map(SwitchState::sw).equals(old.map(SwitchState::sw))) {
+      switches = now.isPresent() ? switches.plus(id, now.get().sw()) : switches.minus(id);
     }
     setPorts(
-        old.map(DeviceState::ports).orElse(ImmutableSortedMap.of()),
-        now.map(DeviceState::ports).orElse(ImmutableSortedMap.of()));
-    Set<Link> before = old.map(DeviceState::links).orElse(ImmutableSortedSet.of());
-    Set<Link> after = now.map(DeviceState::links).orElse(ImmutableSortedSet.of());
+        old.map(SwitchState::ports).orElse(ImmutableSortedMap.of()),
+        now.map(SwitchState::ports).orElse(ImmutableSortedMap.of()));
+    Set<Link> before = old.map(SwitchState::links).orElse(ImmutableSortedSet.of());
+    Set<Link> after = now.map(SwitchState::links).orElse(ImmutableSortedSet.of());
     for (Link gone : Sets.difference(before, after)) {
-      ending.remove(gone.to().device(), gone);
+      ending.remove(gone.to().dpid(), gone);
       show(gone, false);
     }
-    after.forEach(link -> ending.put(link.to().device(), link));
+    after.forEach(link -> ending.put(link.to().dpid(), link));
     for (Link link : Iterables.concat(after, ending.get(id))) {
       show(link, carries(link.from()) && carries(link.to()));
     }
@@ -90,12 +90,12 @@ final class TopologyDraft {
    * here, and if the port towards it passed for an edge port, floods would loop.
    */
   private boolean carries(ConnectPoint place) {
-    DeviceState state = states.get(place.device());
+    SwitchState state = states.get(place.dpid());
     return state == null || state.hasUp(place);
   }
 
   Set<DatapathId> switches() {
-    return devices.keySet();
+    return switches.keySet();
   }
 
   Set<HostKey> hosts() {

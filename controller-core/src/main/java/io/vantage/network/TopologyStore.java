@@ -8,10 +8,10 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkEvent.PortChanged;
 import java.util.Collection;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 final class TopologyStore {
   private static final long NO_GENERATION = -1;
 
-  final Map<DatapathId, DeviceState> devices = new ConcurrentHashMap<>();
+  final Map<DatapathId, SwitchState> switches = new ConcurrentHashMap<>();
   final Map<DatapathId, Long> generations = new ConcurrentHashMap<>();
   private final ConcurrentSkipListMap<HostKey, Host> hosts = new ConcurrentSkipListMap<>();
   private final SwitchCopies changes;
@@ -55,32 +55,32 @@ final class TopologyStore {
   }
 
   /** Returns the switch, or nothing. */
-  Collection<DeviceState> device(DatapathId id) {
-    DeviceState state = devices.get(id);
+  Collection<SwitchState> switchStates(DatapathId id) {
+    SwitchState state = switches.get(id);
     return state == null ? List.of() : List.of(state);
   }
 
-  boolean knows(DatapathId device) {
-    return devices.containsKey(device);
+  boolean knows(DatapathId dpid) {
+    return switches.containsKey(dpid);
   }
 
   /** Returns whether a command for this switch has changed anything here. */
-  boolean hasTraceOf(DatapathId device) {
-    return devices.containsKey(device) || generations.containsKey(device);
+  boolean hasTraceOf(DatapathId dpid) {
+    return switches.containsKey(dpid) || generations.containsKey(dpid);
   }
 
-  void connect(Device described, Collection<Port> reported) {
+  void connect(SwitchInfo described, Collection<Port> reported) {
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>();
     for (Port port : reported) {
       ConnectPoint place = port.connectPoint();
-      boolean own = port.device().equals(described.id());
+      boolean own = port.dpid().equals(described.id());
       rejectUnless(own, "port %s is not of switch %s", place, described.id());
       ports.put(place, port);
     }
-    DeviceState nothing =
-        new DeviceState(
+    SwitchState nothing =
+        new SwitchState(
             described.withConnected(false), ImmutableSortedMap.of(), ImmutableSortedSet.of());
-    DeviceState old = devices.getOrDefault(described.id(), nothing);
+    SwitchState old = switches.getOrDefault(described.id(), nothing);
     if (reported.isEmpty()) {
       ports.putAll(old.ports());
     }
@@ -88,90 +88,90 @@ final class TopologyStore {
     replace(old, described.withConnected(true), ports, old.links(), places);
   }
 
-  void declare(Device described) {
+  void declare(SwitchInfo described) {
     if (!knows(described.id())) {
-      Device device = described.withConnected(false);
-      restore(new DeviceState(device, ImmutableSortedMap.of(), ImmutableSortedSet.of()));
-      changes.changed(device.id());
-      events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
+      SwitchInfo sw = described.withConnected(false);
+      restore(new SwitchState(sw, ImmutableSortedMap.of(), ImmutableSortedSet.of()));
+      changes.changed(sw.id());
+      events.accept(new NetworkEvent.SwitchChanged(Change.PUT, sw));
     }
   }
 
   /** Returns a switch; rejects the command, for this reason, if it is unknown. */
-  private DeviceState known(DatapathId id, String reason, Object... arguments) {
-    DeviceState known = devices.get(id);
+  private SwitchState known(DatapathId id, String reason, Object... arguments) {
+    SwitchState known = switches.get(id);
     rejectUnless(known != null, reason, arguments);
     return known;
   }
 
   void disconnect(DatapathId id) {
-    DeviceState old = known(id, "disconnection of unknown switch %s", id);
-    replace(old, old.device().withConnected(false), old.ports(), old.links(), Set.of());
+    SwitchState old = known(id, "disconnection of unknown switch %s", id);
+    replace(old, old.sw().withConnected(false), old.ports(), old.links(), Set.of());
   }
 
   void remove(DatapathId id) {
-    DeviceState old = devices.get(id);
+    SwitchState old = switches.get(id);
     if (old == null) {
       return;
     }
-    rejectUnless(!old.device().connected(), "switch %s is connected and cannot be removed", id);
-    devices.remove(id);
+    rejectUnless(!old.sw().connected(), "switch %s is connected and cannot be removed", id);
+    switches.remove(id);
     changes.changed(id);
     old.links().forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
-    removeHosts(host -> host.location().device().equals(id));
+    removeHosts(host -> host.location().dpid().equals(id));
     old.ports().values().forEach(p -> events.accept(new PortChanged(Change.REMOVED, p)));
-    events.accept(new NetworkEvent.DeviceChanged(Change.REMOVED, old.device()));
+    events.accept(new NetworkEvent.SwitchChanged(Change.REMOVED, old.sw()));
   }
 
   void updatePort(Port port) {
     ConnectPoint place = port.connectPoint();
-    DatapathId id = port.device();
-    DeviceState old = known(id, "port %s of unknown switch %s", place, id);
+    DatapathId id = port.dpid();
+    SwitchState old = known(id, "port %s of unknown switch %s", place, id);
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
     ports.put(place, port);
-    replace(old, old.device(), ports, old.links(), Set.of(place));
+    replace(old, old.sw(), ports, old.links(), Set.of(place));
   }
 
   void updatePorts(NetworkCommand.UpdatePorts update) {
-    DatapathId id = update.device();
-    DeviceState old = known(id, "ports of unknown switch %s", id);
+    DatapathId id = update.dpid();
+    SwitchState old = known(id, "ports of unknown switch %s", id);
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
     Set<ConnectPoint> places = new TreeSet<>();
     update.removed().forEach(number -> places.add(new ConnectPoint(id, number)));
     places.forEach(ports::remove);
     for (Port port : update.changed()) {
       ConnectPoint place = port.connectPoint();
-      rejectUnless(port.device().equals(id), "port %s is not of switch %s", place, id);
+      rejectUnless(port.dpid().equals(id), "port %s is not of switch %s", place, id);
       ports.put(place, port);
       places.add(place);
     }
-    replace(old, old.device(), ports, old.links(), places);
+    replace(old, old.sw(), ports, old.links(), places);
   }
 
-  void removePort(DatapathId device, int number) {
-    DeviceState old = devices.get(device);
-    ConnectPoint place = new ConnectPoint(device, number);
+  void removePort(DatapathId dpid, int number) {
+    SwitchState old = switches.get(dpid);
+    ConnectPoint place = new ConnectPoint(dpid, number);
     if (old != null) {
       TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
       ports.remove(place);
-      replace(old, old.device(), ports, old.links(), Set.of(place));
+      replace(old, old.sw(), ports, old.links(), Set.of(place));
     }
   }
 
   void updateLink(Link link) {
     ConnectPoint from = link.from();
-    DeviceState old = known(from.device(), "link from unknown switch %s", from.device());
+    SwitchState old = known(from.dpid(), "link from unknown switch %s", from.dpid());
     rejectUnless(old.hasUp(from), "link from port %s, which is down or unknown", from);
-    replace(old, old.device(), old.ports(), union(old.links(), Set.of(link)), Set.of());
+    replace(old, old.sw(), old.ports(), union(old.links(), Set.of(link)), Set.of());
     if (old.links().stream().noneMatch(other -> other.from().equals(from))) {
       removeHosts(host -> host.location().equals(from));
     }
   }
 
   void removeLink(Link link) {
-    DeviceState old = devices.get(link.from().device());
+    SwitchState old = switches.get(link.from().dpid());
     if (old != null) {
-      replace(old, old.device(), old.ports(), difference(old.links(), Set.of(link)), Set.of());
+      replace(old, old.sw(), old.ports(), difference(old.links(), Set.of(link)), Set.of());
     }
   }
 
@@ -181,8 +181,8 @@ final class TopologyStore {
    */
   void updateHost(Host told) {
     ConnectPoint place = told.location();
-    DatapathId id = place.device();
-    DeviceState at = known(id, "host %s at unknown switch %s", told.mac(), id);
+    DatapathId id = place.dpid();
+    SwitchState at = known(id, "host %s at unknown switch %s", told.mac(), id);
     Host old = hosts.get(HostKey.of(told));
     boolean known = old != null && old.location().equals(place);
     boolean isPlace = known || at.ports().containsKey(place);
@@ -215,34 +215,34 @@ final class TopologyStore {
   void removeHost(NetworkCommand.RemoveHost remove) {
     Host old = hosts.get(new HostKey(remove.mac(), remove.vlan()));
     if (old != null
-        && old.location().device().equals(remove.device())
+        && old.location().dpid().equals(remove.dpid())
         && old.sinceMillis() <= remove.sinceMillis()) {
       forget(old);
     }
   }
 
-  void raiseGeneration(DatapathId device, long observed, long term) {
-    boolean newer = observed != NO_GENERATION && generation(device, term) - observed <= 0;
+  void raiseGeneration(DatapathId dpid, long observed, long term) {
+    boolean newer = observed != NO_GENERATION && generation(dpid, term) - observed <= 0;
     if (newer) { // generations wrap around
-      generations.put(device, observed + 1 - term);
+      generations.put(dpid, observed + 1 - term);
     }
   }
 
   /** Returns the last generation ID that a role request may have carried up to {@code term}. */
-  long generation(DatapathId device, long term) {
-    return generations.getOrDefault(device, 0L) + term;
+  long generation(DatapathId dpid, long term) {
+    return generations.getOrDefault(dpid, 0L) + term;
   }
 
   /** Drops a switch; without events, since it is now in another partition. */
-  void drop(DatapathId device) {
-    devices.remove(device);
-    generations.remove(device);
-    hosts.values().removeIf(host -> host.location().device().equals(device));
+  void drop(DatapathId dpid) {
+    switches.remove(dpid);
+    generations.remove(dpid);
+    hosts.values().removeIf(host -> host.location().dpid().equals(dpid));
   }
 
   /** Restores a value of a snapshot or of a copied switch, without checks or events. */
-  void restore(DeviceState state) {
-    devices.put(state.device().id(), state);
+  void restore(SwitchState state) {
+    switches.put(state.sw().id(), state);
   }
 
   /** Restores a host, unless it was seen later elsewhere. */
@@ -251,7 +251,7 @@ final class TopologyStore {
   }
 
   void restore(Snapshots.Generation generation) {
-    generations.put(generation.device(), generation.base());
+    generations.put(generation.dpid(), generation.base());
   }
 
   /**
@@ -261,14 +261,14 @@ final class TopologyStore {
    * @param places ports that may have changed; a switch may have 10,000 that have not
    */
   private void replace(
-      DeviceState old,
-      Device device,
+      SwitchState old,
+      SwitchInfo sw,
       Map<ConnectPoint, Port> ports,
       Set<Link> links,
       Set<ConnectPoint> places) {
-    DeviceState now =
-        new DeviceState(
-            device,
+    SwitchState now =
+        new SwitchState(
+            sw,
             ImmutableSortedMap.copyOf(ports),
             links.stream()
                 .filter(link -> keepsLinks(old.ports().get(link.from()), ports.get(link.from())))
@@ -276,10 +276,10 @@ final class TopologyStore {
     if (now.equals(old)) {
       return;
     }
-    devices.put(device.id(), now);
-    changes.changed(device.id());
-    if (!old.device().equals(device)) {
-      events.accept(new NetworkEvent.DeviceChanged(Change.PUT, device));
+    switches.put(sw.id(), now);
+    changes.changed(sw.id());
+    if (!old.sw().equals(sw)) {
+      events.accept(new NetworkEvent.SwitchChanged(Change.PUT, sw));
     }
     difference(old.links(), now.links())
         .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));

@@ -86,7 +86,7 @@ public interface AppContext {
    * False until this replica has caught up in all partitions after its start: half a network
    * misleads.
    */
-  boolean leads(DatapathId device);
+  boolean leads(DatapathId dpid);
 
   /**
    * Returns true on one replica of the cluster, the leader of the system partition: for work to be
@@ -103,7 +103,7 @@ public interface AppContext {
   boolean isUpToDate();
 
   /** Returns the connected switch, if this replica leads it. */
-  Optional<Switch> switchOf(DatapathId device);
+  Optional<Switch> switchOf(DatapathId dpid);
 
   /**
    * Requests the port counters of a switch.
@@ -111,10 +111,10 @@ public interface AppContext {
    * @return fails if this replica does not lead the switch, or if the switch does not answer in
    *     time
    */
-  CompletableFuture<List<PortCounters>> portCounters(DatapathId device);
+  CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid);
 
   /** Requests the counters of a switch's rules, of all apps; fails like {@link #portCounters}. */
-  CompletableFuture<List<FlowCounters>> flowCounters(DatapathId device);
+  CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid);
 
   /**
    * Adds flow rules, for any switches. Completes when all are committed; only then are they sent to
@@ -128,12 +128,12 @@ public interface AppContext {
   /** Adds a group; completes and fails like {@link #addFlows}. Requires OpenFlow 1.3. */
   CompletableFuture<Receipt> putGroup(Group group);
 
-  CompletableFuture<Receipt> removeGroup(DatapathId device, int id);
+  CompletableFuture<Receipt> removeGroup(DatapathId dpid, int id);
 
   /** Adds a meter; completes and fails like {@link #addFlows}. Requires OpenFlow 1.3. */
   CompletableFuture<Receipt> putMeter(Meter meter);
 
-  CompletableFuture<Receipt> removeMeter(DatapathId device, int id);
+  CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id);
 
   /**
    * Returns a persistent map that all instances of this app share; the same name is the same map.

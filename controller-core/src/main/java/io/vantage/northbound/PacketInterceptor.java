@@ -30,7 +30,7 @@ public interface PacketInterceptor {
    *     io.vantage.network.Egress} groups
    * @return the actions to apply instead; an empty list drops the frame
    */
-  default List<Action> leaving(DatapathId device, byte[] frame, List<Action> actions) {
+  default List<Action> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
     return actions;
   }
 
@@ -39,7 +39,7 @@ public interface PacketInterceptor {
    *
    * @return actions that send copies and leave the frame as it was; no interceptor changes them
    */
-  default List<Action> copies(DatapathId device, byte[] frame) {
+  default List<Action> copies(DatapathId dpid, byte[] frame) {
     return List.of();
   }
 }

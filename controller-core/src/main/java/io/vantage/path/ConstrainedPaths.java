@@ -94,7 +94,7 @@ public final class ConstrainedPaths {
               mesh -> pairs(mesh, from, to),
               pair -> pair.backup().links().size(),
               "no two link-disjoint paths lead from switch %s to switch %s"
-                  .formatted(from.device(), to.device())));
+                  .formatted(from.dpid(), to.dpid())));
     } catch (NoPathException e) {
       shortest(from, to, constraints); // or the reason why there is not even one path
       throw e;
@@ -125,7 +125,7 @@ public final class ConstrainedPaths {
   public boolean allows(Path path, Constraints constraints) {
     Set<ConnectPoint> ends = ends(path.from(), path.to());
     Mesh mesh = mesh(ends, constraints, kbps(constraints));
-    return ends.stream().allMatch(end -> isUsable(end) && mesh.has(end.device()))
+    return ends.stream().allMatch(end -> isUsable(end) && mesh.has(end.dpid()))
         && mesh.graph.edgeSet().containsAll(path.links())
         && keepsTo(constraints, path.links().size());
   }
@@ -138,13 +138,13 @@ public final class ConstrainedPaths {
             constraints,
             mesh -> mesh.shortest(from, to).stream(),
             path -> path.links().size(),
-            "no links lead from switch " + from.device() + " to switch " + to.device()));
+            "no links lead from switch " + from.dpid() + " to switch " + to.dpid()));
   }
 
   private static Stream<PathPair> pairs(Mesh mesh, ConnectPoint from, ConnectPoint to) {
-    if (from.device().equals(to.device())) {
+    if (from.dpid().equals(to.dpid())) {
       Path path = new Path(from, to, List.of());
-      return Stream.of(new PathPair(path, path)).filter(pair -> mesh.has(from.device()));
+      return Stream.of(new PathPair(path, path)).filter(pair -> mesh.has(from.dpid()));
     }
     return Stream.of(true, false).flatMap(apart -> mesh.disjoint(from, to, apart).stream());
   }
@@ -212,9 +212,9 @@ public final class ConstrainedPaths {
     Map<ConnectPoint, ConnectPoint> peers = new HashMap<>();
     List<Link> usable = new ArrayList<>();
     for (Link link : topology.links()) { // ascending
-      if (!link.from().device().equals(link.to().device())
-          && connected.contains(link.from().device())
-          && connected.contains(link.to().device())
+      if (!link.from().dpid().equals(link.to().dpid())
+          && connected.contains(link.from().dpid())
+          && connected.contains(link.to().dpid())
           && peers.getOrDefault(link.from(), link.to()).equals(link.to())
           && peers.getOrDefault(link.to(), link.from()).equals(link.from())) {
         peers.put(link.from(), link.to());
@@ -226,7 +226,7 @@ public final class ConstrainedPaths {
   }
 
   private boolean isUsable(ConnectPoint end) {
-    return topology.isUp(end) && topology.connected().contains(end.device());
+    return topology.isUp(end) && topology.connected().contains(end.dpid());
   }
 
   /** Returns the capacity that a link has left; the slower one of its ports limits it. */

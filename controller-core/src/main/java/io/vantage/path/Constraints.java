@@ -40,7 +40,7 @@ public record Constraints(
     return !avoidLinks.contains(link) && !avoidLinks.contains(link.reversed());
   }
 
-  boolean admits(DatapathId device) {
-    return !avoidSwitches.contains(device);
+  boolean admits(DatapathId dpid) {
+    return !avoidSwitches.contains(dpid);
   }
 }

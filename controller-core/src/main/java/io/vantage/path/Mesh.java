@@ -36,19 +36,19 @@ final class Mesh {
    * @param links in ascending order; those that do not join two of the switches are left out
    */
   Mesh(Collection<DatapathId> switches, Collection<Link> links) {
-    for (DatapathId device : switches) {
-      positions.put(device, positions.size());
-      graph.addVertex(device);
+    for (DatapathId dpid : switches) {
+      positions.put(dpid, positions.size());
+      graph.addVertex(dpid);
     }
     for (Link link : links) {
-      if (has(link.from().device()) && has(link.to().device())) {
-        graph.addEdge(link.from().device(), link.to().device(), link);
+      if (has(link.from().dpid()) && has(link.to().dpid())) {
+        graph.addEdge(link.from().dpid(), link.to().dpid(), link);
       }
     }
   }
 
-  boolean has(DatapathId device) {
-    return positions.containsKey(device);
+  boolean has(DatapathId dpid) {
+    return positions.containsKey(dpid);
   }
 
   /**
@@ -57,8 +57,8 @@ final class Mesh {
    * switch never part once they have met.
    */
   Optional<Path> shortest(ConnectPoint from, ConnectPoint to) {
-    DatapathId first = from.device();
-    DatapathId at = to.device();
+    DatapathId first = from.dpid();
+    DatapathId at = to.dpid();
     if (!has(first) || !has(at)) {
       return Optional.empty();
     }
@@ -70,7 +70,7 @@ final class Mesh {
         return Optional.empty();
       }
       links.addFirst(last);
-      at = last.from().device();
+      at = last.from().dpid();
     }
     return Optional.of(new Path(from, to, List.copyOf(links)));
   }
@@ -87,7 +87,7 @@ final class Mesh {
   }
 
   /** Where a path enters a switch or, if no other path may cross the switch, leaves it. */
-  private record Stop(DatapathId device, boolean leaving) {}
+  private record Stop(DatapathId dpid, boolean leaving) {}
 
   /**
    * Finds two paths with the fewest links in total between two different switches, without a common
@@ -98,7 +98,7 @@ final class Mesh {
    * @param apart whether they may have no switch in common except the first and the last
    */
   Optional<PathPair> disjoint(ConnectPoint from, ConnectPoint to, boolean apart) {
-    if (!has(from.device()) || !has(to.device())) {
+    if (!has(from.dpid()) || !has(to.dpid())) {
       return Optional.empty();
     }
     Map<DefaultWeightedEdge, Link> links = new HashMap<>();
@@ -107,7 +107,7 @@ final class Mesh {
     for (int search = 0; search < 2; search++) {
       GraphPath<Stop, DefaultWeightedEdge> path =
           BellmanFordShortestPath.findPathBetween(
-              steps, new Stop(from.device(), apart), new Stop(to.device(), false));
+              steps, new Stop(from.dpid(), apart), new Stop(to.dpid(), false));
       if (path == null) {
         return Optional.empty();
       }
@@ -130,16 +130,16 @@ final class Mesh {
       boolean apart, Map<DefaultWeightedEdge, Link> links) {
     Graph<Stop, DefaultWeightedEdge> steps =
         new DirectedWeightedPseudograph<>(DefaultWeightedEdge.class);
-    for (DatapathId device : graph.vertexSet()) {
-      steps.addVertex(new Stop(device, false));
+    for (DatapathId dpid : graph.vertexSet()) {
+      steps.addVertex(new Stop(dpid, false));
       if (apart) {
-        steps.addVertex(new Stop(device, true));
-        connect(steps, new Stop(device, false), new Stop(device, true), 0);
+        steps.addVertex(new Stop(dpid, true));
+        connect(steps, new Stop(dpid, false), new Stop(dpid, true), 0);
       }
     }
     for (Link link : graph.edgeSet()) {
-      Stop start = new Stop(link.from().device(), apart);
-      links.put(connect(steps, start, new Stop(link.to().device(), false), 1), link);
+      Stop start = new Stop(link.from().dpid(), apart);
+      links.put(connect(steps, start, new Stop(link.to().dpid(), false), 1), link);
     }
     return steps;
   }

@@ -27,6 +27,6 @@ public record PathPair(Path primary, Path backup) {
 
   /** Returns the switches between the first and the last. */
   private static List<DatapathId> crossed(Path path) {
-    return path.links().stream().skip(1).map(link -> link.from().device()).toList();
+    return path.links().stream().skip(1).map(link -> link.from().dpid()).toList();
   }
 }

@@ -58,7 +58,7 @@ public final class Paths {
   public ConnectPoint gate(ConnectPoint port) {
     Routes routes = routes();
     return routes.medium(port).stream()
-        .filter(each -> routes.mesh.has(each.device()))
+        .filter(each -> routes.mesh.has(each.dpid()))
         .findFirst()
         .orElse(port);
   }
@@ -161,14 +161,14 @@ public final class Paths {
       return topology == other
           || topology.links() == other.links()
               && topology.ports() == other.ports()
-              && topology.devices() == other.devices();
+              && topology.switches() == other.switches();
     }
 
     private Map<DatapathId, DatapathId> networks() {
       Set<DatapathId> linked =
-          media.keySet().stream().map(ConnectPoint::device).collect(Collectors.toSet());
+          media.keySet().stream().map(ConnectPoint::dpid).collect(Collectors.toSet());
       UnionFind<DatapathId> networks = new UnionFind<>(linked);
-      topology.links().forEach(link -> networks.union(link.from().device(), link.to().device()));
+      topology.links().forEach(link -> networks.union(link.from().dpid(), link.to().dpid()));
       return Maps.toMap(linked, networks::find);
     }
 
@@ -179,7 +179,7 @@ public final class Paths {
       media.forEach(
           (port, medium) -> {
             List<ConnectPoint> managed =
-                medium.stream().filter(each -> mesh.has(each.device())).toList();
+                medium.stream().filter(each -> mesh.has(each.dpid())).toList();
             if (managed.size() > 1
                 && managed.get(0).equals(port)
                 && Collections.disjoint(tree, medium)) {
@@ -199,9 +199,7 @@ public final class Paths {
       BreadthFirstIterator<DatapathId, Link> search =
           new BreadthFirstIterator<>(
               new MaskSubgraph<>(
-                  mesh.graph,
-                  device -> false,
-                  link -> !topology.links().contains(link.reversed())));
+                  mesh.graph, dpid -> false, link -> !topology.links().contains(link.reversed())));
       while (search.hasNext()) { // one component after the other
         Link link = search.getSpanningTreeEdge(search.next());
         if (link != null) {

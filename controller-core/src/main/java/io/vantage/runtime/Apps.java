@@ -122,7 +122,7 @@ public final class Apps implements AutoCloseable {
    */
   public void passOn(String app, PacketIn packet, boolean late) {
     Optional<AppRuntime> before = runtime(app);
-    Optional<SwitchHandle> from = dispatcher.router.acting(packet.device());
+    Optional<SwitchHandle> from = dispatcher.router.acting(packet.dpid());
     if (before.isEmpty() || from.isEmpty()) {
       dispatcher.redeliver(packet);
       return;

@@ -149,7 +149,7 @@ public final class Dispatcher implements AutoCloseable {
 
   /** Takes a packet-in; must be called on the event loop of the switch. */
   public void packetIn(SwitchChannel channel, PacketIn packet) {
-    SwitchHandle handle = router.switches.get(channel.device());
+    SwitchHandle handle = router.switches.get(channel.dpid());
     if (handle != null && handle.channel == channel && handle.acts()) {
       deliver(packet, handle);
     } else {
@@ -176,12 +176,12 @@ public final class Dispatcher implements AutoCloseable {
       packetIn(
           channel,
           new PacketIn(
-              channel.device(), inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
+              channel.dpid(), inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
     } else if (actions.size() == 1 && actions.get(0) instanceof Action.Output output) {
       int port = output.port() == PortNumbers.IN_PORT ? inPort : output.port();
       if (PortNumbers.mayHaveHost(port)) {
         router.take(
-            new ForwardedPacket.Departure(new ConnectPoint(channel.device(), port), frame),
+            new ForwardedPacket.Departure(new ConnectPoint(channel.dpid(), port), frame),
             OtherLeaderAction.CARRY);
       }
     }
@@ -195,7 +195,7 @@ public final class Dispatcher implements AutoCloseable {
    */
   public void mastered(SwitchChannel channel, Leadership confirmed) {
     SwitchHandle now = new SwitchHandle(this, channel, confirmed);
-    SwitchHandle before = router.switches.put(channel.device(), now);
+    SwitchHandle before = router.switches.put(channel.dpid(), now);
     if (before != null) {
       before.retire();
     }
@@ -205,7 +205,7 @@ public final class Dispatcher implements AutoCloseable {
 
   /** Records that this replica is no longer the switch's master, or has lost its connection. */
   public void unmastered(SwitchChannel channel) {
-    SwitchHandle handle = router.switches.get(channel.device());
+    SwitchHandle handle = router.switches.get(channel.dpid());
     if (handle != null && handle.channel == channel) { // else the switch has connected anew
       handle.retire();
     }
@@ -235,7 +235,7 @@ public final class Dispatcher implements AutoCloseable {
             && latest != null
             && latest.channel == channel
             && latest.isOrWasJustMaster();
-    boolean leaderHasIt = !wasMaster && view.topology().connected().contains(channel.device());
+    boolean leaderHasIt = !wasMaster && view.topology().connected().contains(channel.dpid());
     return leaderHasIt ? OtherLeaderAction.DROP : OtherLeaderAction.CARRY;
   }
 

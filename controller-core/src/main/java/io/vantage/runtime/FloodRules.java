@@ -96,8 +96,8 @@ final class FloodRules {
       }
     }
     return Optional.of(
-        FlowRule.on(packet.device())
-            .table(dispatcher.view.topology().table(packet.device(), Stage.FORWARDING))
+        FlowRule.on(packet.dpid())
+            .table(dispatcher.view.topology().table(packet.dpid(), Stage.FORWARDING))
             .priority(PRIORITY)
             .match(match)
             .cookie(COOKIE)

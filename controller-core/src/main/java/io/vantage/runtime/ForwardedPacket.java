@@ -14,8 +14,8 @@ sealed interface ForwardedPacket {
   /** Returns the port on which the packet arrived, or by which it is to leave. */
   ConnectPoint place();
 
-  default DatapathId device() {
-    return place().device();
+  default DatapathId dpid() {
+    return place().dpid();
   }
 
   default byte[] encode() {

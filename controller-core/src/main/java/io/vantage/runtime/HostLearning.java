@@ -123,7 +123,7 @@ final class HostLearning {
     Host host = known.map(before -> after(before, seen, now)).orElse(seen.since(now));
     CompletableFuture<Receipt> update = dispatcher.network.submit(new UpdateHost(host));
     known
-        .filter(before -> !before.location().device().equals(host.location().device()))
+        .filter(before -> !before.location().dpid().equals(host.location().dpid()))
         .ifPresent(
             before -> update.thenRun(() -> dispatcher.network.submit(new RemoveHost(before))));
     update
@@ -211,7 +211,7 @@ final class HostLearning {
                       dispatcher
                           .edges
                           .paths()
-                          .areJoined(other.location().device(), claimant.location().device()))
+                          .areJoined(other.location().dpid(), claimant.location().dpid()))
               .limit(MAX_RIVALS)
               .toList();
       if (!others.isEmpty() && claims.add(new Claim(HostKey.of(claimant), address))) {

@@ -94,7 +94,7 @@ final class HostProbes {
     Host question = CODEC.decode(message, Host.class);
     return dispatcher
         .router
-        .acting(question.location().device())
+        .acting(question.location().dpid())
         .map(near -> ask(question, Iterables.getOnlyElement(question.addresses()), near))
         .orElseGet(() -> CompletableFuture.completedFuture(false))
         .thenApply(there -> there ? YES : NO);
@@ -115,15 +115,15 @@ final class HostProbes {
   /** Completes with whether the host has answered in time; never exceptionally. */
   CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
     Host question = host.with(Set.of(address)).since(0);
-    DatapathId device = host.location().device();
-    Optional<SwitchHandle> near = dispatcher.router.acting(device);
+    DatapathId dpid = host.location().dpid();
+    Optional<SwitchHandle> near = dispatcher.router.acting(dpid);
     if (near.isPresent()) {
       return ask(question, address, near.get());
     }
     byte[] message = CODEC.encode(question);
     return dispatcher
         .router
-        .otherLeader(device)
+        .otherLeader(dpid)
         .map(to -> dispatcher.cluster.messaging().request(to, SUBJECT, message, DEADLINE))
         .orElseGet(() -> CompletableFuture.completedFuture(NO))
         .handle((answer, error) -> error == null && Arrays.equals(answer, YES));
@@ -193,7 +193,7 @@ final class HostProbes {
         && searched.add(silent)) {
       dispatcher.router.broadcast(
           Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()),
-          new ConnectPoint(silent.location().device(), PortNumbers.ANY));
+          new ConnectPoint(silent.location().dpid(), PortNumbers.ANY));
     }
   }
 

@@ -84,7 +84,7 @@ final class HostWatch {
   }
 
   private boolean isOurs(Host host) {
-    return dispatcher.router.acting(host.location().device()).isPresent();
+    return dispatcher.router.acting(host.location().dpid()).isPresent();
   }
 
   /** Checks a host; returns the number of probes. */
@@ -128,7 +128,7 @@ final class HostWatch {
     boolean sends =
         dispatcher
             .view
-            .flows(host.location().device(), entry -> entry.rule().idleTimeoutSeconds() > 0)
+            .flows(host.location().dpid(), entry -> entry.rule().idleTimeoutSeconds() > 0)
             .stream()
             .map(FlowEntry::rule)
             .anyMatch(rule -> rule.match().fields().containsAll(List.of(source, port)));

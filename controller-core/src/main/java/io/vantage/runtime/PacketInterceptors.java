@@ -45,14 +45,14 @@ final class PacketInterceptors {
   }
 
   /** Returns the actions to apply; empty if an interceptor failed, so that nothing may pass. */
-  Optional<List<Action>> leaving(DatapathId device, byte[] frame, List<Action> actions) {
+  Optional<List<Action>> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
     List<Action> allowed = actions;
     try {
       for (PacketInterceptor interceptor : all) {
-        allowed = interceptor.leaving(device, frame, allowed);
+        allowed = interceptor.leaving(dpid, frame, allowed);
       }
       for (PacketInterceptor interceptor : all) {
-        List<Action> copies = interceptor.copies(device, frame);
+        List<Action> copies = interceptor.copies(dpid, frame);
         // A frame that is sent to the tables is copied there.
         if (!copies.isEmpty() && !allowed.isEmpty() && !allowed.contains(RESUBMIT)) {
           allowed = Stream.concat(copies.stream(), allowed.stream()).toList();

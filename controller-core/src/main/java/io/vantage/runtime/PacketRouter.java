@@ -89,18 +89,18 @@ final class PacketRouter {
   }
 
   /** Returns the log of a switch's partition, once the switch has been assigned. */
-  Optional<PartitionLog> logOf(DatapathId device) {
-    return dispatcher.view.partitionOf(device).map(dispatcher.cluster::partition);
+  Optional<PartitionLog> logOf(DatapathId dpid) {
+    return dispatcher.view.partitionOf(dpid).map(dispatcher.cluster::partition);
   }
 
   /** Returns the switch if this replica leads it and is its master. */
-  Optional<SwitchHandle> acting(DatapathId device) {
-    return Optional.ofNullable(switches.get(device)).filter(SwitchHandle::acts);
+  Optional<SwitchHandle> acting(DatapathId dpid) {
+    return Optional.ofNullable(switches.get(dpid)).filter(SwitchHandle::acts);
   }
 
   /** Returns the replica that leads the switch, if it is not this one. */
-  Optional<ReplicaId> otherLeader(DatapathId device) {
-    return logOf(device)
+  Optional<ReplicaId> otherLeader(DatapathId dpid) {
+    return logOf(dpid)
         .flatMap(log -> log.leadership().leader())
         .filter(leader -> !leader.equals(dispatcher.cluster.local()));
   }
@@ -144,8 +144,8 @@ final class PacketRouter {
     arrived.retry(this::isUndecided, waiting -> take(waiting.forwarded(), OtherLeaderAction.CARRY));
     leaving.retry(this::isUndecided, this::leave);
     flooding.retry(this::isUndecided, this::floodLate);
-    packets.retry(each -> lacksLeader(each.device()), this::placeOrKeep);
-    broadcasts.retry(each -> lacksLeader(each.device()), this::placeOrKeep);
+    packets.retry(each -> lacksLeader(each.dpid()), this::placeOrKeep);
+    broadcasts.retry(each -> lacksLeader(each.dpid()), this::placeOrKeep);
   }
 
   private void placeOrKeep(Waiting waiting) {
@@ -153,12 +153,12 @@ final class PacketRouter {
       return;
     }
     ForwardedPacket forwarded = waiting.forwarded();
-    Optional<SwitchHandle> acting = acting(forwarded.device());
+    Optional<SwitchHandle> acting = acting(forwarded.dpid());
     if (acting.isPresent()) {
       handOver(forwarded, acting.get());
       return;
     }
-    Optional<ReplicaId> leader = otherLeader(forwarded.device());
+    Optional<ReplicaId> leader = otherLeader(forwarded.dpid());
     if (leader.isEmpty()) {
       keep(waiting);
     } else if (waiting.otherLeaderAction() == OtherLeaderAction.CARRY) {
@@ -166,8 +166,8 @@ final class PacketRouter {
     }
   }
 
-  private boolean lacksLeader(DatapathId device) {
-    return acting(device).isEmpty() && otherLeader(device).isEmpty();
+  private boolean lacksLeader(DatapathId dpid) {
+    return acting(dpid).isEmpty() && otherLeader(dpid).isEmpty();
   }
 
   private void handOver(ForwardedPacket forwarded, SwitchHandle handle) {
@@ -234,7 +234,7 @@ final class PacketRouter {
       emitAtEdges(broadcast);
       return true;
     }
-    Optional<PartitionLog> log = logOf(forwarded.device());
+    Optional<PartitionLog> log = logOf(forwarded.dpid());
     boolean ours = log.isPresent() && log.get().leadership().isLedBy(dispatcher.cluster.local());
     if (ours) {
       take(forwarded, OtherLeaderAction.DROP);
@@ -248,18 +248,18 @@ final class PacketRouter {
         emitAtEdges(handle, broadcast);
       }
     }
-    for (DatapathId device : dispatcher.view.topology().connected()) {
-      if (!device.equals(broadcast.device()) && lacksLeader(device) && reaches(broadcast, device)) {
-        ConnectPoint anyPort = new ConnectPoint(device, PortNumbers.ANY);
+    for (DatapathId dpid : dispatcher.view.topology().connected()) {
+      if (!dpid.equals(broadcast.dpid()) && lacksLeader(dpid) && reaches(broadcast, dpid)) {
+        ConnectPoint anyPort = new ConnectPoint(dpid, PortNumbers.ANY);
         // Every replica has the broadcast.
         take(new Broadcast(anyPort, broadcast.frame()), OtherLeaderAction.DROP);
       }
     }
   }
 
-  private boolean reaches(Broadcast broadcast, DatapathId device) {
+  private boolean reaches(Broadcast broadcast, DatapathId dpid) {
     return broadcast.place().equals(ConnectPoint.NOWHERE)
-        || dispatcher.edges.paths().areJoined(broadcast.device(), device);
+        || dispatcher.edges.paths().areJoined(broadcast.dpid(), dpid);
   }
 
   private void emitAtEdges(SwitchHandle handle, Broadcast broadcast) {
@@ -271,14 +271,13 @@ final class PacketRouter {
   }
 
   private boolean isUndecided(ForwardedPacket forwarded) {
-    return acting(forwarded.device()).isPresent()
-        && dispatcher.edges.isUndecided(forwarded.place());
+    return acting(forwarded.dpid()).isPresent() && dispatcher.edges.isUndecided(forwarded.place());
   }
 
   /** Sends no broadcast over a link, since its other end has it anyway. */
   private void leave(Waiting waiting) {
     ForwardedPacket forwarded = waiting.forwarded();
-    if (acting(forwarded.device()).isEmpty() || dispatcher.edges.isEdge(forwarded.place())) {
+    if (acting(forwarded.dpid()).isEmpty() || dispatcher.edges.isEdge(forwarded.place())) {
       take(forwarded, OtherLeaderAction.DROP);
     }
   }

@@ -22,16 +22,16 @@ import java.util.stream.Collectors;
  * or what discovery knows of them. Thread-safe.
  */
 final class PortLists {
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final Edges edges;
   private final Supplier<SpanningTree> openTree;
 
   /** Null until the first use: when many switches connect, the paths change with each. */
   private volatile Ports newest;
 
-  PortLists(DatapathId device, Edges edges, Supplier<SpanningTree> openTree) {
+  PortLists(DatapathId dpid, Edges edges, Supplier<SpanningTree> openTree) {
     this.openTree = openTree;
-    this.device = device;
+    this.dpid = dpid;
     this.edges = edges;
   }
 
@@ -42,13 +42,13 @@ final class PortLists {
 
   /** Returns whether flooded frames that arrive at a port are copies from outside the tree. */
   boolean blocks(int inPort) {
-    ConnectPoint ingress = new ConnectPoint(device, inPort);
+    ConnectPoint ingress = new ConnectPoint(dpid, inPort);
     return !edges.paths().isEdge(ingress) && !edges.floods(ingress, openTree.get());
   }
 
   /** Returns outputs that flood without a loop, except to the ingress port. */
   List<Action> flood(int inPort) {
-    return outputs(current().flooded.get(), new ConnectPoint(device, inPort));
+    return outputs(current().flooded.get(), new ConnectPoint(dpid, inPort));
   }
 
   /**
@@ -110,7 +110,7 @@ final class PortLists {
         Suppliers.memoize(() -> those(port -> edges.floods(port, tree)));
 
     private List<ConnectPoint> those(Predicate<ConnectPoint> which) {
-      return topology.portsOf(device).stream().map(Port::connectPoint).filter(which).toList();
+      return topology.portsOf(dpid).stream().map(Port::connectPoint).filter(which).toList();
     }
   }
 }

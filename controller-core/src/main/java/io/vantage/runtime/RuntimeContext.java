@@ -160,9 +160,9 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public boolean leads(DatapathId device) {
+  public boolean leads(DatapathId dpid) {
     return isUpToDate()
-        && dispatcher.router.logOf(device).filter(PartitionLog::isSettledLeader).isPresent();
+        && dispatcher.router.logOf(dpid).filter(PartitionLog::isSettledLeader).isPresent();
   }
 
   @Override
@@ -179,26 +179,26 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public Optional<Switch> switchOf(DatapathId device) {
-    return dispatcher.router.acting(device).map(Function.identity());
+  public Optional<Switch> switchOf(DatapathId dpid) {
+    return dispatcher.router.acting(dpid).map(Function.identity());
   }
 
   @Override
-  public CompletableFuture<List<PortCounters>> portCounters(DatapathId device) {
-    return ask(device, SwitchChannel::portStatistics);
+  public CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid) {
+    return ask(dpid, SwitchChannel::portStatistics);
   }
 
   @Override
-  public CompletableFuture<List<FlowCounters>> flowCounters(DatapathId device) {
-    return ask(device, SwitchChannel::flowStatistics)
+  public CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid) {
+    return ask(dpid, SwitchChannel::flowStatistics)
         .thenApply(all -> all.stream().filter(FlowCounters::isComplete).toList());
   }
 
   private <T> CompletableFuture<T> ask(
-      DatapathId device, Function<SwitchChannel, CompletableFuture<T>> question) {
-    Optional<SwitchHandle> near = dispatcher.router.acting(device);
+      DatapathId dpid, Function<SwitchChannel, CompletableFuture<T>> question) {
+    Optional<SwitchHandle> near = dispatcher.router.acting(dpid);
     if (near.isEmpty()) {
-      String reason = "switch " + device + " is not led by this replica";
+      String reason = "switch " + dpid + " is not led by this replica";
       return answer(CompletableFuture.failedFuture(new IllegalStateException(reason)));
     }
     return answer(question.apply(near.get().channel));
@@ -220,8 +220,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Receipt> removeGroup(DatapathId device, int id) {
-    return submit(new NetworkCommand.RemoveGroup(device, id));
+  public CompletableFuture<Receipt> removeGroup(DatapathId dpid, int id) {
+    return submit(new NetworkCommand.RemoveGroup(dpid, id));
   }
 
   @Override
@@ -230,8 +230,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Receipt> removeMeter(DatapathId device, int id) {
-    return submit(new NetworkCommand.RemoveMeter(device, id));
+  public CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id) {
+    return submit(new NetworkCommand.RemoveMeter(dpid, id));
   }
 
   @Override

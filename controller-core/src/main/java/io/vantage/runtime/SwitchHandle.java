@@ -64,7 +64,7 @@ final class SwitchHandle implements Switch {
     this.dispatcher = dispatcher;
     this.channel = channel;
     this.log = dispatcher.cluster.partition(confirmed.partition());
-    this.ports = new PortLists(channel.device(), dispatcher.edges, dispatcher.floodTree::open);
+    this.ports = new PortLists(channel.dpid(), dispatcher.edges, dispatcher.floodTree::open);
     this.senders = new Senders(dispatcher, packet -> dispatcher.offer(packet, this));
     this.term = confirmed.term();
   }
@@ -120,7 +120,7 @@ final class SwitchHandle implements Switch {
 
   @Override
   public DatapathId id() {
-    return channel.device();
+    return channel.dpid();
   }
 
   @Override

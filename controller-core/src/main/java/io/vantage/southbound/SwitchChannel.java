@@ -26,7 +26,7 @@ public interface SwitchChannel {
   /** Further ports of a switch are ignored. */
   int MOST_PORTS = 16_384;
 
-  DatapathId device();
+  DatapathId dpid();
 
   OpenFlowVersion version();
 

@@ -165,9 +165,9 @@ public final class Fabric implements AutoCloseable {
     } finally {
       electing = false;
     }
-    for (FakeSwitch device : switches.values()) {
-      device.send(Cookies.clearEphemeral(0, 0));
-      master(device.device().value());
+    for (FakeSwitch sw : switches.values()) {
+      sw.send(Cookies.clearEphemeral(0, 0));
+      master(sw.dpid().value());
     }
     advance(Duration.ZERO);
   }
@@ -193,30 +193,29 @@ public final class Fabric implements AutoCloseable {
 
   /** Puts the table-miss rules, which these switches have by themselves, into the desired state. */
   public void desireTableMissRules() {
-    for (FakeSwitch device : switches.values()) {
+    for (FakeSwitch sw : switches.values()) {
       PacketFields any = new PacketFields(0, 0, new byte[0]);
       List<FlowRule> rules =
-          IntStream.rangeClosed(0, device.description().table(Stage.FORWARDING))
-              .mapToObj(table -> device.baseRule(table, any))
+          IntStream.rangeClosed(0, sw.description().table(Stage.FORWARDING))
+              .mapToObj(table -> sw.baseRule(table, any))
               .toList();
-      network.apply(new NetworkCommand.AddFlows(device.device(), rules));
+      network.apply(new NetworkCommand.AddFlows(sw.dpid(), rules));
     }
   }
 
   /** Has a switch refuse rules, or take them again. */
-  public void refuse(long device, boolean refuses) {
-    programming.refuse(new DatapathId(device), refuses);
+  public void refuse(long dpid, boolean refuses) {
+    programming.refuse(new DatapathId(dpid), refuses);
   }
 
-  public static ConnectPoint at(long device, int port) {
-    return new ConnectPoint(new DatapathId(device), port);
+  public static ConnectPoint at(long dpid, int port) {
+    return new ConnectPoint(new DatapathId(dpid), port);
   }
 
   /** Mends a cut link: both ports come up. */
   public void mend(ConnectPoint a, ConnectPoint b) {
     for (ConnectPoint end : List.of(a, b)) {
-      network.apply(
-          new NetworkCommand.UpdatePort(TestNetwork.port(end.device(), end.port(), true)));
+      network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(end.dpid(), end.port(), true)));
     }
     connect(a, b);
   }
@@ -229,11 +228,11 @@ public final class Fabric implements AutoCloseable {
   /** Adds a switch of which the leader is master. */
   public void addSwitch(long number, int ports, OpenFlowVersion version) {
     DatapathId id = new DatapathId(number);
-    FakeSwitch device = new FakeSwitch(id, version, ports, this);
-    switches.put(id, device);
+    FakeSwitch sw = new FakeSwitch(id, version, ports, this);
+    switches.put(id, sw);
     network.apply(
         new NetworkCommand.AssignSwitch(id, PartitionId.data(1 + (int) (number % PARTITIONS))),
-        new NetworkCommand.ConnectDevice(device.description(), device.initialPorts()));
+        new NetworkCommand.ConnectSwitch(sw.description(), sw.initialPorts()));
     master(number);
   }
 
@@ -307,8 +306,7 @@ public final class Fabric implements AutoCloseable {
   /** Has one port go down, and nothing pass there any more. */
   public void unplug(ConnectPoint port) {
     Optional.ofNullable(wires.remove(port)).ifPresent(wires::remove);
-    network.apply(
-        new NetworkCommand.UpdatePort(TestNetwork.port(port.device(), port.port(), false)));
+    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(port.dpid(), port.port(), false)));
   }
 
   public FakeHost addHost(int number, ConnectPoint place) {
@@ -340,12 +338,12 @@ public final class Fabric implements AutoCloseable {
     unsettled.remove(port);
   }
 
-  public Collection<FlowRule> rules(long device) {
-    return switches.get(new DatapathId(device)).rules();
+  public Collection<FlowRule> rules(long dpid) {
+    return switches.get(new DatapathId(dpid)).rules();
   }
 
-  public Collection<Group> groups(long device) {
-    return switches.get(new DatapathId(device)).groups();
+  public Collection<Group> groups(long dpid) {
+    return switches.get(new DatapathId(dpid)).groups();
   }
 
   /** True if something is attached there. */
@@ -354,13 +352,13 @@ public final class Fabric implements AutoCloseable {
   }
 
   /** Sets what a switch tells of a port when it is asked for its counters. */
-  public void count(long device, PortCounters counters) {
-    switches.get(new DatapathId(device)).count(counters);
+  public void count(long dpid, PortCounters counters) {
+    switches.get(new DatapathId(dpid)).count(counters);
   }
 
   /** What the ports of a switch have counted. */
-  public Collection<PortCounters> counters(long device) {
-    return switches.get(new DatapathId(device)).counters.values();
+  public Collection<PortCounters> counters(long dpid) {
+    return switches.get(new DatapathId(dpid)).counters.values();
   }
 
   public TestNetwork network() {
@@ -450,11 +448,11 @@ public final class Fabric implements AutoCloseable {
   }
 
   void receive(ConnectPoint place, byte[] frame) {
-    PlainSwitch plain = plainSwitches.get(place.device());
+    PlainSwitch plain = plainSwitches.get(place.dpid());
     if (plain != null) {
       plain.receive(place.port(), frame);
     } else {
-      switches.get(place.device()).receive(place.port(), frame);
+      switches.get(place.dpid()).receive(place.port(), frame);
     }
   }
 
@@ -479,9 +477,9 @@ public final class Fabric implements AutoCloseable {
     }
   }
 
-  void emit(DatapathId device, int port, byte[] frame) {
+  void emit(DatapathId dpid, int port, byte[] frame) {
     hop();
-    ConnectPoint out = new ConnectPoint(device, port);
+    ConnectPoint out = new ConnectPoint(dpid, port);
     ConnectPoint peer = wires.get(out);
     FakeHost host = hosts.get(out);
     if (peer != null) {

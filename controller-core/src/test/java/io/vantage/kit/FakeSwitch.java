@@ -3,7 +3,6 @@ package io.vantage.kit;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
@@ -15,6 +14,7 @@ import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Pipeline;
@@ -65,8 +65,8 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
     this.table = new FlowTable(fabric.time(), fabric::expired);
   }
 
-  Device description() {
-    return new Device(id, version, OPEN_VSWITCH, 254, true);
+  SwitchInfo description() {
+    return new SwitchInfo(id, version, OPEN_VSWITCH, 254, true);
   }
 
   IntStream portNumbers() {
@@ -217,7 +217,7 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   }
 
   @Override
-  public DatapathId device() {
+  public DatapathId dpid() {
     return id;
   }
 

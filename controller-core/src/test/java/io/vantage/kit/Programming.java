@@ -44,11 +44,11 @@ final class Programming {
   }
 
   /** A switch refuses rules, or takes them again. */
-  void refuse(DatapathId device, boolean refuses) {
+  void refuse(DatapathId dpid, boolean refuses) {
     if (refuses) {
-      refusing.add(device);
+      refusing.add(dpid);
     } else {
-      refusing.remove(device);
+      refusing.remove(dpid);
     }
   }
 
@@ -57,15 +57,15 @@ final class Programming {
     Egress before = egress(id);
     Egress now = Egress.of(network.view(), id);
     egresses.put(id, now);
-    FakeSwitch device = switches.apply(id);
+    FakeSwitch sw = switches.apply(id);
     for (FlowEntry entry : network.view().flows(id)) {
       FlowRule rule = now.apply(entry.rule());
       if (entry.state() != FlowState.PENDING_REMOVE && !rule.equals(before.apply(entry.rule()))) {
-        device.program(rule, true);
+        sw.program(rule, true);
       }
     }
     for (GroupEntry entry : network.view().groups(id)) {
-      device.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE);
+      sw.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE);
     }
   }
 
@@ -77,25 +77,24 @@ final class Programming {
     MeterEntry entry = changed.entry();
     if (confirming && changed.change() == NetworkEvent.Change.PUT) {
       report(entry.meter().id(), entry.revision(), entry.state(), Optional.empty())
-          .ifPresent(
-              each -> network.submit(new ReportMeters(entry.meter().device(), List.of(each))));
+          .ifPresent(each -> network.submit(new ReportMeters(entry.meter().dpid(), List.of(each))));
     }
   }
 
   void follow(NetworkEvent.FlowChanged flow) {
     FlowEntry entry = flow.entry();
     FlowRule rule = entry.rule();
-    FakeSwitch device = switches.apply(rule.device());
+    FakeSwitch sw = switches.apply(rule.dpid());
     Optional<String> refusal =
-        refusing.contains(rule.device()) ? Optional.of("table full") : device.refusal(rule);
+        refusing.contains(rule.dpid()) ? Optional.of("table full") : sw.refusal(rule);
     boolean put = flow.change() == NetworkEvent.Change.PUT;
     if (!put || entry.state() != FlowState.ADDED) {
       boolean wanted = put && entry.state() == FlowState.PENDING_ADD && refusal.isEmpty();
-      device.program(egress(rule.device()).apply(rule), wanted);
+      sw.program(egress(rule.dpid()).apply(rule), wanted);
     }
     if (confirming && put) {
       report(rule.key(), entry.revision(), entry.state(), refusal)
-          .ifPresent(each -> network.submit(new ReportFlows(rule.device(), List.of(each))));
+          .ifPresent(each -> network.submit(new ReportFlows(rule.dpid(), List.of(each))));
     }
   }
 
@@ -108,7 +107,7 @@ final class Programming {
         .ifPresent(
             entry -> {
               var gone = Report.removed(rule.key(), entry.revision());
-              network.submit(new ReportFlows(rule.device(), List.of(gone)));
+              network.submit(new ReportFlows(rule.dpid(), List.of(gone)));
             });
   }
 
@@ -117,10 +116,10 @@ final class Programming {
     Group group = entry.group();
     boolean wanted =
         changed.change() == NetworkEvent.Change.PUT && entry.state() != FlowState.PENDING_REMOVE;
-    switches.apply(group.device()).program(egress(group.device()).apply(group), wanted);
+    switches.apply(group.dpid()).program(egress(group.dpid()).apply(group), wanted);
     if (confirming && changed.change() == NetworkEvent.Change.PUT) {
       report(group.id(), entry.revision(), entry.state(), Optional.empty())
-          .ifPresent(each -> network.submit(new ReportGroups(group.device(), List.of(each))));
+          .ifPresent(each -> network.submit(new ReportGroups(group.dpid(), List.of(each))));
     }
   }
 

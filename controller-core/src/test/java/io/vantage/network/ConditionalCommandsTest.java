@@ -31,7 +31,7 @@ class ConditionalCommandsTest {
   private static final int METER = 3;
 
   private final TestNetwork test = TestNetwork.withPartitions(1);
-  private final DatapathId device = test.connect(1, PartitionId.data(1), 2);
+  private final DatapathId dpid = test.connect(1, PartitionId.data(1), 2);
 
   @BeforeEach
   void desireAGroupAndAMeter() {
@@ -44,23 +44,23 @@ class ConditionalCommandsTest {
   }
 
   private PutGroup put(int id, String owner) {
-    return new PutGroup(new Group(device, id, Group.Type.ALL, List.of(), owner));
+    return new PutGroup(new Group(dpid, id, Group.Type.ALL, List.of(), owner));
   }
 
   private Meter meter(long rate) {
-    return new Meter(device, METER, Meter.Unit.KBPS, rate, 0, "test");
+    return new Meter(dpid, METER, Meter.Unit.KBPS, rate, 0, "test");
   }
 
   private String owner() {
-    return test.view().groups(device).get(0).group().owner();
+    return test.view().groups(dpid).get(0).group().owner();
   }
 
   private long groupRevision() {
-    return test.view().groups(device).get(0).revision();
+    return test.view().groups(dpid).get(0).revision();
   }
 
   private long meterRevision() {
-    return test.view().meters(device).get(0).revision();
+    return test.view().meters(dpid).get(0).revision();
   }
 
   private void assertStale(NetworkCommand command, String reason) {
@@ -81,7 +81,7 @@ class ConditionalCommandsTest {
     String reason =
         "group 7 of switch 0000000000000001 has revision " + groupRevision() + " by now";
     assertStale(new IfRevision(seen, put(GROUP, "third")), reason);
-    assertStale(new IfRevision(seen, new RemoveGroup(device, GROUP)), reason);
+    assertStale(new IfRevision(seen, new RemoveGroup(dpid, GROUP)), reason);
     assertThat(owner()).isEqualTo("second");
   }
 
@@ -94,19 +94,19 @@ class ConditionalCommandsTest {
     assertStale(
         new IfRevision(seen, new PutMeter(meter(300))),
         "meter 3 of switch 0000000000000001 has revision " + meterRevision() + " by now");
-    assertThat(test.view().meters(device).get(0).meter().rate()).isEqualTo(200);
-    test.apply(new IfRevision(meterRevision(), new RemoveMeter(device, METER)));
-    assertThat(test.view().meters(device).get(0).state()).isEqualTo(FlowState.PENDING_REMOVE);
+    assertThat(test.view().meters(dpid).get(0).meter().rate()).isEqualTo(200);
+    test.apply(new IfRevision(meterRevision(), new RemoveMeter(dpid, METER)));
+    assertThat(test.view().meters(dpid).get(0).state()).isEqualTo(FlowState.PENDING_REMOVE);
   }
 
   @Test
   void shouldNotTakeAConfirmationOfTheSwitchForAChange() {
     long seen = groupRevision();
-    test.apply(new ReportGroups(device, List.of(Report.added(GROUP, seen))));
+    test.apply(new ReportGroups(dpid, List.of(Report.added(GROUP, seen))));
 
-    test.apply(new IfRevision(seen, new RemoveGroup(device, GROUP)));
+    test.apply(new IfRevision(seen, new RemoveGroup(dpid, GROUP)));
 
-    assertThat(test.view().groups(device).get(0).state()).isEqualTo(FlowState.PENDING_REMOVE);
+    assertThat(test.view().groups(dpid).get(0).state()).isEqualTo(FlowState.PENDING_REMOVE);
   }
 
   @Test
@@ -116,8 +116,8 @@ class ConditionalCommandsTest {
     assertThat(owner()).isEqualTo("second");
     assertStale(new IfRevision(0, put(8, "new")), "switch 0000000000000001 has no group 8");
     assertStale(
-        new IfRevision(0, new RemoveMeter(device, 8)), "switch 0000000000000001 has no meter 8");
-    assertThat(test.view().groups(device)).hasSize(1);
+        new IfRevision(0, new RemoveMeter(dpid, 8)), "switch 0000000000000001 has no meter 8");
+    assertThat(test.view().groups(dpid)).hasSize(1);
   }
 
   @Test
@@ -154,7 +154,7 @@ class ConditionalCommandsTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new IfRevision(1, new IfRevision(1, put(GROUP, "x"))))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new IfRevision(1, new NetworkCommand.DisconnectDevice(device)))
+    assertThatThrownBy(() -> new IfRevision(1, new NetworkCommand.DisconnectSwitch(dpid)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -89,18 +89,16 @@ class DeterminismTest {
   }
 
   private static void assertShows(Topology shown, TopologyStore stored, String when) {
-    var states = new TreeMap<>(stored.devices);
+    var states = new TreeMap<>(stored.switches);
     List<Link> links =
         states.values().stream()
             .flatMap(state -> state.links().stream())
             .filter(
                 link ->
-                    !stored.knows(link.to().device())
-                        || states.get(link.to().device()).hasUp(link.to()))
+                    !stored.knows(link.to().dpid())
+                        || states.get(link.to().dpid()).hasUp(link.to()))
             .toList();
-    assertThat(shown.devices())
-        .as(when)
-        .isEqualTo(Maps.transformValues(states, DeviceState::device));
+    assertThat(shown.switches()).as(when).isEqualTo(Maps.transformValues(states, SwitchState::sw));
     assertThat(shown.ports().values())
         .as(when)
         .containsExactlyElementsOf(
@@ -110,7 +108,7 @@ class DeterminismTest {
     for (DatapathId id : states.keySet()) {
       assertThat(shown.linksTo(id))
           .as(when)
-          .hasSameElementsAs(links.stream().filter(link -> link.to().device().equals(id)).toList());
+          .hasSameElementsAs(links.stream().filter(link -> link.to().dpid().equals(id)).toList());
     }
     for (InetAddress address : RandomCommands.ADDRESSES) {
       assertThat(shown.hostsWith(address))
@@ -154,6 +152,6 @@ class DeterminismTest {
     assertThat(late.events).as(seed).isEqualTo(one.events);
     one.results.forEach(result -> kindsOfResults.add(result.getClass()));
     assertThat(kindsOfResults).as("the mix tries every outcome").hasSize(4);
-    assertThat(kindsOfEvents).as("the mix causes every event of devices").hasSize(8);
+    assertThat(kindsOfEvents).as("the mix causes every event of switches").hasSize(8);
   }
 }

@@ -35,15 +35,15 @@ class LocalViewTest {
 
   @Test
   void shouldHandOutTheSameTopologyUntilSomethingChanges() {
-    DatapathId device = test.connect(1, P1, 2);
+    DatapathId dpid = test.connect(1, P1, 2);
     Topology first = test.view().topology();
 
     assertThat(test.view().topology()).isSameAs(first);
-    test.apply(new NetworkCommand.AddFlows(device, List.of(FlowRule.on(device).build())));
+    test.apply(new NetworkCommand.AddFlows(dpid, List.of(FlowRule.on(dpid).build())));
     assertThat(test.view().topology()).isSameAs(first);
     test.apply(
         new NetworkCommand.UpdateHost(
-            new Host(new MacAddress(1), 0, Set.of(), new ConnectPoint(device, 1), 1)));
+            new Host(new MacAddress(1), 0, Set.of(), new ConnectPoint(dpid, 1), 1)));
 
     Topology second = test.view().topology();
     assertThat(second.version()).isGreaterThan(first.version());
@@ -56,24 +56,24 @@ class LocalViewTest {
   @Test
   void shouldShowASwitchWhoseAssignmentArrivesLater() {
     LocalView late = new LocalView(SingleReplicaCluster.partitionIds(2));
-    DatapathId device = new DatapathId(3);
-    FlowRule rule = FlowRule.on(device).build();
+    DatapathId dpid = new DatapathId(3);
+    FlowRule rule = FlowRule.on(dpid).build();
     NetworkStateMachine machine = late.stateMachine(PartitionId.data(2));
-    machine.apply(1, 1, 0, NetworkTypes.CODEC.encode(TestNetwork.connectCommand(device, 1)));
+    machine.apply(1, 1, 0, NetworkTypes.CODEC.encode(TestNetwork.connectCommand(dpid, 1)));
     machine.apply(
-        2, 1, 0, NetworkTypes.CODEC.encode(new NetworkCommand.AddFlows(device, List.of(rule))));
+        2, 1, 0, NetworkTypes.CODEC.encode(new NetworkCommand.AddFlows(dpid, List.of(rule))));
 
     assertThat(late.flow(rule.key())).isPresent();
-    assertThat(late.flows(device)).hasSize(1);
-    assertThat(late.partitionOf(device)).contains(PartitionId.data(2));
+    assertThat(late.flows(dpid)).hasSize(1);
+    assertThat(late.partitionOf(dpid)).contains(PartitionId.data(2));
     assertThat(late.partitionOf(new DatapathId(4))).isEmpty();
   }
 
   /** Otherwise the port at this end would pass for an edge, and floods would run in a loop. */
   @Test
   void shouldShowALinkToASwitchOfAPartitionThatIsOldHere() {
-    DatapathId device = test.connect(1, P1, 2);
-    Link link = new Link(new ConnectPoint(device, 1), new ConnectPoint(new DatapathId(2), 1));
+    DatapathId dpid = test.connect(1, P1, 2);
+    Link link = new Link(new ConnectPoint(dpid, 1), new ConnectPoint(new DatapathId(2), 1));
     test.apply(new NetworkCommand.UpdateLink(link));
 
     assertThat(test.view().topology().links()).containsExactly(link);
@@ -92,45 +92,45 @@ class LocalViewTest {
    */
   @Test
   void shouldNeverShowHalfOfACommand() {
-    DatapathId device = test.connect(1, P1, 8);
+    DatapathId dpid = test.connect(1, P1, 8);
     AtomicBoolean done = new AtomicBoolean();
     List<CompletableFuture<Integer>> readers = new ArrayList<>();
     // Not in the common pool, which has room for two on three cores.
     Executor threads = task -> new Thread(task, "reader").start();
     for (int i = 0; i < 3; i++) {
-      readers.add(CompletableFuture.supplyAsync(() -> readUntil(done, device), threads));
+      readers.add(CompletableFuture.supplyAsync(() -> readUntil(done, dpid), threads));
     }
     for (int round = 0; round < 500; round++) {
       boolean up = round % 2 == 0;
       List<Port> ports = new ArrayList<>();
       for (int number = 1; number <= (up ? 8 : 3); number++) {
-        ports.add(TestNetwork.port(device, number, up));
+        ports.add(TestNetwork.port(dpid, number, up));
       }
-      FlowRule rule = FlowRule.on(device).cookie(round).output(round).build();
+      FlowRule rule = FlowRule.on(dpid).cookie(round).output(round).build();
       test.apply(
-          new NetworkCommand.ConnectDevice(
-              TestNetwork.connectCommand(device, 0).description(), ports),
-          new NetworkCommand.AddFlows(device, List.of(rule)));
+          new NetworkCommand.ConnectSwitch(
+              TestNetwork.connectCommand(dpid, 0).description(), ports),
+          new NetworkCommand.AddFlows(dpid, List.of(rule)));
     }
     done.set(true);
 
     assertThat(readers).allSatisfy(reader -> assertThat(reader.join()).isGreaterThan(10));
   }
 
-  private int readUntil(AtomicBoolean done, DatapathId device) {
+  private int readUntil(AtomicBoolean done, DatapathId dpid) {
     int reads = 0;
     long version = 0;
     long revision = 0;
     while (!done.get()) {
       Topology topology = test.view().topology();
-      Collection<Port> ports = topology.portsOf(device);
+      Collection<Port> ports = topology.portsOf(dpid);
       long up = ports.stream().filter(Port::up).count();
       assertThat(List.of(up, ports.size())).isIn(List.of(8L, 8), List.of(0L, 3));
       assertThat(topology.version()).isGreaterThanOrEqualTo(version);
       version = topology.version();
-      for (FlowEntry entry : test.view().flows(device)) {
+      for (FlowEntry entry : test.view().flows(dpid)) {
         FlowRule expected =
-            FlowRule.on(device)
+            FlowRule.on(dpid)
                 .cookie(entry.rule().cookie())
                 .output((int) entry.rule().cookie())
                 .build();

@@ -42,7 +42,7 @@ class MoveTest {
   private static final PartitionId SYSTEM = PartitionId.SYSTEM;
   private static final PartitionId P1 = PartitionId.data(1);
   private static final PartitionId P2 = PartitionId.data(2);
-  private static final DatapathId DEVICE = new DatapathId(7);
+  private static final DatapathId DPID = new DatapathId(7);
   private static final DatapathId NEIGHBOUR = new DatapathId(8);
   private static final int PORTS = 4;
   private static final int RULES = 500;
@@ -70,37 +70,36 @@ class MoveTest {
     writers.clear();
     writes = 0;
     cluster.members.forEach(Member::startDriver);
-    submit(new NetworkCommand.AssignSwitch(DEVICE, P1));
+    submit(new NetworkCommand.AssignSwitch(DPID, P1));
     submit(new NetworkCommand.AssignSwitch(NEIGHBOUR, P1));
-    submit(TestNetwork.connectCommand(DEVICE, PORTS));
+    submit(TestNetwork.connectCommand(DPID, PORTS));
     submit(TestNetwork.connectCommand(NEIGHBOUR, PORTS));
-    ConnectPoint here = new ConnectPoint(DEVICE, 1);
+    ConnectPoint here = new ConnectPoint(DPID, 1);
     ConnectPoint there = new ConnectPoint(NEIGHBOUR, 1);
     submit(new NetworkCommand.UpdateLink(new Link(here, there)));
     submit(new NetworkCommand.UpdateLink(new Link(there, here)));
     submit(
         new NetworkCommand.UpdateHost(
-            new Host(new MacAddress(9), 0, Set.of(), new ConnectPoint(DEVICE, 2), 1)));
-    submit(
-        new NetworkCommand.PutGroup(new Group(DEVICE, GROUP, Group.Type.ALL, List.of(), "test")));
-    submit(new NetworkCommand.PutMeter(new Meter(DEVICE, 6, Meter.Unit.KBPS, 100, 0, "test")));
+            new Host(new MacAddress(9), 0, Set.of(), new ConnectPoint(DPID, 2), 1)));
+    submit(new NetworkCommand.PutGroup(new Group(DPID, GROUP, Group.Type.ALL, List.of(), "test")));
+    submit(new NetworkCommand.PutMeter(new Meter(DPID, 6, Meter.Unit.KBPS, 100, 0, "test")));
     NetworkCommands.addFlows(IntStream.range(0, RULES).mapToObj(MoveTest::kept).toList())
         .forEach(this::submit);
     FlowEntry first = cluster.leader(P1).view.flow(FIRST).orElseThrow();
     submit(
         new NetworkCommand.ReportFlows(
-            DEVICE, List.of(Report.added(first.rule().key(), first.revision()))));
+            DPID, List.of(Report.added(first.rule().key(), first.revision()))));
     pass(Duration.ofSeconds(1));
     startWriting();
   }
 
   private static FlowRule rule(int priority) {
-    return FlowRule.on(DEVICE).priority(priority).output(1).owner("test").build();
+    return FlowRule.on(DPID).priority(priority).output(1).owner("test").build();
   }
 
   /** One that is there from the beginning to the end. */
   private static FlowRule kept(int number) {
-    return FlowRule.on(DEVICE).priority(40_000 + number).output(1).owner(OWNER).build();
+    return FlowRule.on(DPID).priority(40_000 + number).output(1).owner(OWNER).build();
   }
 
   private void submit(NetworkCommand command) {
@@ -125,12 +124,12 @@ class MoveTest {
     int number = writes++;
     if (number % 4 == 0) {
       // In this order: the rule must be wanted in the end.
-      writer.network.submit(new NetworkCommand.AddFlows(DEVICE, List.of(rule(number))));
-      writer.network.submit(new NetworkCommand.RemoveFlows(DEVICE, List.of(rule(number).key())));
+      writer.network.submit(new NetworkCommand.AddFlows(DPID, List.of(rule(number))));
+      writer.network.submit(new NetworkCommand.RemoveFlows(DPID, List.of(rule(number).key())));
     }
     writers.put(number, writer);
     added.put(
-        number, writer.network.submit(new NetworkCommand.AddFlows(DEVICE, List.of(rule(number)))));
+        number, writer.network.submit(new NetworkCommand.AddFlows(DPID, List.of(rule(number)))));
     cluster.time.schedule(this::write, writeEveryMillis, TimeUnit.MILLISECONDS);
   }
 
@@ -150,7 +149,7 @@ class MoveTest {
   private CompletableFuture<Receipt> moveAndWatch(PartitionId to) {
     pass(Duration.ofMillis(50));
     CompletableFuture<Receipt> begun =
-        cluster.member(3).network.submit(new NetworkCommand.BeginMove(DEVICE, to));
+        cluster.member(3).network.submit(new NetworkCommand.BeginMove(DPID, to));
     until(() -> lookAtAllViews() && begun.isDone());
     until(() -> lookAtAllViews() && isOver());
     return begun;
@@ -168,14 +167,14 @@ class MoveTest {
 
   private static boolean isWhole(LocalView view) {
     Topology topology = view.topology();
-    return topology.devices().keySet().equals(Set.of(DEVICE, NEIGHBOUR))
-        && topology.portsOf(DEVICE).size() == PORTS
+    return topology.switches().keySet().equals(Set.of(DPID, NEIGHBOUR))
+        && topology.portsOf(DPID).size() == PORTS
         && topology.links().size() == 2
         && topology.hosts().size() == 1
         && view.flow(FIRST).map(FlowEntry::state).equals(Optional.of(FlowState.ADDED))
         && view.flow(LAST).isPresent()
-        && view.groups(DEVICE).size() == 1
-        && view.meters(DEVICE).size() == 1;
+        && view.groups(DPID).size() == 1
+        && view.meters(DPID).size() == 1;
   }
 
   private static String migrationStates(Member member) {
@@ -183,10 +182,10 @@ class MoveTest {
     return "%s %s %s %s %s"
         .formatted(
             member.id,
-            view.copies.holder(DEVICE),
-            view.stateMachine(P1).state().migration.of(DEVICE).getClass().getSimpleName(),
-            view.stateMachine(P2).state().migration.of(DEVICE).getClass().getSimpleName(),
-            view.flows(DEVICE).size());
+            view.copies.holder(DPID),
+            view.stateMachine(P1).state().migration.of(DPID).getClass().getSimpleName(),
+            view.stateMachine(P2).state().migration.of(DPID).getClass().getSimpleName(),
+            view.flows(DPID).size());
   }
 
   /** Stops the writer; every replica then has every rule once, and nothing besides. */
@@ -212,17 +211,17 @@ class MoveTest {
         continue;
       }
       LocalView view = member.view;
-      assertThat(view.partitionOf(DEVICE)).contains(owner);
-      assertThat(view.assignments()).containsEntry(DEVICE, owner);
+      assertThat(view.partitionOf(DPID)).contains(owner);
+      assertThat(view.assignments()).containsEntry(DPID, owner);
       Map<FlowKey, FlowState> flows = new HashMap<>();
-      view.flows(DEVICE).forEach(entry -> flows.put(entry.rule().key(), entry.state()));
+      view.flows(DPID).forEach(entry -> flows.put(entry.rule().key(), entry.state()));
       assertThat(acknowledged)
           .allSatisfy(key -> assertThat(flows.get(key)).isEqualTo(FlowState.PENDING_ADD));
-      assertThat(view.flows(DEVICE)).hasSameSizeAs(flows.keySet());
+      assertThat(view.flows(DPID)).hasSameSizeAs(flows.keySet());
       for (PartitionId partition : List.of(P1, P2)) {
         assertThat(member.snapshot(partition)).isEqualTo(reference.snapshot(partition));
-        boolean has = view.stateMachine(partition).state().topology.knows(DEVICE);
-        assertThat(has).as("%s at %s", DEVICE, partition).isEqualTo(partition.equals(owner));
+        boolean has = view.stateMachine(partition).state().topology.knows(DPID);
+        assertThat(has).as("%s at %s", DPID, partition).isEqualTo(partition.equals(owner));
       }
     }
   }
@@ -230,12 +229,12 @@ class MoveTest {
   @RepeatedTest(12)
   void shouldMoveASwitchWithAllItsStateWhileRulesAreAdded(RepetitionInfo repetition) {
     start(repetition.getCurrentRepetition());
-    DeviceImage before = image(P1);
+    SwitchImage before = image(P1);
 
     moveAndWatch(P2);
 
-    DeviceImage after = image(P2);
-    assertThat(after.device()).isEqualTo(before.device());
+    SwitchImage after = image(P2);
+    assertThat(after.sw()).isEqualTo(before.sw());
     assertThat(after.ports()).isEqualTo(before.ports());
     assertThat(after.links()).isEqualTo(before.links());
     assertThat(after.hosts()).isEqualTo(before.hosts());
@@ -246,9 +245,9 @@ class MoveTest {
     assertThat(added.values()).noneMatch(CompletableFuture::isCompletedExceptionally);
   }
 
-  private DeviceImage image(PartitionId partition) {
+  private SwitchImage image(PartitionId partition) {
     LocalView view = cluster.leader(partition).view;
-    return DeviceImage.of(view.stateMachine(partition).state().items(DEVICE));
+    return SwitchImage.of(view.stateMachine(partition).state().items(DPID));
   }
 
   @RepeatedTest(5)
@@ -334,15 +333,15 @@ class MoveTest {
     start(1);
     cluster.elect(P2, Optional.empty());
 
-    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DEVICE, P2));
+    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
     until(() -> !cluster.member(2).view.moves().isEmpty());
     pass(Duration.ofSeconds(3));
     assertThat(image(P1)).isNotNull();
-    assertThat(migration(P1)).isEqualTo(new MigrationState.Held(DEVICE, 0));
+    assertThat(migration(P1)).isEqualTo(new MigrationState.Held(DPID, 0));
     until(
         () ->
             cluster.member(2).view.moves().values().stream()
-                .anyMatch(move -> move.phase() == DeviceMove.Phase.ABORTED));
+                .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
     cluster.elect(P2, Optional.of(cluster.member(3)));
     until(() -> lookAtAllViews() && isOver());
 
@@ -351,14 +350,14 @@ class MoveTest {
   }
 
   private MigrationState migration(PartitionId partition) {
-    return cluster.leader(partition).view.stateMachine(partition).state().migration.of(DEVICE);
+    return cluster.leader(partition).view.stateMachine(partition).state().migration.of(DPID);
   }
 
   @Test
   void shouldTakeTheSwitchBackIfTheNewPartitionLosesItsLeaderHalfWay() {
     writeEveryMillis = 50;
     start(2);
-    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DEVICE, P2));
+    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
     until(() -> migration(P1) instanceof MigrationState.Frozen);
     cluster.elect(P2, Optional.empty());
     until(() -> migration(P1) instanceof MigrationState.Held);
@@ -381,11 +380,11 @@ class MoveTest {
     pass(Duration.ofSeconds(1));
     cluster.elect(P1, Optional.empty());
 
-    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DEVICE, P2));
+    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
     until(
         () ->
             cluster.member(2).view.moves().values().stream()
-                .anyMatch(move -> move.phase() == DeviceMove.Phase.ABORTED));
+                .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
     cluster.elect(P1, Optional.of(cluster.member(1)));
     until(() -> lookAtAllViews() && isOver());
 
@@ -400,14 +399,14 @@ class MoveTest {
     for (int round = 0; round < 9; round++) {
       cluster.elect(P1, Optional.of(cluster.member(1 + round % 3)));
     }
-    submit(new NetworkCommand.RaiseGeneration(DEVICE, 70));
+    submit(new NetworkCommand.RaiseGeneration(DPID, 70));
     LocalView old = cluster.leader(P1).view;
-    long last = old.generationBase(DEVICE) + 10; // term 10
+    long last = old.generationBase(DPID) + 10; // term 10
     assertThat(last).isEqualTo(71);
 
     moveAndWatch(P2);
     checkTheEnd(P2);
 
-    assertThat(cluster.leader(P2).view.generationBase(DEVICE) + 1).isGreaterThan(last);
+    assertThat(cluster.leader(P2).view.generationBase(DPID) + 1).isGreaterThan(last);
   }
 }

@@ -114,7 +114,7 @@ class NetworkStateMachineTest {
     DatapathId stranger = new DatapathId(0x99);
     String text = "unknown switch 0000000000000099";
 
-    assertRejected(P1, new NetworkCommand.DisconnectDevice(stranger), "disconnection of " + text);
+    assertRejected(P1, new NetworkCommand.DisconnectSwitch(stranger), "disconnection of " + text);
     assertRejected(
         P1,
         new NetworkCommand.UpdatePort(TestNetwork.port(stranger, 1, true)),
@@ -146,7 +146,7 @@ class NetworkStateMachineTest {
   void shouldTakeTheRemovalOfWhatIsNotThereAsDone() {
     DatapathId stranger = new DatapathId(0x99);
 
-    assertDone(P1, new NetworkCommand.RemoveDevice(stranger));
+    assertDone(P1, new NetworkCommand.RemoveSwitch(stranger));
     assertDone(P1, new NetworkCommand.RemovePort(stranger, 1));
     assertDone(P1, new NetworkCommand.RemoveHost(stranger, MAC, 0, 1));
     assertDone(P1, new NetworkCommand.RemoveFlows(A, List.of(rule(1, 1).key())));
@@ -198,8 +198,8 @@ class NetworkStateMachineTest {
         P1, new NetworkCommand.AssignSwitch(A, P2), "AssignSwitch does not belong to partition p1");
     assertRejected(
         PartitionId.SYSTEM,
-        new NetworkCommand.DisconnectDevice(A),
-        "DisconnectDevice does not belong to partition system");
+        new NetworkCommand.DisconnectSwitch(A),
+        "DisconnectSwitch does not belong to partition system");
   }
 
   @Test
@@ -217,13 +217,13 @@ class NetworkStateMachineTest {
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 1, 1)));
     assertRejected(
         P1,
-        new NetworkCommand.RemoveDevice(A),
+        new NetworkCommand.RemoveSwitch(A),
         "switch 0000000000000001 is connected and cannot be removed");
 
-    assertDone(P1, new NetworkCommand.DisconnectDevice(A));
-    assertDone(P1, new NetworkCommand.RemoveDevice(A));
+    assertDone(P1, new NetworkCommand.DisconnectSwitch(A));
+    assertDone(P1, new NetworkCommand.RemoveSwitch(A));
 
-    assertThat(view.topology().devices()).containsOnlyKeys(B);
+    assertThat(view.topology().switches()).containsOnlyKeys(B);
     assertThat(view.topology().hosts()).isEmpty();
     assertThat(view.topology().portsOf(A)).isEmpty();
     assertThat(view.flows(A)).isEmpty();
@@ -292,7 +292,7 @@ class NetworkStateMachineTest {
   @Test
   void shouldTakeThePortsOfAReconnectionAndNoOthers() {
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 3, 1)));
-    assertDone(P1, new NetworkCommand.DisconnectDevice(A));
+    assertDone(P1, new NetworkCommand.DisconnectSwitch(A));
     events.clear();
 
     assertDone(P1, TestNetwork.connectCommand(A, 2));
@@ -300,12 +300,12 @@ class NetworkStateMachineTest {
     assertThat(view.topology().portsOf(A)).hasSize(2);
     assertThat(events)
         .containsExactly(
-            new NetworkEvent.DeviceChanged(Change.PUT, view.topology().devices().get(A)),
+            new NetworkEvent.SwitchChanged(Change.PUT, view.topology().switches().get(A)),
             new NetworkEvent.PortChanged(Change.REMOVED, TestNetwork.port(A, 3, true)));
     assertThat(view.topology().hosts())
         .as("its port may be back in a moment")
         .containsExactly(host(A, 3, 1));
-    assertThat(view.topology().devices().get(A).connected()).isTrue();
+    assertThat(view.topology().switches().get(A).connected()).isTrue();
   }
 
   /** Whatever their clocks say, and the order in which their commands arrive. */
@@ -511,7 +511,7 @@ class NetworkStateMachineTest {
     ByteArrayOutputStream saved = snapshot(P1);
     Topology then = view.topology();
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 2, 6)));
-    assertDone(P1, new NetworkCommand.DisconnectDevice(A));
+    assertDone(P1, new NetworkCommand.DisconnectSwitch(A));
     long version = view.topology().version();
     events.clear();
 
@@ -519,7 +519,7 @@ class NetworkStateMachineTest {
 
     assertThat(events).containsExactly(new NetworkEvent.PartitionRestored(P1));
     assertThat(view.topology().hosts()).isEqualTo(then.hosts());
-    assertThat(view.topology().devices()).isEqualTo(then.devices());
+    assertThat(view.topology().switches()).isEqualTo(then.switches());
     assertThat(view.topology().version()).isGreaterThan(version);
   }
 

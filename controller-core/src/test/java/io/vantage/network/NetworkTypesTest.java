@@ -61,9 +61,9 @@ class NetworkTypesTest {
   @ParameterizedTest
   @EnumSource
   void shouldReadAMatchOnEachField(Field field) {
-    DatapathId device = new DatapathId(1);
-    FlowKey key = new FlowKey(device, 0, 1, SampleMatch.on(field));
-    shouldReadWhatItWrote(new NetworkCommand.RemoveFlows(device, List.of(key)));
+    DatapathId dpid = new DatapathId(1);
+    FlowKey key = new FlowKey(dpid, 0, 1, SampleMatch.on(field));
+    shouldReadWhatItWrote(new NetworkCommand.RemoveFlows(dpid, List.of(key)));
   }
 
   /** A host can claim both addresses; a command that cannot be read stops all replicas. */
@@ -72,14 +72,14 @@ class NetworkTypesTest {
     InetAddress plain = InetAddress.getByName("10.0.0.1");
     byte[] bytes = HexFormat.of().parseHex("00000000000000000000ffff0a000001");
     InetAddress mapped = Inet6Address.getByAddress(null, bytes, -1);
-    DatapathId device = new DatapathId(1);
+    DatapathId dpid = new DatapathId(1);
     Set<InetAddress> both = Set.of(plain, mapped);
-    Host host = new Host(new MacAddress(1), 0, both, new ConnectPoint(device, 1), 0);
-    FlowRule.Builder rule = FlowRule.on(device);
+    Host host = new Host(new MacAddress(1), 0, both, new ConnectPoint(dpid, 1), 0);
+    FlowRule.Builder rule = FlowRule.on(dpid);
     for (int length : List.of(128, 120)) {
       MatchField from = Field.IP_SRC.is(new IpPrefix(mapped, length));
       rule.match(MatchField.IPV6, from);
-      shouldReadWhatItWrote(new NetworkCommand.AddFlows(device, List.of(rule.build())));
+      shouldReadWhatItWrote(new NetworkCommand.AddFlows(dpid, List.of(rule.build())));
     }
     shouldReadWhatItWrote(new NetworkCommand.UpdateHost(host));
   }
@@ -135,12 +135,12 @@ class NetworkTypesTest {
     List<NetworkCommand> data =
         List.of(
             TestNetwork.connectCommand(leaves, 1),
-            new NetworkCommand.FreezeDevice(leaves, 5),
-            new NetworkCommand.StageDevice(comes, 6, 1, 0, false, DeviceImage.EMPTY),
-            new NetworkCommand.StageDevice(comes, 6, 1, 1, true, DeviceImage.EMPTY),
-            new NetworkCommand.UnstageDevice(gone, 7),
-            new NetworkCommand.StageDevice(come, 8, 1, 0, true, DeviceImage.EMPTY),
-            new NetworkCommand.ActivateDevice(come, 8, 40));
+            new NetworkCommand.FreezeSwitch(leaves, 5),
+            new NetworkCommand.StageSwitch(comes, 6, 1, 0, false, SwitchImage.EMPTY),
+            new NetworkCommand.StageSwitch(comes, 6, 1, 1, true, SwitchImage.EMPTY),
+            new NetworkCommand.UnstageSwitch(gone, 7),
+            new NetworkCommand.StageSwitch(come, 8, 1, 0, true, SwitchImage.EMPTY),
+            new NetworkCommand.ActivateSwitch(come, 8, 40));
 
     assertThat(List.of(snapshot(PartitionId.SYSTEM, system), snapshot(p1, data)))
         .containsExactlyElementsOf(resource("snapshots-moves-v2.txt"));
@@ -187,7 +187,7 @@ class NetworkTypesTest {
   void shouldHaveASampleOfEveryCommandAndAction() {
     Set<String> kinds =
         Stream.of(
-                NetworkCommand.ForDevice.class,
+                NetworkCommand.ForSwitch.class,
                 NetworkCommand.ForSystem.class,
                 NetworkCommand.ForMove.class,
                 NetworkCommand.ForPartition.class,

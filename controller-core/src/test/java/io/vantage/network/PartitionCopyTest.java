@@ -8,16 +8,16 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
-import io.vantage.network.NetworkCommand.ActivateDevice;
+import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.AddFlows;
-import io.vantage.network.NetworkCommand.DeclareDevice;
-import io.vantage.network.NetworkCommand.FreezeDevice;
+import io.vantage.network.NetworkCommand.DeclareSwitch;
+import io.vantage.network.NetworkCommand.FreezeSwitch;
 import io.vantage.network.NetworkCommand.InMigration;
-import io.vantage.network.NetworkCommand.ReleaseDevice;
+import io.vantage.network.NetworkCommand.ReleaseSwitch;
 import io.vantage.network.NetworkCommand.RemoveFlows;
-import io.vantage.network.NetworkCommand.StageDevice;
-import io.vantage.network.NetworkCommand.UnfreezeDevice;
-import io.vantage.network.NetworkCommand.UnstageDevice;
+import io.vantage.network.NetworkCommand.StageSwitch;
+import io.vantage.network.NetworkCommand.UnfreezeSwitch;
+import io.vantage.network.NetworkCommand.UnstageSwitch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -89,37 +89,37 @@ class PartitionCopyTest {
 
   @Test
   void shouldNotDisconnectASwitchByDeclaringIt() {
-    NetworkCommand.ConnectDevice connect = TestNetwork.connectCommand(SWITCH, 1);
+    NetworkCommand.ConnectSwitch connect = TestNetwork.connectCommand(SWITCH, 1);
     view.stateMachine(DATA.get(0)).enter(Level.V1);
-    apply(0, new DeclareDevice(connect.description()));
-    assertThat(view.topology().devices().get(SWITCH).connected()).isFalse();
+    apply(0, new DeclareSwitch(connect.description()));
+    assertThat(view.topology().switches().get(SWITCH).connected()).isFalse();
 
     apply(0, connect);
-    apply(0, new DeclareDevice(connect.description()));
+    apply(0, new DeclareSwitch(connect.description()));
 
-    assertThat(view.topology().devices().get(SWITCH).connected()).isTrue();
+    assertThat(view.topology().switches().get(SWITCH).connected()).isTrue();
     assertThat(view.topology().ports()).hasSize(1);
   }
 
   private void move(long move, int from, int to) {
     stage(move, from, to);
-    apply(to, new ActivateDevice(SWITCH, move, 0));
+    apply(to, new ActivateSwitch(SWITCH, move, 0));
     addRule(to, move);
-    apply(from, new ReleaseDevice(SWITCH, move));
+    apply(from, new ReleaseSwitch(SWITCH, move));
   }
 
   private void abort(long move, int from, int to) {
     stage(move, from, to);
-    apply(to, new UnstageDevice(SWITCH, move));
-    apply(from, new UnfreezeDevice(SWITCH, move));
+    apply(to, new UnstageSwitch(SWITCH, move));
+    apply(from, new UnfreezeSwitch(SWITCH, move));
     addRule(from, move);
   }
 
   private void stage(long move, int from, int to) {
-    apply(to, new StageDevice(SWITCH, move, 1, 0, false, DeviceImage.EMPTY));
-    apply(from, new FreezeDevice(SWITCH, move));
-    DeviceImage image = DeviceImage.of(view.stateMachine(DATA.get(from)).state().items(SWITCH));
-    apply(to, new StageDevice(SWITCH, move, 1, 1, true, image));
+    apply(to, new StageSwitch(SWITCH, move, 1, 0, false, SwitchImage.EMPTY));
+    apply(from, new FreezeSwitch(SWITCH, move));
+    SwitchImage image = SwitchImage.of(view.stateMachine(DATA.get(from)).state().items(SWITCH));
+    apply(to, new StageSwitch(SWITCH, move, 1, 1, true, image));
   }
 
   private void addRule(int partition, long move) {

@@ -34,17 +34,17 @@ final class RandomCommands {
   }
 
   NetworkCommand next() {
-    DatapathId device = new DatapathId(1 + random.nextInt(4));
+    DatapathId dpid = new DatapathId(1 + random.nextInt(4));
     int number = 1 + random.nextInt(4);
-    ConnectPoint place = new ConnectPoint(device, number);
+    ConnectPoint place = new ConnectPoint(dpid, number);
     Link link = new Link(place, new ConnectPoint(new DatapathId(1 + random.nextInt(4)), number));
     return switch (random.nextInt(23)) {
-      case 0 -> TestNetwork.connectCommand(device, 1 + random.nextInt(4));
-      case 1 -> new NetworkCommand.DisconnectDevice(device);
-      case 2 -> new NetworkCommand.RemoveDevice(device);
+      case 0 -> TestNetwork.connectCommand(dpid, 1 + random.nextInt(4));
+      case 1 -> new NetworkCommand.DisconnectSwitch(dpid);
+      case 2 -> new NetworkCommand.RemoveSwitch(dpid);
       case 3, 4 ->
-          new NetworkCommand.UpdatePort(TestNetwork.port(device, number, random.nextInt(3) > 0));
-      case 5 -> new NetworkCommand.RemovePort(device, number);
+          new NetworkCommand.UpdatePort(TestNetwork.port(dpid, number, random.nextInt(3) > 0));
+      case 5 -> new NetworkCommand.RemovePort(dpid, number);
       case 6, 7 -> new NetworkCommand.UpdateLink(link);
       case 8 -> new NetworkCommand.RemoveLink(link);
       case 9, 10 ->
@@ -57,34 +57,33 @@ final class RandomCommands {
                   random.nextInt(1000)));
       case 11 ->
           new NetworkCommand.RemoveHost(
-              device, new MacAddress(random.nextInt(6)), 0, random.nextInt(1000));
+              dpid, new MacAddress(random.nextInt(6)), 0, random.nextInt(1000));
       case 12, 13 ->
           new NetworkCommand.AddFlows(
-              device,
-              IntStream.rangeClosed(0, random.nextInt(4)).mapToObj(i -> rule(device)).toList());
-      case 14 -> new NetworkCommand.RemoveFlows(device, List.of(rule(device).key()));
+              dpid, IntStream.rangeClosed(0, random.nextInt(4)).mapToObj(i -> rule(dpid)).toList());
+      case 14 -> new NetworkCommand.RemoveFlows(dpid, List.of(rule(dpid).key()));
       case 15, 16 ->
           new NetworkCommand.ReportFlows(
-              device, List.of(report(rule(device).key()), report(rule(device).key())));
+              dpid, List.of(report(rule(dpid).key()), report(rule(dpid).key())));
       case 17 ->
           random.nextBoolean()
               ? new NetworkCommand.PutGroup(
-                  new Group(device, number, Group.Type.ALL, List.of(), "" + random.nextInt(2)))
-              : new NetworkCommand.ReportGroups(device, List.of(report(number)));
+                  new Group(dpid, number, Group.Type.ALL, List.of(), "" + random.nextInt(2)))
+              : new NetworkCommand.ReportGroups(dpid, List.of(report(number)));
       case 18 ->
           random.nextBoolean()
               ? new NetworkCommand.PutMeter(
-                  new Meter(device, number, Meter.Unit.KBPS, random.nextInt(3), 0, "t"))
-              : new NetworkCommand.RemoveMeter(device, number);
+                  new Meter(dpid, number, Meter.Unit.KBPS, random.nextInt(3), 0, "t"))
+              : new NetworkCommand.RemoveMeter(dpid, number);
       case 19 ->
           new NetworkCommand.IfRevision(
               random.nextInt(60),
               random.nextBoolean()
                   ? new NetworkCommand.PutGroup(
-                      new Group(device, number, Group.Type.ALL, List.of(), "c"))
-                  : new NetworkCommand.RemoveGroup(device, number));
+                      new Group(dpid, number, Group.Type.ALL, List.of(), "c"))
+                  : new NetworkCommand.RemoveGroup(dpid, number));
       case 20, 21 -> state();
-      default -> new NetworkCommand.RaiseGeneration(device, random.nextInt(100));
+      default -> new NetworkCommand.RaiseGeneration(dpid, random.nextInt(100));
     };
   }
 
@@ -99,8 +98,8 @@ final class RandomCommands {
     };
   }
 
-  private FlowRule rule(DatapathId device) {
-    return FlowRule.on(device)
+  private FlowRule rule(DatapathId dpid) {
+    return FlowRule.on(dpid)
         .priority(random.nextInt(3))
         .match(Field.IN_PORT.is(1 + random.nextInt(2)))
         .output(1 + random.nextInt(2))

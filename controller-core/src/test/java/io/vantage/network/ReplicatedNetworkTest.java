@@ -14,7 +14,7 @@ import io.vantage.model.FlowState;
 import io.vantage.model.Link;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.AssignSwitch;
-import io.vantage.network.NetworkCommand.DisconnectDevice;
+import io.vantage.network.NetworkCommand.DisconnectSwitch;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkCommand.UpdateLink;
 import java.util.ArrayList;
@@ -38,20 +38,20 @@ class ReplicatedNetworkTest {
 
   @Test
   void shouldShowASwitchToItsReaderOnceItsReceiptIsAwaited() {
-    DatapathId device = test.connect(1, P1, 3);
+    DatapathId dpid = test.connect(1, P1, 3);
 
-    assertThat(test.view().partitionOf(device)).contains(P1);
-    assertThat(test.view().topology().devices()).containsKey(device);
-    assertThat(test.view().topology().portsOf(device)).hasSize(3);
+    assertThat(test.view().partitionOf(dpid)).contains(P1);
+    assertThat(test.view().topology().switches()).containsKey(dpid);
+    assertThat(test.view().topology().portsOf(dpid)).hasSize(3);
   }
 
   @Test
   void shouldKeepTheFirstPartitionOfASwitch() {
-    DatapathId device = test.connect(1, P1, 1);
+    DatapathId dpid = test.connect(1, P1, 1);
 
-    test.apply(new AssignSwitch(device, P2));
+    test.apply(new AssignSwitch(dpid, P2));
 
-    assertThat(test.view().partitionOf(device)).contains(P1);
+    assertThat(test.view().partitionOf(dpid)).contains(P1);
   }
 
   @Test
@@ -68,21 +68,21 @@ class ReplicatedNetworkTest {
 
   @Test
   void shouldNameTheSwitchThatHasNoPartition() {
-    DisconnectDevice command = new DisconnectDevice(new DatapathId(0xabc));
+    DisconnectSwitch command = new DisconnectSwitch(new DatapathId(0xabc));
 
     assertThatThrownBy(() -> test.network().submit(command).get())
         .isInstanceOf(ExecutionException.class)
         .cause()
-        .isInstanceOf(UnknownDeviceException.class)
+        .isInstanceOf(UnknownSwitchException.class)
         .hasMessageContaining("0000000000000abc");
   }
 
   @Test
   void shouldFailWithTheReasonOfTheStateMachineItself() {
-    DatapathId device = new DatapathId(5);
-    test.apply(new AssignSwitch(device, P2));
+    DatapathId dpid = new DatapathId(5);
+    test.apply(new AssignSwitch(dpid, P2));
 
-    var answer = test.network().submit(new AddFlows(device, List.of(rule(device, 1))));
+    var answer = test.network().submit(new AddFlows(dpid, List.of(rule(dpid, 1))));
     List<Throwable> seen = new ArrayList<>();
 
     assertThatThrownBy(answer.whenComplete((r, e) -> seen.add(e))::get)
@@ -107,7 +107,7 @@ class ReplicatedNetworkTest {
     test.apply(new NetworkCommand.UpdatePort(TestNetwork.port(b, 2, true)));
     assertThat(test.view().topology().links()).containsExactly(link);
 
-    test.apply(new DisconnectDevice(b));
+    test.apply(new DisconnectSwitch(b));
     assertThat(test.view().topology().links())
         .as("b may carry packets still, and a's port is no place of hosts")
         .containsExactly(link);
@@ -117,8 +117,8 @@ class ReplicatedNetworkTest {
   @SuppressWarnings("try")
   void shouldTellListenersWhatTheViewShowsAlready() {
     List<Optional<FlowEntry>> seen = new ArrayList<>();
-    DatapathId device = test.connect(1, P1, 1);
-    FlowRule rule = rule(device, 1);
+    DatapathId dpid = test.connect(1, P1, 1);
+    FlowRule rule = rule(dpid, 1);
     try (NetworkView.Subscription broken =
             test.view()
                 .subscribe(
@@ -128,9 +128,9 @@ class ReplicatedNetworkTest {
         NetworkView.Subscription good =
             test.view()
                 .subscribe((partition, index, event) -> seen.add(test.view().flow(rule.key())))) {
-      test.apply(new AddFlows(device, List.of(rule)));
+      test.apply(new AddFlows(dpid, List.of(rule)));
     }
-    test.apply(new NetworkCommand.RemoveFlows(device, List.of(rule.key())));
+    test.apply(new NetworkCommand.RemoveFlows(dpid, List.of(rule.key())));
 
     assertThat(seen).hasSize(1);
     assertThat(seen.get(0)).map(FlowEntry::state).contains(FlowState.PENDING_ADD);
@@ -175,8 +175,8 @@ class ReplicatedNetworkTest {
         .hasMessageContaining("49152");
   }
 
-  private static FlowRule rule(DatapathId device, int number) {
-    return FlowRule.on(device)
+  private static FlowRule rule(DatapathId dpid, int number) {
+    return FlowRule.on(dpid)
         .priority(number)
         .match(Field.IN_PORT.is(number + 1))
         .actions(new Action.Output(1))

@@ -106,7 +106,7 @@ class ReplicatedStateTest {
           .allSatisfy(reader -> assertThat(reader.view().flow(rule.key())).isPresent());
     }
     assertThatThrownBy(
-            () -> get(nodes.get(2).network().submit(new NetworkCommand.RemoveDevice(SWITCH))))
+            () -> get(nodes.get(2).network().submit(new NetworkCommand.RemoveSwitch(SWITCH))))
         .hasRootCauseInstanceOf(CommandRejectedException.class);
 
     assertThat(nodes.get(1).snapshot(P1)).isEqualTo(nodes.get(0).snapshot(P1));

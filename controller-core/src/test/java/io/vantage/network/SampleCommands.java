@@ -5,7 +5,6 @@ import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -22,6 +21,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkCommand.Report;
 import java.net.InetAddress;
 import java.util.List;
@@ -55,20 +55,21 @@ final class SampleCommands {
         new NetworkCommand.DecideMove(SWITCH, 1, true, ""),
         new NetworkCommand.DecideMove(SWITCH, 1, false, "no leader"),
         new NetworkCommand.EndMove(SWITCH, 2, 12_345_678),
-        new NetworkCommand.FreezeDevice(SWITCH, 1),
-        new NetworkCommand.StageDevice(SWITCH, 1, 1L << 24, 0, false, image()),
-        new NetworkCommand.StageDevice(other, 1, 7, 0, true, DeviceImage.EMPTY),
-        new NetworkCommand.ActivateDevice(SWITCH, 1, 300),
-        new NetworkCommand.UnstageDevice(SWITCH, 1),
-        new NetworkCommand.UnfreezeDevice(SWITCH, 1),
-        new NetworkCommand.ReleaseDevice(SWITCH, 1),
-        new NetworkCommand.InMigration(1, new NetworkCommand.DisconnectDevice(SWITCH)));
+        new NetworkCommand.FreezeSwitch(SWITCH, 1),
+        new NetworkCommand.StageSwitch(SWITCH, 1, 1L << 24, 0, false, image()),
+        new NetworkCommand.StageSwitch(other, 1, 7, 0, true, SwitchImage.EMPTY),
+        new NetworkCommand.ActivateSwitch(SWITCH, 1, 300),
+        new NetworkCommand.UnstageSwitch(SWITCH, 1),
+        new NetworkCommand.UnfreezeSwitch(SWITCH, 1),
+        new NetworkCommand.ReleaseSwitch(SWITCH, 1),
+        new NetworkCommand.InMigration(1, new NetworkCommand.DisconnectSwitch(SWITCH)));
   }
 
   private static List<NetworkCommand> declared() {
-    Device device = new Device(SWITCH, OpenFlowVersion.OF_1_0, SwitchDescription.UNKNOWN, 1, false);
+    SwitchInfo sw =
+        new SwitchInfo(SWITCH, OpenFlowVersion.OF_1_0, SwitchDescription.UNKNOWN, 1, false);
     return List.of(
-        new NetworkCommand.DeclareDevice(device),
+        new NetworkCommand.DeclareSwitch(sw),
         new NetworkCommand.UpdatePorts(SWITCH, List.of(), List.of(PortNumbers.LOCAL)));
   }
 
@@ -92,16 +93,16 @@ final class SampleCommands {
         new NetworkCommand.ForgetState(p1, "my-app"));
   }
 
-  private static DeviceImage image() {
+  private static SwitchImage image() {
     LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
     NetworkStateMachine machine = view.stateMachine(PartitionId.data(1));
     for (NetworkCommand command : settled()) {
-      if (command instanceof NetworkCommand.ForDevice
+      if (command instanceof NetworkCommand.ForSwitch
           && !command.getClass().getSimpleName().startsWith("Remove")) {
         machine.apply(1, 3, 0, NetworkTypes.CODEC.encode(command));
       }
     }
-    return DeviceImage.of(machine.state().items(SWITCH));
+    return SwitchImage.of(machine.state().items(SWITCH));
   }
 
   /** Those that have nothing to do with moves. */
@@ -118,10 +119,10 @@ final class SampleCommands {
         new NetworkCommand.SetConfiguration("seer.strategy", "native"),
         new NetworkCommand.InitializeConfiguration("cluster.secret", "ab\u0000\u20ac"),
         new NetworkCommand.RemoveConfiguration("seer.strategy"),
-        new NetworkCommand.ConnectDevice(
-            new Device(SWITCH, OpenFlowVersion.OF_1_3, text, 254, true), List.of(port, local)),
-        new NetworkCommand.DisconnectDevice(SWITCH),
-        new NetworkCommand.RemoveDevice(SWITCH),
+        new NetworkCommand.ConnectSwitch(
+            new SwitchInfo(SWITCH, OpenFlowVersion.OF_1_3, text, 254, true), List.of(port, local)),
+        new NetworkCommand.DisconnectSwitch(SWITCH),
+        new NetworkCommand.RemoveSwitch(SWITCH),
         new NetworkCommand.UpdatePort(port),
         new NetworkCommand.RemovePort(SWITCH, PortNumbers.LOCAL),
         new NetworkCommand.UpdateLink(link),

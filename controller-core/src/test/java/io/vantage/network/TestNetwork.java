@@ -6,11 +6,11 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.VirtualTime;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,27 +55,27 @@ public record TestNetwork(SingleReplicaCluster cluster, LocalView view, Replicat
   }
 
   /** Returns the present leadership of a switch's partition. */
-  public Leadership leadership(DatapathId device) {
-    return cluster().partition(view().partitionOf(device).orElseThrow()).leadership();
+  public Leadership leadership(DatapathId dpid) {
+    return cluster().partition(view().partitionOf(dpid).orElseThrow()).leadership();
   }
 
   /** Assigns an OpenFlow 1.3 switch to a partition and connects it, with ports 1 to {@code n}. */
   public DatapathId connect(long id, PartitionId partition, int ports) {
-    DatapathId device = new DatapathId(id);
-    apply(new NetworkCommand.AssignSwitch(device, partition), connectCommand(device, ports));
-    return device;
+    DatapathId dpid = new DatapathId(id);
+    apply(new NetworkCommand.AssignSwitch(dpid, partition), connectCommand(dpid, ports));
+    return dpid;
   }
 
   /** The command by which {@link #connect} connects a switch. */
-  public static NetworkCommand.ConnectDevice connectCommand(DatapathId device, int ports) {
-    List<Port> all = IntStream.rangeClosed(1, ports).mapToObj(n -> port(device, n, true)).toList();
-    return new NetworkCommand.ConnectDevice(
-        new Device(device, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 254, true), all);
+  public static NetworkCommand.ConnectSwitch connectCommand(DatapathId dpid, int ports) {
+    List<Port> all = IntStream.rangeClosed(1, ports).mapToObj(n -> port(dpid, n, true)).toList();
+    return new NetworkCommand.ConnectSwitch(
+        new SwitchInfo(dpid, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 254, true), all);
   }
 
-  public static Port port(DatapathId device, int number, boolean up) {
-    MacAddress mac = new MacAddress(0x0200_0000_0000L + device.value() * 256 + number);
-    return new Port(device, number, "s" + device.value() + "-eth" + number, mac, up, 1_000_000);
+  public static Port port(DatapathId dpid, int number, boolean up) {
+    MacAddress mac = new MacAddress(0x0200_0000_0000L + dpid.value() * 256 + number);
+    return new Port(dpid, number, "s" + dpid.value() + "-eth" + number, mac, up, 1_000_000);
   }
 
   @Override

@@ -44,12 +44,12 @@ public final class Abilene {
   /** The names of a path's switches. */
   public static List<String> names(Path path) {
     List<String> names = new ArrayList<>();
-    names.add(name(path.from().device()));
-    path.links().forEach(link -> names.add(name(link.to().device())));
+    names.add(name(path.from().dpid()));
+    path.links().forEach(link -> names.add(name(link.to().dpid())));
     return names;
   }
 
-  private static String name(DatapathId device) {
-    return NAMES.get((int) device.value() - 1);
+  private static String name(DatapathId dpid) {
+    return NAMES.get((int) dpid.value() - 1);
   }
 }

@@ -41,7 +41,7 @@ final class BruteForce {
     List<List<Link>> wide = paths(from, to, constraints, wide(constraints));
     if (all.isEmpty()) {
       throw new NoPathException(
-          "no links lead from switch " + from.device() + " to switch " + to.device());
+          "no links lead from switch " + from.dpid() + " to switch " + to.dpid());
     }
     if (allowed.isEmpty()) {
       throw new NoPathException(AVOIDED);
@@ -99,11 +99,11 @@ final class BruteForce {
     Set<Object> taken = new HashSet<>();
     one.forEach(link -> taken.addAll(Set.of(link.from(), link.to())));
     if (apart) {
-      one.stream().skip(1).forEach(link -> taken.add(link.from().device()));
+      one.stream().skip(1).forEach(link -> taken.add(link.from().dpid()));
     }
     for (int i = 0; i < other.size(); i++) {
       Link link = other.get(i);
-      boolean crosses = i > 0 && taken.contains(link.from().device());
+      boolean crosses = i > 0 && taken.contains(link.from().dpid());
       if (crosses || taken.contains(link.from()) || taken.contains(link.to())) {
         return false;
       }
@@ -159,8 +159,8 @@ final class BruteForce {
             .toList();
     Set<DatapathId> visited = new HashSet<>(constraints.avoidSwitches());
     List<List<Link>> found = new ArrayList<>();
-    if (!visited.contains(from.device()) && !visited.contains(to.device())) {
-      extend(from.device(), to.device(), links, visited, new ArrayList<>(), found);
+    if (!visited.contains(from.dpid()) && !visited.contains(to.dpid())) {
+      extend(from.dpid(), to.dpid(), links, visited, new ArrayList<>(), found);
     }
     return found;
   }
@@ -178,9 +178,9 @@ final class BruteForce {
     }
     visited.add(at);
     for (Link link : links) {
-      if (link.from().device().equals(at) && !visited.contains(link.to().device())) {
+      if (link.from().dpid().equals(at) && !visited.contains(link.to().dpid())) {
         taken.add(link);
-        extend(link.to().device(), to, links, visited, taken, found);
+        extend(link.to().dpid(), to, links, visited, taken, found);
         taken.remove(taken.size() - 1);
       }
     }

@@ -243,7 +243,7 @@ class ConstrainedPathsTest {
     assertThat(paths(waist).disjoint(host(1), host(3), Constraints.NONE).disjoint())
         .isEqualTo(Disjoint.LINKS);
 
-    waist.devices.putAll(new TopologyBuilder(5).devices);
+    waist.switches.putAll(new TopologyBuilder(5).switches);
     waist.link(1, 4);
     waist.link(4, 5);
     waist.link(5, 3);

@@ -143,7 +143,7 @@ class PathsOnRandomGraphsTest {
       expected =
           given.reference.widestPairMbps(from, to, Constraints.NONE).isEmpty()
               ? "no two link-disjoint paths lead from switch %s to switch %s"
-                  .formatted(from.device(), to.device())
+                  .formatted(from.dpid(), to.dpid())
               : given
                   .reference
                   .widestPairMbps(from, to, constraints)
@@ -186,10 +186,10 @@ class PathsOnRandomGraphsTest {
     assertThat(in).extracting(Path::from).containsExactlyElementsOf(reaching);
     Set<Link> outLinks = new HashSet<>();
     out.forEach(path -> outLinks.addAll(path.links()));
-    assertThat(outLinks).extracting(link -> link.to().device()).doesNotHaveDuplicates();
+    assertThat(outLinks).extracting(link -> link.to().dpid()).doesNotHaveDuplicates();
     Set<Link> inLinks = new HashSet<>();
     in.forEach(path -> inLinks.addAll(path.links()));
-    assertThat(inLinks).extracting(link -> link.from().device()).doesNotHaveDuplicates();
+    assertThat(inLinks).extracting(link -> link.from().dpid()).doesNotHaveDuplicates();
   }
 
   @RepeatedTest(2)

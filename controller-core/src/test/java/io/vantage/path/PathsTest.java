@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class PathsTest {
   private static final int HOST_PORT = TopologyBuilder.HOST_PORT;
 
-  private static ConnectPoint host(long device) {
-    return new ConnectPoint(new DatapathId(device), HOST_PORT);
+  private static ConnectPoint host(long dpid) {
+    return new ConnectPoint(new DatapathId(dpid), HOST_PORT);
   }
 
   @Test
@@ -82,7 +82,7 @@ class PathsTest {
     Link from1 = builder.link(1, 3);
     Link to4 = builder.link(3, 4);
     DatapathId two = new DatapathId(2);
-    builder.devices.computeIfPresent(two, (id, device) -> device.withConnected(false));
+    builder.switches.computeIfPresent(two, (id, sw) -> sw.withConnected(false));
     Paths paths = builder.paths();
 
     assertThat(paths.shortest(host(1), host(4)).map(Path::links)).contains(List.of(from1, to4));
@@ -102,7 +102,7 @@ class PathsTest {
     Paths.Routes routes = paths.routes();
     Topology old = now.get(0);
 
-    now.set(0, new Topology(2, old.devices(), old.ports(), old.links(), List.of()));
+    now.set(0, new Topology(2, old.switches(), old.ports(), old.links(), List.of()));
     Paths.Routes kept = paths.routes();
     builder.links.remove(link);
     now.set(0, builder.build());
@@ -119,12 +119,12 @@ class PathsTest {
     Paths paths = new Paths(() -> topology);
     SimpleDirectedGraph<DatapathId, DefaultEdge> reference =
         new SimpleDirectedGraph<>(DefaultEdge.class);
-    topology.devices().keySet().forEach(reference::addVertex);
-    topology.links().forEach(l -> reference.addEdge(l.from().device(), l.to().device()));
+    topology.switches().keySet().forEach(reference::addVertex);
+    topology.links().forEach(l -> reference.addEdge(l.from().dpid(), l.to().dpid()));
     DijkstraShortestPath<DatapathId, DefaultEdge> dijkstra = new DijkstraShortestPath<>(reference);
 
-    for (DatapathId from : topology.devices().keySet()) {
-      for (DatapathId to : topology.devices().keySet()) {
+    for (DatapathId from : topology.switches().keySet()) {
+      for (DatapathId to : topology.switches().keySet()) {
         Optional<Path> found =
             paths.shortest(new ConnectPoint(from, HOST_PORT), new ConnectPoint(to, HOST_PORT));
         var expected = Optional.ofNullable(dijkstra.getPath(from, to));
@@ -137,13 +137,13 @@ class PathsTest {
   }
 
   private static void assertConnected(Path path, Topology topology) {
-    DatapathId at = path.from().device();
+    DatapathId at = path.from().dpid();
     for (Link link : path.links()) {
       assertThat(topology.links()).contains(link);
-      assertThat(link.from().device()).isEqualTo(at);
-      at = link.to().device();
+      assertThat(link.from().dpid()).isEqualTo(at);
+      at = link.to().dpid();
     }
-    assertThat(at).isEqualTo(path.to().device());
+    assertThat(at).isEqualTo(path.to().dpid());
   }
 
   @RepeatedTest(20)
@@ -151,14 +151,14 @@ class PathsTest {
     Topology topology = random(repetition.getCurrentRepetition());
     Paths one = new Paths(() -> topology);
     Paths other = new Paths(() -> topology);
-    List<DatapathId> order = new ArrayList<>(topology.devices().keySet());
+    List<DatapathId> order = new ArrayList<>(topology.switches().keySet());
     Collections.shuffle(order, new Random(repetition.getCurrentRepetition()));
     for (DatapathId from : order) {
       other.shortest(new ConnectPoint(from, HOST_PORT), host(1));
       floodPorts(other, from);
     }
 
-    for (DatapathId from : topology.devices().keySet()) {
+    for (DatapathId from : topology.switches().keySet()) {
       ConnectPoint start = new ConnectPoint(from, HOST_PORT);
       assertThat(other.shortest(start, host(1))).isEqualTo(one.shortest(start, host(1)));
       assertThat(floodPorts(other, from)).isEqualTo(floodPorts(one, from));
@@ -169,20 +169,20 @@ class PathsTest {
   void shouldFloodToEverySwitchExactlyOnce(RepetitionInfo repetition) {
     Topology topology = random(repetition.getCurrentRepetition());
     Paths paths = new Paths(() -> topology);
-    for (DatapathId start : topology.devices().keySet()) {
+    for (DatapathId start : topology.switches().keySet()) {
       Map<DatapathId, Integer> arrivals = flood(topology, paths, start);
 
       assertThat(arrivals.keySet())
           .as("seed %d from %s", repetition.getCurrentRepetition(), start)
           .isEqualTo(bothWaysReachable(topology, start));
       assertThat(arrivals.values()).containsOnly(1);
-      for (DatapathId end : topology.devices().keySet()) {
+      for (DatapathId end : topology.switches().keySet()) {
         Optional<Path> way =
             paths.flooded(new ConnectPoint(start, HOST_PORT), new ConnectPoint(end, HOST_PORT));
         assertThat(way.isPresent()).isEqualTo(arrivals.containsKey(end));
         way.ifPresent(path -> assertConnected(path, topology));
         assertThat(way.stream().flatMap(path -> path.links().stream()))
-            .allMatch(link -> floodPorts(paths, link.from().device()).contains(link.from().port()));
+            .allMatch(link -> floodPorts(paths, link.from().dpid()).contains(link.from().port()));
       }
     }
   }
@@ -194,9 +194,9 @@ class PathsTest {
     frames.add(new ConnectPoint(start, HOST_PORT));
     while (!frames.isEmpty() && arrivals.values().stream().allMatch(count -> count == 1)) {
       ConnectPoint in = frames.remove();
-      arrivals.merge(in.device(), 1, Integer::sum);
-      for (int port : floodPorts(paths, in.device())) {
-        ConnectPoint out = new ConnectPoint(in.device(), port);
+      arrivals.merge(in.dpid(), 1, Integer::sum);
+      for (int port : floodPorts(paths, in.dpid())) {
+        ConnectPoint out = new ConnectPoint(in.dpid(), port);
         if (!out.equals(in)) {
           topology.links().stream()
               .filter(link -> link.from().equals(out))
@@ -213,9 +213,9 @@ class PathsTest {
     while (!open.isEmpty()) {
       DatapathId at = open.remove();
       topology.links().stream()
-          .filter(link -> link.from().device().equals(at))
+          .filter(link -> link.from().dpid().equals(at))
           .filter(link -> topology.links().contains(link.reversed()))
-          .map(link -> link.to().device())
+          .map(link -> link.to().dpid())
           .filter(reached::add)
           .forEach(open::add);
     }
@@ -259,12 +259,12 @@ class PathsTest {
   }
 
   /** Returns the port for hosts and the ports of the spanning tree, without its leaves. */
-  private static Set<Integer> floodPorts(Paths paths, DatapathId device) {
+  private static Set<Integer> floodPorts(Paths paths, DatapathId dpid) {
     SpanningTree tree = paths.spanningTree();
     return Stream.concat(
             Stream.of(HOST_PORT),
             tree.ports().stream()
-                .filter(port -> port.device().equals(device) && !tree.leaves().contains(port))
+                .filter(port -> port.dpid().equals(dpid) && !tree.leaves().contains(port))
                 .map(ConnectPoint::port))
         .collect(Collectors.toSet());
   }

@@ -11,8 +11,8 @@ import java.util.Set;
 public final class TestConstraints {
   private TestConstraints() {}
 
-  public static Constraints avoiding(Constraints some, DatapathId device) {
-    Set<DatapathId> more = Sets.union(some.avoidSwitches(), Set.of(device));
+  public static Constraints avoiding(Constraints some, DatapathId dpid) {
+    Set<DatapathId> more = Sets.union(some.avoidSwitches(), Set.of(dpid));
     return new Constraints(more, some.avoidLinks(), some.bandwidthMbps(), some.maxLatency());
   }
 

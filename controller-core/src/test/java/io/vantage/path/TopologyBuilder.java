@@ -4,11 +4,11 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.TestNetwork;
 import io.vantage.network.Topology;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import java.util.TreeSet;
 public final class TopologyBuilder {
   public static final int HOST_PORT = 1;
 
-  final Map<DatapathId, Device> devices = new TreeMap<>();
+  final Map<DatapathId, SwitchInfo> switches = new TreeMap<>();
   final Map<ConnectPoint, Port> ports = new TreeMap<>();
   final Set<Link> links = new TreeSet<>();
   private final List<Host> hosts = new ArrayList<>();
@@ -36,9 +36,9 @@ public final class TopologyBuilder {
 
   public TopologyBuilder(int switches) {
     for (int id = 1; id <= switches; id++) {
-      DatapathId device = new DatapathId(id);
-      devices.put(device, TestNetwork.connectCommand(device, 0).description());
-      free(device);
+      DatapathId dpid = new DatapathId(id);
+      switches.put(dpid, TestNetwork.connectCommand(dpid, 0).description());
+      free(dpid);
     }
   }
 
@@ -58,13 +58,13 @@ public final class TopologyBuilder {
   }
 
   /** The port of a switch that is kept free for a host. */
-  public static ConnectPoint host(long device) {
-    return new ConnectPoint(new DatapathId(device), HOST_PORT);
+  public static ConnectPoint host(long dpid) {
+    return new ConnectPoint(new DatapathId(dpid), HOST_PORT);
   }
 
   /** A new port. */
-  public ConnectPoint free(DatapathId device) {
-    Port port = TestNetwork.port(device, used.merge(device, 1, Integer::sum), true);
+  public ConnectPoint free(DatapathId dpid) {
+    Port port = TestNetwork.port(dpid, used.merge(dpid, 1, Integer::sum), true);
     ports.put(port.connectPoint(), port);
     return port.connectPoint();
   }
@@ -90,7 +90,7 @@ public final class TopologyBuilder {
 
   public TopologyBuilder speed(ConnectPoint place, long kbps) {
     Port old = ports.get(place);
-    ports.put(place, new Port(old.device(), old.number(), old.name(), old.mac(), old.up(), kbps));
+    ports.put(place, new Port(old.dpid(), old.number(), old.name(), old.mac(), old.up(), kbps));
     return this;
   }
 
@@ -98,7 +98,7 @@ public final class TopologyBuilder {
   public TopologyBuilder up(ConnectPoint place, boolean up) {
     Port old = ports.get(place);
     ports.put(
-        place, new Port(old.device(), old.number(), old.name(), old.mac(), up, old.speedKbps()));
+        place, new Port(old.dpid(), old.number(), old.name(), old.mac(), up, old.speedKbps()));
     if (!up) {
       links.removeIf(link -> link.from().equals(place) || link.to().equals(place));
     }
@@ -112,15 +112,15 @@ public final class TopologyBuilder {
     return this;
   }
 
-  public TopologyBuilder connected(long device, boolean connected) {
-    devices.computeIfPresent(new DatapathId(device), (id, known) -> known.withConnected(connected));
+  public TopologyBuilder connected(long dpid, boolean connected) {
+    switches.computeIfPresent(new DatapathId(dpid), (id, known) -> known.withConnected(connected));
     return this;
   }
 
-  public TopologyBuilder version(long device, OpenFlowVersion spoken) {
-    devices.computeIfPresent(
-        new DatapathId(device),
-        (id, old) -> new Device(id, spoken, old.description(), old.tables(), old.connected()));
+  public TopologyBuilder version(long dpid, OpenFlowVersion spoken) {
+    switches.computeIfPresent(
+        new DatapathId(dpid),
+        (id, old) -> new SwitchInfo(id, spoken, old.description(), old.tables(), old.connected()));
     return this;
   }
 
@@ -131,7 +131,7 @@ public final class TopologyBuilder {
   public Topology build() {
     return new Topology(
         ++version,
-        ImmutableSortedMap.copyOf(devices),
+        ImmutableSortedMap.copyOf(switches),
         ImmutableSortedMap.copyOf(ports),
         ImmutableSortedSet.copyOf(links),
         List.copyOf(hosts));

@@ -151,13 +151,13 @@ class AppStateTest {
   /** What follows on an earlier change may come after the app's rules have been cleared. */
   @Test
   void shouldChangeNothingAnyMoreOnceTheAppHasStopped() {
-    DatapathId device = network.connect(1, PartitionId.data(1), 4);
-    FlowRule rule = FlowRule.on(device).owner("mine").build();
+    DatapathId dpid = network.connect(1, PartitionId.data(1), 4);
+    FlowRule rule = FlowRule.on(dpid).owner("mine").build();
 
     dispatcher.apps().stop("mine");
 
     assertThat(context.addFlows(List.of(rule))).isCompletedExceptionally();
-    assertThat(network.view().flows(device)).isEmpty();
+    assertThat(network.view().flows(dpid)).isEmpty();
   }
 
   @Test

@@ -56,8 +56,8 @@ class DispatcherTest {
   private final AtomicLong nanos = new AtomicLong();
   private final Recorder recorder = new Recorder();
   private final Dispatcher dispatcher = dispatcher(network.cluster());
-  private final DatapathId device = network.connect(1, P1, 4);
-  private final RecordingChannel channel = RecordingChannel.to(device, OpenFlowVersion.OF_1_3);
+  private final DatapathId dpid = network.connect(1, P1, 4);
+  private final RecordingChannel channel = RecordingChannel.to(dpid, OpenFlowVersion.OF_1_3);
 
   private final Set<ConnectPoint> undecided = new HashSet<>();
   private final Set<ConnectPoint> shared = new HashSet<>();
@@ -117,7 +117,7 @@ class DispatcherTest {
 
   private PacketIn packet(int port, int number) {
     byte[] frame = Frames.ethernet(B, new MacAddress(number), 0, 0x88b5, new byte[0]);
-    return new PacketIn(device, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
+    return new PacketIn(dpid, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
   }
 
   private void answerAtR2(byte answer) {
@@ -135,12 +135,12 @@ class DispatcherTest {
   @Test
   void shouldHandAPacketToTheAppsAtOnceOnTheMaster() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     dispatcher.packetIn(channel.channel(), packet(1, 5));
 
     assertThat(recorder.seen).hasSize(1);
-    assertThat(recorder.last.id()).isEqualTo(device);
+    assertThat(recorder.last.id()).isEqualTo(dpid);
   }
 
   @Test
@@ -151,7 +151,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 6));
     assertThat(recorder.seen).isEmpty();
 
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     assertThat(recorder.seen).hasSize(2);
   }
@@ -173,10 +173,10 @@ class DispatcherTest {
           public void start(AppContext context) {
             context.onPacketIn(
                 (packet, from) -> {
-                  if (packet.device().equals(device)) {
+                  if (packet.dpid().equals(dpid)) {
                     dispatcher.packetIn(later.channel(), twice);
                     dispatcher.mastered(
-                        later.channel(), network.leadership(later.channel().device()));
+                        later.channel(), network.leadership(later.channel().dpid()));
                   }
                   return false;
                 });
@@ -186,16 +186,16 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     dispatcher.packetIn(later.channel(), twice);
 
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
-    assertThat(recorder.seen).extracting(PacketIn::device).containsExactly(other, device);
+    assertThat(recorder.seen).extracting(PacketIn::dpid).containsExactly(other, dpid);
   }
 
   @Test
   void shouldCarryPacketsOfAFormerMasterToTheLeaderOnce() {
     answerAtR2((byte) 1);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
 
     dispatcher.packetIn(channel.channel(), packet(1, 5));
@@ -204,7 +204,7 @@ class DispatcherTest {
     assertThat(atR2).hasSize(1);
     PacketIn carried =
         ((ForwardedPacket.Arrival) ForwardedPacket.decode(atR2.get(0)).orElseThrow()).packet();
-    assertThat(carried.receivedAt()).isEqualTo(new ConnectPoint(device, 1));
+    assertThat(carried.receivedAt()).isEqualTo(new ConnectPoint(dpid, 1));
     assertThat(carried.data()).isEqualTo(packet(1, 5).data());
   }
 
@@ -212,7 +212,7 @@ class DispatcherTest {
   void shouldHandRefusedFramesToTheNewMaster() {
     answerAtR2((byte) 1);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
 
     refuse(1, 2);
@@ -234,13 +234,13 @@ class DispatcherTest {
 
   @Test
   void shouldSplitAMessageThatNamesMoreThanAFewHundredPorts() {
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     List<Action> actions = new ArrayList<>();
     IntStream.rangeClosed(1, 800).forEach(port -> actions.add(new Action.Output(port)));
     actions.add(new Action.PopVlan());
     actions.add(new Action.Output(5_000));
 
-    assertThat(dispatcher.router.acting(device).orElseThrow().packetOut(new byte[60], actions))
+    assertThat(dispatcher.router.acting(dpid).orElseThrow().packetOut(new byte[60], actions))
         .isTrue();
 
     List<PacketOut> sent =
@@ -257,12 +257,12 @@ class DispatcherTest {
   @Test
   void shouldGiveASwitchNoMoreEphemeralRulesThanItCanConfirmInTime() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     dispatcher.packetIn(channel.channel(), packet(1, 5));
 
     long taken =
         IntStream.range(0, 10_000)
-            .mapToObj(priority -> FlowRule.on(device).priority(priority).build())
+            .mapToObj(priority -> FlowRule.on(dpid).priority(priority).build())
             .filter(recorder.last::installEphemeral)
             .count();
 
@@ -274,7 +274,7 @@ class DispatcherTest {
   void shouldCarryPacketsOfAFormerMasterOnlyForAWhile() {
     answerAtR2((byte) 1);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
     dispatcher.unmastered(channel.channel());
 
@@ -291,7 +291,7 @@ class DispatcherTest {
   @Test
   void shouldNotActInALaterTermThanTheSwitchHasConfirmed() {
     dispatcher.start(List.of(recorder));
-    Leadership confirmed = network.leadership(device);
+    Leadership confirmed = network.leadership(dpid);
     network.cluster().lead(P1, Optional.of(R2));
     network.cluster().lead(P1, Optional.of(R1));
 
@@ -299,7 +299,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     assertThat(recorder.seen).isEmpty();
 
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     assertThat(recorder.seen).hasSize(1);
   }
 
@@ -317,13 +317,12 @@ class DispatcherTest {
   @Test
   void shouldHandOnWhatWaitsAtAnUndecidedPortWhenAnotherReplicaTakesOver() {
     answerAtR2((byte) 1);
-    undecided.add(new ConnectPoint(device, 1));
+    undecided.add(new ConnectPoint(dpid, 1));
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     byte[] frame = Frames.announcement(new MacAddress(5), InetAddresses.forString("10.0.0.1"), 0);
     dispatcher.packetIn(
-        channel.channel(),
-        new PacketIn(device, 1, PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame));
+        channel.channel(), new PacketIn(dpid, 1, PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame));
     assertThat(recorder.seen).isEmpty();
     assertThat(atR2).isEmpty();
 
@@ -335,9 +334,9 @@ class DispatcherTest {
   @Test
   void shouldNeverActOnAnOpenFlow10SwitchThatOthersLead() {
     answerAtR2((byte) 1);
-    RecordingChannel old = RecordingChannel.to(device, OpenFlowVersion.OF_1_0);
+    RecordingChannel old = RecordingChannel.to(dpid, OpenFlowVersion.OF_1_0);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(old.channel(), network.leadership(device));
+    dispatcher.mastered(old.channel(), network.leadership(dpid));
     dispatcher.packetIn(old.channel(), packet(1, 5));
     network.cluster().lead(P1, Optional.of(R2));
 
@@ -353,15 +352,15 @@ class DispatcherTest {
   @Test
   void shouldHoldAPacketWhileNobodyLeadsAndGiveItUpInTime() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.empty());
     dispatcher.packetIn(channel.channel(), packet(1, 5));
-    recorder.context.send(new ConnectPoint(device, 2), packet(1, 6).data());
+    recorder.context.send(new ConnectPoint(dpid, 2), packet(1, 6).data());
     assertThat(recorder.seen).isEmpty();
     assertThat(channel.sent()).isEmpty();
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     assertThat(recorder.seen).hasSize(1);
     assertThat(channel.sent()).hasSize(1);
 
@@ -369,7 +368,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 7));
     nanos.addAndGet(PacketRouter.HOLD.toNanos());
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     assertThat(recorder.seen).hasSize(1);
   }
 
@@ -377,13 +376,13 @@ class DispatcherTest {
   void shouldTryAgainWhenTheLeaderHasMovedOn() {
     answerAtR2((byte) 0);
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     assertThat(atR2).isNotEmpty();
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     assertThat(recorder.seen).hasSize(1);
   }
@@ -391,7 +390,7 @@ class DispatcherTest {
   @Test
   void shouldRefuseWhatItDoesNotLeadAndTakeWhatItLeads() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     byte[] message = new ForwardedPacket.Arrival(packet(3, 5)).encode();
 
     assertThat(request(message)).containsExactly(1);
@@ -413,23 +412,23 @@ class DispatcherTest {
     network.cluster().addMember(R2);
     try (Dispatcher pair = dispatcher(network.cluster())) {
       pair.start(List.of(recorder));
-      pair.mastered(channel.channel(), network.leadership(device));
+      pair.mastered(channel.channel(), network.leadership(dpid));
       DatapathId other = network.connect(2, P1, 2);
-      ConnectPoint near = new ConnectPoint(device, 1);
+      ConnectPoint near = new ConnectPoint(dpid, 1);
       ConnectPoint far = new ConnectPoint(other, 1);
       network.apply(
           new NetworkCommand.UpdateLink(new Link(near, far)),
-          new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, false)));
+          new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, false)));
       byte[] frame = packet(3, 5).data();
 
-      recorder.context.broadcast(frame, new ConnectPoint(device, 3));
+      recorder.context.broadcast(frame, new ConnectPoint(dpid, 3));
 
       assertThat(channel.sent()).hasSize(1);
       assertThat(((PacketOut) channel.sent().get(0)).actions())
           .containsExactly(new Action.Output(4));
       ForwardedPacket.Broadcast told =
           (ForwardedPacket.Broadcast) ForwardedPacket.decode(atR2.get(0)).orElseThrow();
-      assertThat(told.place()).isEqualTo(new ConnectPoint(device, 3));
+      assertThat(told.place()).isEqualTo(new ConnectPoint(dpid, 3));
       assertThat(told.frame()).isEqualTo(frame);
     }
   }
@@ -438,16 +437,16 @@ class DispatcherTest {
   @Test
   void shouldSendNoBroadcastByALinkThatHasTurnedOutToBeDirect() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
-    ConnectPoint near = new ConnectPoint(device, 1);
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
+    ConnectPoint near = new ConnectPoint(dpid, 1);
     ConnectPoint far = new ConnectPoint(network.connect(2, P1, 2), 1);
     network.apply(new NetworkCommand.UpdateLink(new Link(near, far)));
     byte[] frame = packet(3, 5).data();
     shared.add(near);
-    recorder.context.broadcast(frame, new ConnectPoint(device, 3));
+    recorder.context.broadcast(frame, new ConnectPoint(dpid, 3));
 
     shared.remove(near);
-    recorder.context.broadcast(frame, new ConnectPoint(device, 3));
+    recorder.context.broadcast(frame, new ConnectPoint(dpid, 3));
 
     assertThat(channel.sent()).hasSize(2);
     assertThat(((PacketOut) channel.sent().get(1)).actions())
@@ -463,7 +462,7 @@ class DispatcherTest {
     recorder.context.broadcast(frame, ConnectPoint.NOWHERE);
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     assertThat(channel.sent())
         .singleElement()
@@ -485,7 +484,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), packet(1, 5));
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     assertThat(recorder.seen).hasSize(1);
   }
@@ -500,7 +499,7 @@ class DispatcherTest {
     dispatcher.packetIn(channel.channel(), from(2, 1));
 
     network.cluster().lead(P1, Optional.of(R1));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     assertThat(recorder.seen).filteredOn(packet -> packet.inPort() == 2).hasSize(1);
   }
@@ -519,12 +518,12 @@ class DispatcherTest {
             });
     dispatcher.start(List.of(recorder));
     for (int number = 1; number <= 1_000; number++) {
-      recorder.context.broadcast(from(1, number).data(), new ConnectPoint(device, 1));
+      recorder.context.broadcast(from(1, number).data(), new ConnectPoint(dpid, 1));
     }
     assertThat(atR2).hasSizeBetween(1, 999);
     atR2.clear();
 
-    recorder.context.broadcast(from(2, 1).data(), new ConnectPoint(device, 2));
+    recorder.context.broadcast(from(2, 1).data(), new ConnectPoint(dpid, 2));
 
     assertThat(atR2).hasSize(1);
   }
@@ -532,7 +531,7 @@ class DispatcherTest {
   @Test
   void shouldAdmitFewerNewSendersWhileTheyAreSlowToHandle() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
     dispatcher.interceptors.add(
         new PacketInterceptor() {
           @Override
@@ -552,7 +551,7 @@ class DispatcherTest {
 
   private PacketIn from(int port, int sender) {
     byte[] frame = Frames.ethernet(B, new MacAddress(0x100 + sender), 0, 0x88b5, new byte[0]);
-    return new PacketIn(device, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
+    return new PacketIn(dpid, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
   }
 
   @Test
@@ -577,12 +576,12 @@ class DispatcherTest {
           }
         };
     dispatcher.start(List.of(broken, recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     for (int i = 1; i <= 100; i++) {
       dispatcher.packetIn(channel.channel(), packet(1, i));
     }
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, false)));
+    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, false)));
 
     assertThat(recorder.seen).hasSize(100);
     assertThat(dispatcher.apps().statistics().get("broken").failures()).isGreaterThan(100);
@@ -591,8 +590,8 @@ class DispatcherTest {
   @Test
   void shouldUseTheBufferOfThePacketIn() {
     dispatcher.start(List.of(recorder));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
-    PacketIn buffered = new PacketIn(device, 1, 77, PacketIn.NO_MATCH, 0, -1, packet(1, 5).data());
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
+    PacketIn buffered = new PacketIn(dpid, 1, 77, PacketIn.NO_MATCH, 0, -1, packet(1, 5).data());
     dispatcher.packetIn(channel.channel(), buffered);
 
     recorder.last.packetOut(buffered, 2);

@@ -38,7 +38,7 @@ class HostLearningTest {
   private final VirtualTime time = new VirtualTime();
 
   private final TestNetwork network = TestNetwork.withPartitions(1, Optional.of(time));
-  private final DatapathId device = network.connect(1, P1, 4);
+  private final DatapathId dpid = network.connect(1, P1, 4);
 
   /** What all hosts were told, as another replica got it. */
   private final List<byte[]> told = new ArrayList<>();
@@ -229,7 +229,7 @@ class HostLearningTest {
   }
 
   private List<MacAddress> at(int port) {
-    return network.view().topology().hostsAt(new ConnectPoint(device, port)).stream()
+    return network.view().topology().hostsAt(new ConnectPoint(dpid, port)).stream()
         .map(Host::mac)
         .toList();
   }
@@ -239,6 +239,6 @@ class HostLearningTest {
   }
 
   private void learn(MacAddress mac, Set<InetAddress> addresses, int port) {
-    hosts.learn(new Host(mac, 0, addresses, new ConnectPoint(device, port), 1));
+    hosts.learn(new Host(mac, 0, addresses, new ConnectPoint(dpid, port), 1));
   }
 }

@@ -62,8 +62,8 @@ class IsolationTest {
           new DefaultSettings(),
           new TimeSource(
               Clock.systemUTC(), nanos::get, Executors::newSingleThreadScheduledExecutor));
-  private final DatapathId device = network.connect(1, P1, 4);
-  private final RecordingChannel channel = RecordingChannel.to(device, OpenFlowVersion.OF_1_3);
+  private final DatapathId dpid = network.connect(1, P1, 4);
+  private final RecordingChannel channel = RecordingChannel.to(dpid, OpenFlowVersion.OF_1_3);
   private final List<Integer> last = new CopyOnWriteArrayList<>();
   private final CountDownLatch release = new CountDownLatch(1);
 
@@ -91,7 +91,7 @@ class IsolationTest {
         Frames.ethernet(new MacAddress(0xb), new MacAddress(number), 0, 0x88b5, new byte[0]);
     dispatcher.packetIn(
         channel.channel(),
-        new PacketIn(device, 1, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
+        new PacketIn(dpid, 1, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
   }
 
   private AppStatistics statistics(String app) {
@@ -103,7 +103,7 @@ class IsolationTest {
     App keeper =
         app("last", context -> context.onPacketIn((packet, from) -> last.add(number(packet))));
     dispatcher.start(List.of(keeper));
-    dispatcher.mastered(channel.channel(), network.leadership(device));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
   }
 
   @AfterEach
@@ -251,12 +251,12 @@ class IsolationTest {
                       .network()
                       .subscribe((partition, index, event) -> threads.add(threadName()));
             }));
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, false)));
+    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, false)));
     await().until(() -> threads.size() >= 2);
     assertThat(threads).containsOnly("app-mine");
     dispatcher.apps().stop("mine");
     int before = threads.size();
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(device, 2, true)));
+    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, true)));
     assertThat(threads).as("its subscriptions end with it").hasSize(before);
   }
 
@@ -304,7 +304,7 @@ class IsolationTest {
     int changes = 10_050;
     List<CompletableFuture<Receipt>> applied = new ArrayList<>();
     for (int i = 0; i < changes; i++) {
-      Port changed = TestNetwork.port(device, 2, i % 2 == 1);
+      Port changed = TestNetwork.port(dpid, 2, i % 2 == 1);
       applied.add(network.network().submit(new NetworkCommand.UpdatePort(changed)));
     }
     applied.forEach(CompletableFuture::join);

@@ -30,14 +30,14 @@ record RecordingChannel(SwitchChannel channel, List<SwitchMessage> sent) {
             RecordingChannel.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  static RecordingChannel to(DatapathId device, OpenFlowVersion version) {
+  static RecordingChannel to(DatapathId dpid, OpenFlowVersion version) {
     List<SwitchMessage> sent = new CopyOnWriteArrayList<>();
     SwitchChannel channel =
         proxy(
             SwitchChannel.class,
             (proxy, method, args) ->
                 switch (method.getName()) {
-                  case "device" -> device;
+                  case "dpid" -> dpid;
                   case "version" -> version;
                   case "eventLoop" -> AT_ONCE;
                   case "send" -> sent.add((SwitchMessage) args[0]);

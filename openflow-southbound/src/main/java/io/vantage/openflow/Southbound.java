@@ -6,11 +6,11 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Assignment;
 import io.vantage.network.Network;
@@ -158,8 +158,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Returns whether a switch has a master, as far as is known here. */
-  boolean isServed(DatapathId device) {
-    return view.topology().connected().contains(device) && leaderOf(device).isPresent();
+  boolean isServed(DatapathId dpid) {
+    return view.topology().connected().contains(dpid) && leaderOf(dpid).isPresent();
   }
 
   /** Sets where to borrow connections of switches; call it before any switch connects. */
@@ -168,17 +168,17 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Returns the leader of a switch's partition, as far as is known here. */
-  public Optional<ReplicaId> leaderOf(DatapathId device) {
-    return mastership.leadership(device).flatMap(Leadership::leader);
+  public Optional<ReplicaId> leaderOf(DatapathId dpid) {
+    return mastership.leadership(dpid).flatMap(Leadership::leader);
   }
 
   /** Returns the connection to a switch, whether or not this replica is its master. */
-  public Optional<SwitchChannel> channel(DatapathId device) {
-    return session(device).map(session -> session.channel);
+  public Optional<SwitchChannel> channel(DatapathId dpid) {
+    return session(dpid).map(session -> session.channel);
   }
 
-  private Optional<SwitchSession> session(DatapathId device) {
-    return Optional.ofNullable(sessions.get(device));
+  private Optional<SwitchSession> session(DatapathId dpid) {
+    return Optional.ofNullable(sessions.get(dpid));
   }
 
   /** Returns which replicas have their own connection to which switch, and their round trips. */
@@ -190,23 +190,23 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * Returns every rule that was last found on a switch, including those of other controllers; empty
    * if this replica is not its master or has not read any yet.
    */
-  public Optional<List<FlowCounters>> rulesOn(DatapathId device) {
-    return session(device).flatMap(session -> session.reconciler.found());
+  public Optional<List<FlowCounters>> rulesOn(DatapathId dpid) {
+    return session(dpid).flatMap(session -> session.reconciler.found());
   }
 
   @Override
   public void connected(
       SwitchChannel channel, SwitchDescription description, int tables, List<Port> ports) {
-    LOG.info("Switch {} connected, OpenFlow {}", channel.device(), channel.version());
-    Device device = new Device(channel.device(), channel.version(), description, tables, true);
-    SwitchSession session = new SwitchSession(this, channel, device, ports);
-    SwitchSession before = sessions.put(channel.device(), session);
+    LOG.info("Switch {} connected, OpenFlow {}", channel.dpid(), channel.version());
+    SwitchInfo sw = new SwitchInfo(channel.dpid(), channel.version(), description, tables, true);
+    SwitchSession session = new SwitchSession(this, channel, sw, ports);
+    SwitchSession before = sessions.put(channel.dpid(), session);
     if (before != null) {
       before.end();
       before.channel.close("the switch has connected again");
     }
     if (!channel.isBorrowed()) {
-      reach.connected(channel.device());
+      reach.connected(channel.dpid());
     }
     session.start();
   }
@@ -216,7 +216,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (EthernetHeader.isDiscovery(packet.data())) {
       with(channel, session -> session.discovery.packetIn(packet));
     } else if (isOurs(channel)) {
-      counted.accept(channel.device());
+      counted.accept(channel.dpid());
       packets.accept(channel, packet);
     }
   }
@@ -232,17 +232,17 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   /** Returns whether to pass on packets from the switch. */
   private boolean isOurs(SwitchChannel channel) {
-    DatapathId device = channel.device();
-    SwitchSession session = sessions.get(device);
+    DatapathId dpid = channel.dpid();
+    SwitchSession session = sessions.get(dpid);
     if (session != null && session.role.isSoleReceiver()) {
       return true;
     }
     ReplicaId local = cluster.local();
-    if (view.partitionOf(device).isEmpty()) {
-      return reach.of(device).stream().findFirst().equals(Optional.of(local));
+    if (view.partitionOf(dpid).isEmpty()) {
+      return reach.of(dpid).stream().findFirst().equals(Optional.of(local));
     }
     return session != null
-        && (!session.role.isWithoutSlaves() || leaderOf(device).orElse(local).equals(local));
+        && (!session.role.isWithoutSlaves() || leaderOf(dpid).orElse(local).equals(local));
   }
 
   @Override
@@ -263,11 +263,11 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   @Override
   public void twinRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {
     var unused =
-        twins.address(present).thenAccept(own -> twins.raise(present.device(), own, address, gone));
+        twins.address(present).thenAccept(own -> twins.raise(present.dpid(), own, address, gone));
   }
 
-  private CompletableFuture<Twins.Look> look(DatapathId device) {
-    return session(device)
+  private CompletableFuture<Twins.Look> look(DatapathId dpid) {
+    return session(dpid)
         .flatMap(SwitchSession::look)
         .orElseGet(() -> CompletableFuture.failedFuture(new SwitchGoneException("not its master")));
   }
@@ -277,10 +277,10 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     with(
         channel,
         session -> {
-          LOG.info("Switch {} disconnected: {}", channel.device(), reason);
-          sessions.remove(channel.device(), session);
+          LOG.info("Switch {} disconnected: {}", channel.dpid(), reason);
+          sessions.remove(channel.dpid(), session);
           session.end();
-          reach.gone(channel.device());
+          reach.gone(channel.dpid());
         });
   }
 
@@ -295,7 +295,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   /** Skips outdated connections: the switch may have connected again. */
   private void with(SwitchChannel channel, Consumer<SwitchSession> action) {
-    session(channel.device()).filter(now -> now.channel == channel).ifPresent(action);
+    session(channel.dpid()).filter(now -> now.channel == channel).ifPresent(action);
   }
 
   private void leadershipChanged(PartitionId partition) {
@@ -303,26 +303,26 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Must be called when this replica may have to serve the switch from now on, or no longer. */
-  private void reconsider(DatapathId device) {
-    session(device)
+  private void reconsider(DatapathId dpid) {
+    session(dpid)
         .ifPresentOrElse(
-            SwitchSession::reconsiderRole, () -> timers.run(() -> connections.seek(device)));
+            SwitchSession::reconsiderRole, () -> timers.run(() -> connections.seek(dpid)));
   }
 
-  private void connectedElsewhere(DatapathId device) {
-    session(device).ifPresent(SwitchSession::connectedElsewhere);
+  private void connectedElsewhere(DatapathId dpid) {
+    session(dpid).ifPresent(SwitchSession::connectedElsewhere);
   }
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
     discovery.onEvent(event);
     if (event instanceof NetworkEvent.FlowChanged flow) {
-      tell(flow.entry().rule().device(), event);
+      tell(flow.entry().rule().dpid(), event);
     } else if (event instanceof NetworkEvent.GroupChanged group) {
-      tell(group.entry().group().device(), event);
+      tell(group.entry().group().dpid(), event);
     } else if (event instanceof NetworkEvent.MeterChanged meter) {
-      tell(meter.entry().meter().device(), event);
+      tell(meter.entry().meter().dpid(), event);
     } else if (event instanceof NetworkEvent.SwitchAssigned assigned) {
-      reconsider(assigned.device());
+      reconsider(assigned.dpid());
     } else if (event instanceof NetworkEvent.PartitionRestored) {
       for (SwitchSession session : sessions.values()) {
         session.reconsiderRole();
@@ -331,7 +331,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     }
   }
 
-  private void tell(DatapathId device, NetworkEvent event) {
-    session(device).ifPresent(session -> session.programmer.onEvent(event));
+  private void tell(DatapathId dpid, NetworkEvent event) {
+    session(dpid).ifPresent(session -> session.programmer.onEvent(event));
   }
 }

@@ -1,18 +1,18 @@
 package io.vantage.openflow;
 
 import io.vantage.cluster.Leadership;
-import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.flow.FlowProgrammer;
 import io.vantage.openflow.flow.FlowReconciler;
 import io.vantage.openflow.reach.Traits;
 import io.vantage.openflow.reach.Twins;
-import io.vantage.openflow.role.DeviceReporter;
 import io.vantage.openflow.role.RoleKeeper;
+import io.vantage.openflow.role.SwitchReporter;
 import io.vantage.openflow.role.TwinCheck;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
@@ -41,19 +41,19 @@ final class SwitchSession {
   final SwitchDiscovery discovery;
   private final List<FlowRule> baseRules;
   private final SwitchContext context;
-  private final DeviceReporter reporter;
+  private final SwitchReporter reporter;
   private final TwinCheck twinCheck;
   private final Southbound shared;
   private final Set<Runnable> afterMastership = new LinkedHashSet<>();
 
-  SwitchSession(Southbound shared, SwitchChannel channel, Device device, List<Port> ports) {
+  SwitchSession(Southbound shared, SwitchChannel channel, SwitchInfo sw, List<Port> ports) {
     this.channel = channel;
-    this.baseRules = BaseRules.of(device);
+    this.baseRules = BaseRules.of(sw);
     this.shared = shared;
     this.context = new SwitchContext(channel, shared.network, shared.clock);
     this.role = new RoleKeeper(context, shared.mastership, this::mastered, this::unmastered);
     this.reporter =
-        new DeviceReporter(context, device, ports, baseRules, shared.mastership.cluster()::level);
+        new SwitchReporter(context, sw, ports, baseRules, shared.mastership.cluster()::level);
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer, shared.listings);
     this.twinCheck =
@@ -61,14 +61,14 @@ final class SwitchSession {
             context,
             shared.mastership,
             shared.twins,
-            () -> Traits.of(device.description(), reporter.ports()));
+            () -> Traits.of(sw.description(), reporter.ports()));
     this.discovery =
         new SwitchDiscovery(context, shared.discovery, shared.probes, shared::isServed);
     shared.rtt.watch(context);
   }
 
   void start() {
-    if (context.network().view().partitionOf(channel.device()).isEmpty()) {
+    if (context.network().view().partitionOf(channel.dpid()).isEmpty()) {
       // A new switch sends packets immediately; they wait here until it has a master.
       for (FlowRule rule : baseRules) {
         channel.send(new FlowMod(FlowMod.Command.ADD, Cookies.replicated(rule), false));
@@ -156,8 +156,7 @@ final class SwitchSession {
       context.whenDone(
           channel.clearOneByOne(all, context::isMaster),
           done -> {},
-          error ->
-              LOG.warn("Ephemeral rules of switch {}: {}", channel.device(), error.toString()));
+          error -> LOG.warn("Ephemeral rules of switch {}: {}", channel.dpid(), error.toString()));
     }
   }
 

@@ -33,15 +33,14 @@ class AssignmentTest {
     return IntStream.rangeClosed(1, count).mapToObj(PartitionId::data).toList();
   }
 
-  private static PartitionId regional(long device, int partitions, double... millis) {
+  private static PartitionId regional(long dpid, int partitions, double... millis) {
     Map<ReplicaId, Duration> rtts = new HashMap<>();
     for (int i = 0; i < millis.length; i++) {
       if (millis[i] >= 0) {
         rtts.put(r(i + 1), Duration.ofNanos((long) (millis[i] * 1e6)));
       }
     }
-    return Assignment.REGIONAL.choose(
-        new DatapathId(device), MEMBERS, partitions(partitions), rtts);
+    return Assignment.REGIONAL.choose(new DatapathId(dpid), MEMBERS, partitions(partitions), rtts);
   }
 
   @Test
@@ -94,12 +93,12 @@ class AssignmentTest {
     Scenario scenario = new Scenario(3, 3);
     List<PartitionId> chosen = new ArrayList<>();
     for (int id = 1; id <= 6; id++) {
-      SimulatedSwitch device = scenario.newSwitch(id, OpenFlowVersion.OF_1_3, 2);
-      device.connect(scenario.replica(1)).beAway(Duration.ofMillis(20));
-      device.connect(scenario.replica(2)).beAway(Duration.ofMillis(40));
-      device.connect(scenario.replica(3));
-      scenario.until(() -> scenario.view(1).partitionOf(device.id()).isPresent());
-      chosen.add(scenario.partitionOf(device));
+      SimulatedSwitch sw = scenario.newSwitch(id, OpenFlowVersion.OF_1_3, 2);
+      sw.connect(scenario.replica(1)).beAway(Duration.ofMillis(20));
+      sw.connect(scenario.replica(2)).beAway(Duration.ofMillis(40));
+      sw.connect(scenario.replica(3));
+      scenario.until(() -> scenario.view(1).partitionOf(sw.id()).isPresent());
+      chosen.add(scenario.partitionOf(sw));
     }
 
     assertThat(chosen).containsOnly(p(3));
@@ -108,42 +107,41 @@ class AssignmentTest {
   @Test
   void shouldNotWaitLongForASilentReplica() {
     Scenario scenario = new Scenario(3, 3);
-    SimulatedSwitch device = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
-    device.connect(scenario.replica(1)).beAway(Duration.ofMillis(20));
-    device.connect(scenario.replica(2));
-    device.connect(scenario.replica(3)).beAway(Duration.ofDays(1));
+    SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
+    sw.connect(scenario.replica(1)).beAway(Duration.ofMillis(20));
+    sw.connect(scenario.replica(2));
+    sw.connect(scenario.replica(3)).beAway(Duration.ofDays(1));
 
     Duration took =
         scenario
             .time()
-            .until(
-                () -> scenario.view(1).partitionOf(device.id()).isPresent(), Duration.ofSeconds(3));
+            .until(() -> scenario.view(1).partitionOf(sw.id()).isPresent(), Duration.ofSeconds(3));
 
     assertThat(took).isBetween(Duration.ofMillis(1900), Duration.ofMillis(2100));
-    assertThat(scenario.partitionOf(device)).isEqualTo(p(2));
+    assertThat(scenario.partitionOf(sw)).isEqualTo(p(2));
   }
 
   @Test
   void shouldAssignASwitchWhileAReplicaIsDown() {
     Scenario scenario = new Scenario(3, 3);
     scenario.cluster().cutOff(3);
-    SimulatedSwitch device = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
-    device.connect(scenario.replica(1)).beAway(Duration.ofMillis(20));
-    device.connect(scenario.replica(2));
+    SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
+    sw.connect(scenario.replica(1)).beAway(Duration.ofMillis(20));
+    sw.connect(scenario.replica(2));
 
-    scenario.until(() -> scenario.view(1).partitionOf(device.id()).isPresent());
+    scenario.until(() -> scenario.view(1).partitionOf(sw.id()).isPresent());
 
-    assertThat(scenario.partitionOf(device)).isEqualTo(p(2));
+    assertThat(scenario.partitionOf(sw)).isEqualTo(p(2));
   }
 
   @Test
   void shouldAssignByDatapathIdAloneIfToldSo() {
     Scenario scenario = new Scenario(3, 3, Assignment.HASH);
-    SimulatedSwitch device = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
-    device.connect(scenario.replica(1));
+    SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
+    sw.connect(scenario.replica(1));
 
-    scenario.until(() -> scenario.view(1).partitionOf(device.id()).isPresent());
+    scenario.until(() -> scenario.view(1).partitionOf(sw.id()).isPresent());
 
-    assertThat(scenario.partitionOf(device)).isEqualTo(p(2));
+    assertThat(scenario.partitionOf(sw)).isEqualTo(p(2));
   }
 }

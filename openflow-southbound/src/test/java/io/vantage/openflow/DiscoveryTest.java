@@ -295,65 +295,65 @@ class DiscoveryTest {
 
   @Test
   void shouldSettleAPortAboutASecondAfterItCameUp() {
-    SimulatedSwitch device = scenario.settledSwitch(1, 2);
-    assertThat(scenario.replica(1).discovery.isSettled(device.at(1))).isFalse();
-    scenario.until(() -> scenario.replica(1).discovery.isSettled(device.at(1)));
+    SimulatedSwitch sw = scenario.settledSwitch(1, 2);
+    assertThat(scenario.replica(1).discovery.isSettled(sw.at(1))).isFalse();
+    scenario.until(() -> scenario.replica(1).discovery.isSettled(sw.at(1)));
 
-    device.setPort(1, false);
+    sw.setPort(1, false);
     scenario.pass(Duration.ofMillis(10));
-    assertThat(scenario.replica(1).discovery.isSettled(device.at(1))).isFalse();
-    assertThat(scenario.replica(2).discovery.isSettled(device.at(2))).isFalse();
+    assertThat(scenario.replica(1).discovery.isSettled(sw.at(1))).isFalse();
+    assertThat(scenario.replica(2).discovery.isSettled(sw.at(2))).isFalse();
 
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.pass(Duration.ofMillis(10));
-    assertThat(scenario.replica(2).discovery.isSettled(device.at(2))).isTrue();
-    assertThat(scenario.replica(1).discovery.isSettled(device.at(2))).isFalse();
+    assertThat(scenario.replica(2).discovery.isSettled(sw.at(2))).isTrue();
+    assertThat(scenario.replica(1).discovery.isSettled(sw.at(2))).isFalse();
   }
 
   @Test
   void shouldNotTakeAPortForAnEdgeSoonerWhenLeadershipMovesMeanwhile() {
-    SimulatedSwitch device = scenario.settledSwitch(1, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(1, 2);
     scenario.pass(Duration.ofMillis(300));
 
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.pass(Duration.ofMillis(500));
-    assertThat(scenario.masters(device)).containsExactly(2);
-    assertThat(scenario.replica(2).discovery.isSettled(device.at(1))).isFalse();
+    assertThat(scenario.masters(sw)).containsExactly(2);
+    assertThat(scenario.replica(2).discovery.isSettled(sw.at(1))).isFalse();
 
-    scenario.until(() -> scenario.replica(2).discovery.isSettled(device.at(1)));
+    scenario.until(() -> scenario.replica(2).discovery.isSettled(sw.at(1)));
   }
 
   @Test
   void shouldCountTheTimeToSettleFromTheFirstProbeThatLeft() {
-    SimulatedSwitch device = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
-    scenario.submit(new NetworkCommand.AssignSwitch(device.id(), PartitionId.data(1)));
+    SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
+    scenario.submit(new NetworkCommand.AssignSwitch(sw.id(), PartitionId.data(1)));
     scenario.cluster().depose(PartitionId.SYSTEM); // no key for the probes before there is a leader
     List<byte[]> probes = new ArrayList<>();
-    device.tap(1, probes::add);
-    scenario.connectToAll(device);
+    sw.tap(1, probes::add);
+    scenario.connectToAll(sw);
     scenario.pass(Duration.ofMillis(1900));
     assertThat(probes).isEmpty();
 
     scenario.cluster().elect(PartitionId.SYSTEM, 1);
     scenario.until(() -> !probes.isEmpty());
     scenario.pass(Duration.ofMillis(990));
-    assertThat(scenario.replica(1).discovery.isSettled(device.at(1))).isFalse();
+    assertThat(scenario.replica(1).discovery.isSettled(sw.at(1))).isFalse();
 
-    scenario.until(() -> scenario.replica(1).discovery.isSettled(device.at(1)));
+    scenario.until(() -> scenario.replica(1).discovery.isSettled(sw.at(1)));
   }
 
   @Test
   void shouldMeasureRoundTripTimesFromEveryReplica() {
-    SimulatedSwitch device = scenario.settledSwitch(1, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(1, 2);
     scenario.pass(Duration.ofSeconds(3));
 
     for (int n = 1; n <= 3; n++) {
-      assertThat(scenario.replica(n).reach().roundTrips(device.id()))
+      assertThat(scenario.replica(n).reach().roundTrips(sw.id()))
           .containsKey(new ReplicaId("r" + n));
     }
-    device.disconnect(scenario.replica(3));
+    sw.disconnect(scenario.replica(3));
     scenario.pass(Duration.ofMillis(10));
-    assertThat(scenario.replica(3).reach().of(device.id())).doesNotContain(new ReplicaId("r3"));
+    assertThat(scenario.replica(3).reach().of(sw.id())).doesNotContain(new ReplicaId("r3"));
   }
 
   private static void replacePort(byte[] frame, int from, int to) {
@@ -380,21 +380,21 @@ class DiscoveryTest {
 
   /** Listens on a port that has no cable. */
   private final class Tap {
-    byte[] capture(SimulatedSwitch device, int port) {
-      return capture(scenario, device, port);
+    byte[] capture(SimulatedSwitch sw, int port) {
+      return capture(scenario, sw, port);
     }
 
-    byte[] capture(Scenario where, SimulatedSwitch device, int port) {
-      return capture(where, device, port, 0x88cc);
+    byte[] capture(Scenario where, SimulatedSwitch sw, int port) {
+      return capture(where, sw, port, 0x88cc);
     }
 
-    byte[] captureBddp(SimulatedSwitch device, int port) {
-      return capture(scenario, device, port, 0x8942);
+    byte[] captureBddp(SimulatedSwitch sw, int port) {
+      return capture(scenario, sw, port, 0x8942);
     }
 
-    private byte[] capture(Scenario where, SimulatedSwitch device, int port, int type) {
+    private byte[] capture(Scenario where, SimulatedSwitch sw, int port, int type) {
       List<byte[]> seen = new ArrayList<>();
-      device.tap(port, seen::add);
+      sw.tap(port, seen::add);
       where.until(() -> seen.stream().anyMatch(f -> type(f) == type));
       return seen.stream().filter(f -> type(f) == type).findFirst().orElseThrow();
     }

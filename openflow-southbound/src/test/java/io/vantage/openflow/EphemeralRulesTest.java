@@ -20,66 +20,65 @@ class EphemeralRulesTest {
   @ParameterizedTest
   @EnumSource(OpenFlowVersion.class)
   void shouldEndWithALeaderChange(OpenFlowVersion version) {
-    SimulatedSwitch device = settled(version);
-    FlowRule old = Cookies.ephemeral(FlowTest.rule(device, 71));
-    FlowRule replicated = FlowTest.rule(device, 72);
-    FlowRule foreign = FlowTest.rule(device, 73);
-    install(device, old);
-    scenario.desire(device, replicated);
-    device.putForeign(foreign);
+    SimulatedSwitch sw = settled(version);
+    FlowRule old = Cookies.ephemeral(FlowTest.rule(sw, 71));
+    FlowRule replicated = FlowTest.rule(sw, 72);
+    FlowRule foreign = FlowTest.rule(sw, 73);
+    install(sw, old);
+    scenario.desire(sw, replicated);
+    sw.putForeign(foreign);
     scenario.pass(Duration.ofSeconds(12));
-    assertThat(device.flows()).as("comparisons leave it").containsKey(old.key());
+    assertThat(sw.flows()).as("comparisons leave it").containsKey(old.key());
 
-    changeLeader(device);
-    FlowRule young = Cookies.ephemeral(FlowTest.rule(device, 74));
-    install(device, young);
+    changeLeader(sw);
+    FlowRule young = Cookies.ephemeral(FlowTest.rule(sw, 74));
+    install(sw, young);
     scenario.pass(Duration.ofMillis(100));
 
-    assertThat(device.flows()).doesNotContainKey(old.key());
+    assertThat(sw.flows()).doesNotContainKey(old.key());
     scenario.pass(Duration.ofSeconds(12));
-    assertThat(device.flows()).containsKeys(young.key(), replicated.key(), foreign.key());
+    assertThat(sw.flows()).containsKeys(young.key(), replicated.key(), foreign.key());
   }
 
   @ParameterizedTest
   @EnumSource(OpenFlowVersion.class)
   void shouldEndWithAReconnection(OpenFlowVersion version) {
-    SimulatedSwitch device = settled(version);
-    FlowRule old = Cookies.ephemeral(FlowTest.rule(device, 71));
-    install(device, old);
+    SimulatedSwitch sw = settled(version);
+    FlowRule old = Cookies.ephemeral(FlowTest.rule(sw, 71));
+    install(sw, old);
     scenario.pass(Duration.ofMillis(100));
-    assertThat(device.flows()).containsKey(old.key());
+    assertThat(sw.flows()).containsKey(old.key());
 
-    int master = scenario.masters(device).get(0);
-    device.disconnect(scenario.replica(master));
+    int master = scenario.masters(sw).get(0);
+    sw.disconnect(scenario.replica(master));
     scenario.pass(Duration.ofMillis(100));
-    device.connect(scenario.replica(master));
-    scenario.until(() -> scenario.masters(device).equals(List.of(master)));
+    sw.connect(scenario.replica(master));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(master)));
     scenario.pass(Duration.ofMillis(100));
 
-    assertThat(device.flows()).doesNotContainKey(old.key()).isNotEmpty();
+    assertThat(sw.flows()).doesNotContainKey(old.key()).isNotEmpty();
   }
 
   private SimulatedSwitch settled(OpenFlowVersion version) {
-    SimulatedSwitch device = scenario.newSwitch(1, version, 4);
-    scenario.connectToAll(device);
+    SimulatedSwitch sw = scenario.newSwitch(1, version, 4);
+    scenario.connectToAll(sw);
     int base = version == OpenFlowVersion.OF_1_3 ? BASE_RULES : 2;
-    scenario.until(
-        () -> scenario.masters(device).size() == 1 && scenario.allFlowsAdded(device, base));
-    return device;
+    scenario.until(() -> scenario.masters(sw).size() == 1 && scenario.allFlowsAdded(sw, base));
+    return sw;
   }
 
-  private void changeLeader(SimulatedSwitch device) {
-    int next = 3 - scenario.masters(device).get(0);
-    scenario.cluster().elect(scenario.partitionOf(device), next);
-    scenario.until(() -> scenario.masters(device).equals(List.of(next)));
+  private void changeLeader(SimulatedSwitch sw) {
+    int next = 3 - scenario.masters(sw).get(0);
+    scenario.cluster().elect(scenario.partitionOf(sw), next);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(next)));
   }
 
   /** As an app of the master does. */
-  private void install(SimulatedSwitch device, FlowRule rule) {
-    int master = scenario.masters(device).get(0);
+  private void install(SimulatedSwitch sw, FlowRule rule) {
+    int master = scenario.masters(sw).get(0);
     scenario
         .replica(master)
-        .channel(device.id())
+        .channel(sw.id())
         .orElseThrow()
         .send(new FlowMod(FlowMod.Command.ADD, rule, false));
   }

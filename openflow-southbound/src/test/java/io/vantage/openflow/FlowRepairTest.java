@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Test;
 
 class FlowRepairTest {
   private final Scenario scenario = new Scenario(2, 1);
-  private final SimulatedSwitch device = scenario.settledSwitch(1, 4);
+  private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
 
   @Test
   void shouldRecogniseARuleThatTheSwitchShowsInCanonicalForm() {
     FlowRule rule =
-        FlowRule.on(device.id())
+        FlowRule.on(sw.id())
             .priority(7)
             .match(
                 MatchField.IPV4,
@@ -41,60 +41,60 @@ class FlowRepairTest {
                 Field.IP_SRC.is(IpPrefix.parse("0.0.0.0/0")))
             .output(2)
             .build();
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     scenario.pass(Duration.ofSeconds(20));
 
-    List<String> requests = device.requests();
+    List<String> requests = sw.requests();
     assertThat(requests).filteredOn("ADD 7"::equals).hasSize(1);
     assertThat(requests).doesNotContain("DELETE 7");
 
-    device.deleteAllFlows();
-    assertThat(scenario.until(() -> device.flows().size() == 1 + BASE_RULES))
+    sw.deleteAllFlows();
+    assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
         .isLessThan(Duration.ofMillis(100));
   }
 
   @Test
   void shouldRefillASwitchWithinASecondHoweverOftenItIsEmptied() {
-    scenario.desire(device, FlowTest.rule(device, 7));
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, FlowTest.rule(sw, 7));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     for (int i = 0; i < 10; i++) {
-      device.deleteAllFlows();
-      assertThat(scenario.until(() -> device.flows().size() == 1 + BASE_RULES))
+      sw.deleteAllFlows();
+      assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
           .isLessThan(Duration.ofSeconds(1));
       scenario.pass(Duration.ofMillis(50));
     }
 
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
   }
 
   @Test
   void shouldKeepARuleForGoodThoughTheSwitchSaysThatItHasExpired() {
-    FlowRule rule = FlowTest.rule(device, 7);
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    FlowRule rule = FlowTest.rule(sw, 7);
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    device.expire(rule.key());
+    sw.expire(rule.key());
     scenario.pass(Duration.ofSeconds(1));
 
-    assertThat(device.flows()).containsKey(rule.key());
-    assertThat(scenario.allFlowsAdded(device, 1 + BASE_RULES)).isTrue();
+    assertThat(sw.flows()).containsKey(rule.key());
+    assertThat(scenario.allFlowsAdded(sw, 1 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldNotReadAllRulesOnALeadershipChangeButRepairThemWithinAnInterval() {
-    FlowRule rule = FlowTest.rule(device, 7);
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    FlowRule rule = FlowTest.rule(sw, 7);
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     scenario.pass(FlowReconciler.INTERVAL);
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
-    scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
     scenario.pass(Duration.ofMillis(100));
 
-    assertThat(scenario.replica(2).rulesOn(device.id())).isEmpty();
-    device.loseFlow(rule.key());
-    assertThat(scenario.until(() -> device.flows().size() == 1 + BASE_RULES))
+    assertThat(scenario.replica(2).rulesOn(sw.id())).isEmpty();
+    sw.loseFlow(rule.key());
+    assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
         .isLessThan(FlowReconciler.INTERVAL);
   }
 
@@ -116,16 +116,16 @@ class FlowRepairTest {
   @Test
   void shouldReadSwitchesLessOftenIfTheyHaveVeryManyRules() {
     for (int i = 0; i < FlowReconciler.RULES_PER_INTERVAL; i++) {
-      device.putForeign(FlowRule.on(device.id()).match(Field.IN_PORT.is(100 + i)).build());
+      sw.putForeign(FlowRule.on(sw.id()).match(Field.IN_PORT.is(100 + i)).build());
     }
     scenario.pass(FlowReconciler.INTERVAL.multipliedBy(2));
-    Southbound master = scenario.replica(scenario.masters(device).get(0));
+    Southbound master = scenario.replica(scenario.masters(sw).get(0));
     int reads = 0;
 
     for (int i = 0; i < 4; i++) {
-      Object before = master.rulesOn(device.id()).orElseThrow();
+      Object before = master.rulesOn(sw.id()).orElseThrow();
       scenario.pass(FlowReconciler.INTERVAL);
-      reads += master.rulesOn(device.id()).orElseThrow() == before ? 0 : 1;
+      reads += master.rulesOn(sw.id()).orElseThrow() == before ? 0 : 1;
     }
 
     assertThat(reads).isEqualTo(2);
@@ -134,63 +134,62 @@ class FlowRepairTest {
   /** After a power cut, say. */
   @Test
   void shouldWriteTheRulesOfAnEmptySwitchAsSoonAsThereIsALeader() {
-    scenario.desire(device, FlowTest.rule(device, 7));
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
-    scenario.cluster().depose(scenario.partitionOf(device));
-    device.restart();
+    scenario.desire(sw, FlowTest.rule(sw, 7));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    scenario.cluster().depose(scenario.partitionOf(sw));
+    sw.restart();
     scenario.pass(Duration.ofSeconds(10));
 
-    scenario.cluster().elect(scenario.partitionOf(device), 1);
+    scenario.cluster().elect(scenario.partitionOf(sw), 1);
 
-    assertThat(scenario.until(() -> device.flows().size() == 1 + BASE_RULES))
+    assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
         .isLessThan(Duration.ofMillis(100));
   }
 
   @Test
   void shouldWriteTimedRulesAgainAfterARestartThoughAnotherRuleWasWrittenMeanwhile() {
-    Group group = new Group(device.id(), 1, Group.Type.ALL, List.of(), "test");
-    Meter meter = new Meter(device.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test");
-    FlowRule timed = FlowRule.on(device.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
+    Group group = new Group(sw.id(), 1, Group.Type.ALL, List.of(), "test");
+    Meter meter = new Meter(sw.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test");
+    FlowRule timed = FlowRule.on(sw.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
     scenario.submit(new NetworkCommand.PutGroup(group));
     scenario.submit(new NetworkCommand.PutMeter(meter));
-    scenario.desire(device, timed);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, timed);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    device.restart();
-    scenario.desire(device, FlowTest.rule(device, 7));
+    sw.restart();
+    scenario.desire(sw, FlowTest.rule(sw, 7));
     scenario.pass(Duration.ofSeconds(1));
 
-    assertThat(device.flows()).containsKey(timed.key());
-    assertThat(scenario.allFlowsAdded(device, 2 + BASE_RULES)).isTrue();
+    assertThat(sw.flows()).containsKey(timed.key());
+    assertThat(scenario.allFlowsAdded(sw, 2 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldWriteTimedRulesAgainAfterARestartThoughTheFirstComparisonFailed() {
-    FlowRule timed = FlowRule.on(device.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
-    scenario.desire(device, timed);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    FlowRule timed = FlowRule.on(sw.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
+    scenario.desire(sw, timed);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    device.listNothing(true);
-    device.restart();
+    sw.listNothing(true);
+    sw.restart();
     scenario.pass(Duration.ofMillis(100));
-    scenario.desire(device, FlowTest.rule(device, 7));
+    scenario.desire(sw, FlowTest.rule(sw, 7));
     scenario.pass(Duration.ofMillis(100));
-    device.listNothing(false);
+    sw.listNothing(false);
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(device.flows()).containsKey(timed.key());
-    assertThat(scenario.allFlowsAdded(device, 2 + BASE_RULES)).isTrue();
+    assertThat(sw.flows()).containsKey(timed.key());
+    assertThat(scenario.allFlowsAdded(sw, 2 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldLetASwitchRestThatIsSlowToListItsRules() {
-    SimulatedChannel master =
-        (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    SimulatedChannel master = (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
     master.delayStatistics(FlowReconciler.INTERVAL.plusSeconds(1));
     Set<Object> readings = Collections.newSetFromMap(new IdentityHashMap<>());
     for (int second = 0; second < 120; second++) {
       scenario.pass(Duration.ofSeconds(1));
-      scenario.replica(1).rulesOn(device.id()).ifPresent(readings::add);
+      scenario.replica(1).rulesOn(sw.id()).ifPresent(readings::add);
     }
 
     assertThat(readings).hasSizeBetween(5, 10);
@@ -199,30 +198,29 @@ class FlowRepairTest {
   @Test
   void shouldCompareSoonAsMasterAgainThoughTheLastMastershipEndedDuringAComparison() {
     Duration interval = FlowReconciler.INTERVAL;
-    SimulatedChannel master =
-        (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    SimulatedChannel master = (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
     master.delayStatistics(interval);
     scenario.pass(interval.plusSeconds(1));
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.pass(Duration.ofMinutes(10));
     master.delayStatistics(Duration.ZERO);
-    scenario.cluster().elect(scenario.partitionOf(device), 1);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    scenario.cluster().elect(scenario.partitionOf(sw), 1);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     scenario.pass(interval.multipliedBy(3));
 
-    assertThat(scenario.replica(1).rulesOn(device.id())).isPresent();
+    assertThat(scenario.replica(1).rulesOn(sw.id())).isPresent();
   }
 
   @Test
   void shouldTryAHopelessRepairEverMoreRarely() {
-    scenario.desire(device, FlowTest.rule(device, 7));
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
-    device.requests();
-    device.display(
+    scenario.desire(sw, FlowTest.rule(sw, 7));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    sw.requests();
+    sw.display(
         rule ->
             rule.priority() == 7
-                ? FlowRule.on(rule.device())
+                ? FlowRule.on(rule.dpid())
                     .priority(7)
                     .cookie(rule.cookie())
                     .actions(new Action.Output(99))
@@ -231,87 +229,84 @@ class FlowRepairTest {
 
     scenario.pass(Duration.ofMinutes(10)); // 120 comparisons
 
-    assertThat(device.requests().stream().filter("ADD 7"::equals).count()).isBetween(3L, 9L);
+    assertThat(sw.requests().stream().filter("ADD 7"::equals).count()).isBetween(3L, 9L);
   }
 
   @Test
   void shouldRepairRulesThoughTheSwitchDoesNotListGroupsAndMeters() {
-    FlowRule rule = FlowTest.rule(device, 7);
+    FlowRule rule = FlowTest.rule(sw, 7);
     scenario.submit(
-        new NetworkCommand.PutGroup(new Group(device.id(), 1, Group.Type.ALL, List.of(), "test")));
+        new NetworkCommand.PutGroup(new Group(sw.id(), 1, Group.Type.ALL, List.of(), "test")));
     scenario.submit(
         new NetworkCommand.PutMeter(
-            new Meter(device.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test")));
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
-    device.listRulesOnly();
+            new Meter(sw.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test")));
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    sw.listRulesOnly();
 
-    device.loseFlow(rule.key());
+    sw.loseFlow(rule.key());
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(device.flows()).containsKey(rule.key());
+    assertThat(sw.flows()).containsKey(rule.key());
   }
 
   @Test
   void shouldNotTakeAwayARuleThatTheSwitchHasAdapted() {
-    device.adapt(
+    sw.adapt(
         rule ->
             rule.priority() == 7
-                ? FlowRule.on(rule.device())
+                ? FlowRule.on(rule.dpid())
                     .priority(8)
                     .cookie(rule.cookie())
                     .actions(rule.actions())
                     .build()
                 : rule);
-    scenario.desire(device, FlowTest.rule(device, 7));
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, FlowTest.rule(sw, 7));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     for (int comparison = 0; comparison < 30; comparison++) {
       scenario.pass(FlowReconciler.INTERVAL);
-      assertThat(device.flows()).as("comparison %s", comparison).hasSize(1 + BASE_RULES);
+      assertThat(sw.flows()).as("comparison %s", comparison).hasSize(1 + BASE_RULES);
     }
   }
 
   @Test
   void shouldReportARuleThatTheProtocolVersionCannotExpressAndAddTheRest() {
     SwitchError error = new SwitchError(-1, 0, "no such field in this version");
-    device.refuse(rule -> Optional.of(error).filter(unsent -> rule.priority() == 8));
+    sw.refuse(rule -> Optional.of(error).filter(unsent -> rule.priority() == 8));
 
-    scenario.desire(
-        device, FlowTest.rule(device, 7), FlowTest.rule(device, 8), FlowTest.rule(device, 9));
+    scenario.desire(sw, FlowTest.rule(sw, 7), FlowTest.rule(sw, 8), FlowTest.rule(sw, 9));
     scenario.pass(Duration.ofMillis(100));
 
-    assertThat(scenario.state(FlowTest.rule(device, 7).key())).contains(FlowState.ADDED);
-    assertThat(scenario.state(FlowTest.rule(device, 9).key())).contains(FlowState.ADDED);
-    var refused = scenario.view(1).flow(FlowTest.rule(device, 8).key()).orElseThrow();
+    assertThat(scenario.state(FlowTest.rule(sw, 7).key())).contains(FlowState.ADDED);
+    assertThat(scenario.state(FlowTest.rule(sw, 9).key())).contains(FlowState.ADDED);
+    var refused = scenario.view(1).flow(FlowTest.rule(sw, 8).key()).orElseThrow();
     assertThat(refused.state()).isEqualTo(FlowState.FAILED);
     assertThat(refused.reason()).isEqualTo("no such field in this version");
   }
 
   @Test
   void shouldNotBelieveAFormerMasterThatSaysLateThatARuleWasRefused() {
-    FlowRule rule = FlowTest.rule(device, 7);
-    scenario.desire(device, rule);
+    FlowRule rule = FlowTest.rule(sw, 7);
+    scenario.desire(sw, rule);
     scenario.until(() -> scenario.state(rule.key()).equals(Optional.of(FlowState.ADDED)));
     long revision = scenario.view(1).flow(rule.key()).orElseThrow().revision();
 
     scenario.submit(
         new NetworkCommand.ReportFlows(
-            device.id(), List.of(Report.failed(rule.key(), revision, "no such group"))));
+            sw.id(), List.of(Report.failed(rule.key(), revision, "no such group"))));
     assertThat(scenario.state(rule.key())).contains(FlowState.FAILED);
 
-    scenario
-        .time()
-        .until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES), Duration.ofSeconds(6));
+    scenario.time().until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES), Duration.ofSeconds(6));
   }
 
   @Test
   void shouldReportAfterAnOutageOfTheCluster() {
-    FlowRule rule = FlowTest.rule(device, 7);
-    scenario.desire(device, rule);
+    FlowRule rule = FlowTest.rule(sw, 7);
+    scenario.desire(sw, rule);
     scenario.cluster().cutOff(1);
     scenario.pass(Duration.ofSeconds(8));
-    assertThat(device.flows()).containsKey(rule.key());
+    assertThat(sw.flows()).containsKey(rule.key());
     assertThat(scenario.state(rule.key())).isEqualTo(Optional.of(FlowState.PENDING_ADD));
 
     scenario.cluster().heal(1);
@@ -321,47 +316,47 @@ class FlowRepairTest {
 
   @Test
   void shouldDeleteARuleThatItWroteAgainBeforeItsExpiryWasCommitted() {
-    FlowRule timed = FlowRule.on(device.id()).priority(8).output(2).idleTimeoutSeconds(1).build();
-    scenario.desire(device, timed);
+    FlowRule timed = FlowRule.on(sw.id()).priority(8).output(2).idleTimeoutSeconds(1).build();
+    scenario.desire(sw, timed);
     scenario.cluster().cutOff(1);
     scenario.pass(Duration.ofSeconds(1));
-    device.expire(timed.key());
+    sw.expire(timed.key());
     scenario.pass(Duration.ofSeconds(3));
 
     scenario.cluster().commitSlowly(Duration.ofMillis(100));
     scenario.pass(Duration.ofMillis(10));
     scenario.cluster().heal(1);
-    scenario.cluster().elect(scenario.partitionOf(device), 1);
-    scenario.until(() -> device.flows().containsKey(timed.key()));
+    scenario.cluster().elect(scenario.partitionOf(sw), 1);
+    scenario.until(() -> sw.flows().containsKey(timed.key()));
     scenario.until(() -> scenario.state(timed.key()).isEmpty());
     scenario.pass(Duration.ofMillis(100));
 
-    assertThat(device.flows()).doesNotContainKey(timed.key());
+    assertThat(sw.flows()).doesNotContainKey(timed.key());
   }
 
   @Test
   void shouldSendTheNewestOfManyChangesToARule() {
     for (int port = 1; port <= 50; port++) {
-      scenario.desire(device, FlowRule.on(device.id()).priority(7).output(port).build());
+      scenario.desire(sw, FlowRule.on(sw.id()).priority(7).output(port).build());
     }
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    assertThat(device.flows().get(FlowTest.rule(device, 7).key()).actions())
+    assertThat(sw.flows().get(FlowTest.rule(sw, 7).key()).actions())
         .extracting(action -> ((Action.Output) action).port())
         .containsExactly(50);
   }
 
   @Test
   void shouldEndWithAnAdditionThatFollowedARemovalClosely() {
-    FlowRule rule = FlowTest.rule(device, 7);
+    FlowRule rule = FlowTest.rule(sw, 7);
     for (int round = 0; round < 20; round++) {
-      scenario.desire(device, rule);
-      scenario.undesire(device, rule);
+      scenario.desire(sw, rule);
+      scenario.undesire(sw, rule);
     }
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(scenario.allFlowsAdded(device, 1 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 1 + BASE_RULES)).isTrue();
   }
 }

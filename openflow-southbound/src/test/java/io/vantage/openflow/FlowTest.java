@@ -27,183 +27,180 @@ import org.junit.jupiter.api.Test;
 
 class FlowTest {
   private final Scenario scenario = new Scenario(3, 1);
-  private final SimulatedSwitch device = scenario.settledSwitch(1, 4);
+  private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
 
-  static FlowRule rule(SimulatedSwitch device, int priority) {
-    return FlowRule.on(device.id()).priority(priority).output(2).owner("test").build();
+  static FlowRule rule(SimulatedSwitch sw, int priority) {
+    return FlowRule.on(sw.id()).priority(priority).output(2).owner("test").build();
   }
 
   private FlowRule timed(int priority) {
-    return FlowRule.on(device.id()).priority(priority).output(2).idleTimeoutSeconds(60).build();
+    return FlowRule.on(sw.id()).priority(priority).output(2).idleTimeoutSeconds(60).build();
   }
 
   @Test
   void shouldProgramWhatIsCommittedWithATaggedCookie() {
-    FlowRule rule = FlowRule.on(device.id()).priority(9).output(2).cookie(0xabc).build();
+    FlowRule rule = FlowRule.on(sw.id()).priority(9).output(2).cookie(0xabc).build();
 
-    scenario.desire(device, rule);
+    scenario.desire(sw, rule);
     scenario.until(() -> scenario.state(rule.key()).equals(Optional.of(FlowState.ADDED)));
 
-    assertThat(device.flows().get(rule.key()).cookie()).isEqualTo(0x5641_0000_0000_0abcL);
+    assertThat(sw.flows().get(rule.key()).cookie()).isEqualTo(0x5641_0000_0000_0abcL);
   }
 
   /** Hardware often installs no more than 50 rules a second. */
   @Test
   void shouldGiveASlowSwitchNoMoreThanItInstallsInHalfASecond() {
-    device.installSlowly(Duration.ofMillis(20));
-    SimulatedChannel master =
-        (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    sw.installSlowly(Duration.ofMillis(20));
+    SimulatedChannel master = (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
 
     scenario.desire(
-        device,
-        IntStream.range(0, 1000).mapToObj(i -> rule(device, 1 + i)).toArray(FlowRule[]::new));
+        sw, IntStream.range(0, 1000).mapToObj(i -> rule(sw, 1 + i)).toArray(FlowRule[]::new));
     scenario.pass(Duration.ofSeconds(10));
     int before = master.onTheWay();
     scenario.pass(Duration.ofSeconds(14));
 
     assertThat(before).isBetween(10, 30);
-    assertThat(scenario.allFlowsAdded(device, 1000 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 1000 + BASE_RULES)).isTrue();
   }
 
   /** The first rules of an access list must be there first. */
   @Test
   void shouldWriteRulesInTheOrderOfTheirCommits() {
-    device.requests();
-    List<FlowRule> rules = IntStream.range(0, 300).mapToObj(n -> rule(device, 999 - n)).toList();
+    sw.requests();
+    List<FlowRule> rules = IntStream.range(0, 300).mapToObj(n -> rule(sw, 999 - n)).toList();
 
-    scenario.desire(device, rules.toArray(FlowRule[]::new));
-    scenario.until(() -> scenario.allFlowsAdded(device, 300 + BASE_RULES));
+    scenario.desire(sw, rules.toArray(FlowRule[]::new));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 300 + BASE_RULES));
 
-    assertThat(device.requests())
+    assertThat(sw.requests())
         .filteredOn(request -> request.startsWith("ADD"))
         .isEqualTo(rules.stream().map(rule -> "ADD " + rule.priority()).toList());
   }
 
   @Test
   void shouldRemoveWhatIsNoLongerDesired() {
-    FlowRule rule = rule(device, 9);
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    FlowRule rule = rule(sw, 9);
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    scenario.undesire(device, rule);
+    scenario.undesire(sw, rule);
     scenario.until(() -> scenario.state(rule.key()).isEmpty());
 
-    assertThat(device.flows()).doesNotContainKey(rule.key());
+    assertThat(sw.flows()).doesNotContainKey(rule.key());
   }
 
   @Test
   void shouldRepairDeletionsBehindOurBackAtOnce() {
-    scenario.desire(device, rule(device, 7), rule(device, 8));
-    scenario.until(() -> scenario.allFlowsAdded(device, 2 + BASE_RULES));
+    scenario.desire(sw, rule(sw, 7), rule(sw, 8));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
 
-    device.deleteAllFlows();
-    Duration took = scenario.until(() -> device.flows().size() == 2 + BASE_RULES);
+    sw.deleteAllFlows();
+    Duration took = scenario.until(() -> sw.flows().size() == 2 + BASE_RULES);
 
     assertThat(took).isLessThan(Duration.ofMillis(100));
-    assertThat(scenario.allFlowsAdded(device, 2 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 2 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldRepairWhatNobodyToldOfWithinTheInterval() {
-    FlowRule lost = rule(device, 7);
-    FlowRule changed = rule(device, 8);
-    scenario.desire(device, lost, changed);
-    scenario.until(() -> scenario.allFlowsAdded(device, 2 + BASE_RULES));
-    FlowRule other = FlowRule.on(device.id()).priority(8).output(3).build();
-    device.loseFlow(lost.key());
-    device.putForeign(Cookies.replicated(other));
+    FlowRule lost = rule(sw, 7);
+    FlowRule changed = rule(sw, 8);
+    scenario.desire(sw, lost, changed);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
+    FlowRule other = FlowRule.on(sw.id()).priority(8).output(3).build();
+    sw.loseFlow(lost.key());
+    sw.putForeign(Cookies.replicated(other));
 
-    scenario.time().until(() -> device.flows().size() == 2 + BASE_RULES, Duration.ofSeconds(6));
+    scenario.time().until(() -> sw.flows().size() == 2 + BASE_RULES, Duration.ofSeconds(6));
     scenario.pass(Duration.ofMillis(10));
 
-    assertThat(device.flows().get(changed.key()).actions())
+    assertThat(sw.flows().get(changed.key()).actions())
         .extracting(action -> ((Action.Output) action).port())
         .containsExactly(2);
   }
 
   @Test
   void shouldRemoveRulesOfOursThatNobodyDesiresAndLeaveThoseOfOthers() {
-    FlowRule ours = Cookies.replicated(rule(device, 70));
-    FlowRule ephemeral = Cookies.ephemeral(rule(device, 71));
-    FlowRule foreign = rule(device, 72);
-    List.of(ours, ephemeral, foreign).forEach(device::putForeign);
+    FlowRule ours = Cookies.replicated(rule(sw, 70));
+    FlowRule ephemeral = Cookies.ephemeral(rule(sw, 71));
+    FlowRule foreign = rule(sw, 72);
+    List.of(ours, ephemeral, foreign).forEach(sw::putForeign);
 
     scenario.pass(Duration.ofSeconds(26));
 
-    assertThat(device.flows()).doesNotContainKey(ours.key());
-    assertThat(device.flows()).containsKeys(ephemeral.key(), foreign.key());
+    assertThat(sw.flows()).doesNotContainKey(ours.key());
+    assertThat(sw.flows()).containsKeys(ephemeral.key(), foreign.key());
   }
 
   @Test
   void shouldNotRepairWhatWasProgrammedWhileStatisticsWereUnderWay() {
-    SimulatedChannel master =
-        (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    SimulatedChannel master = (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
     master.delayStatistics(Duration.ofMillis(300));
     for (int round = 0; round < 200; round++) {
-      FlowRule rule = rule(device, 1000 + round);
-      scenario.desire(device, rule);
+      FlowRule rule = rule(sw, 1000 + round);
+      scenario.desire(sw, rule);
       scenario.pass(Duration.ofMillis(50));
       if (round % 2 == 1) {
-        scenario.undesire(device, rule);
+        scenario.undesire(sw, rule);
       }
     }
     scenario.pass(Duration.ofSeconds(6));
 
-    List<String> requests = device.requests();
+    List<String> requests = sw.requests();
     for (int round = 0; round < 200; round++) {
       String text = "ADD " + (1000 + round);
       assertThat(requests).filteredOn(text::equals).hasSize(1);
     }
-    assertThat(scenario.allFlowsAdded(device, 100 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 100 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldReprogramASwitchThatWasRestarted() {
-    scenario.desire(device, rule(device, 7), timed(8));
-    scenario.until(() -> scenario.allFlowsAdded(device, 2 + BASE_RULES));
+    scenario.desire(sw, rule(sw, 7), timed(8));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
 
-    device.restart();
-    scenario.until(() -> scenario.masters(device).size() == 1);
+    sw.restart();
+    scenario.until(() -> scenario.masters(sw).size() == 1);
 
-    scenario.until(() -> device.flows().size() == 2 + BASE_RULES);
-    assertThat(scenario.allFlowsAdded(device, 2 + BASE_RULES)).isTrue();
+    scenario.until(() -> sw.flows().size() == 2 + BASE_RULES);
+    assertThat(scenario.allFlowsAdded(sw, 2 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldReportOneShortLivedRuleAtOnceAndManyTogether() {
-    scenario.desire(device, timed(8));
+    scenario.desire(sw, timed(8));
     assertThat(scenario.until(() -> scenario.state(timed(8).key()).equals(added())))
         .isLessThan(Duration.ofMillis(50));
 
-    PartitionLog log = scenario.cluster().member(1).partition(scenario.partitionOf(device));
+    PartitionLog log = scenario.cluster().member(1).partition(scenario.partitionOf(sw));
     long before = log.appliedIndex();
     for (int i = 0; i < 25; i++) {
-      scenario.desire(device, timed(100 + i));
+      scenario.desire(sw, timed(100 + i));
       scenario.pass(Duration.ofMillis(20));
     }
-    scenario.until(() -> scenario.allFlowsAdded(device, 26 + BASE_RULES));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 26 + BASE_RULES));
     assertThat(log.appliedIndex() - before).as("25 rules and their reports").isBetween(27L, 29L);
   }
 
   @Test
   void shouldForgetARuleThatExpired() {
     FlowRule rule = timed(8);
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     scenario.pass(Duration.ofSeconds(rule.idleTimeoutSeconds()));
-    device.expire(rule.key());
+    sw.expire(rule.key());
     scenario.until(() -> scenario.state(rule.key()).isEmpty());
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(device.flows()).doesNotContainKey(rule.key());
+    assertThat(sw.flows()).doesNotContainKey(rule.key());
   }
 
   @Test
   void shouldKeepATimedRuleThatIsAskedForAgainJustAfterItExpired() {
     FlowRule rule = timed(8);
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     scenario.pass(Duration.ofSeconds(rule.idleTimeoutSeconds()));
     var unused =
@@ -211,59 +208,57 @@ class FlowTest {
             .cluster()
             .member(1)
             .network()
-            .submit(new NetworkCommand.AddFlows(device.id(), List.of(rule)));
-    device.expire(rule.key()); // reported after the request is committed
+            .submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule)));
+    sw.expire(rule.key()); // reported after the request is committed
     scenario.pass(Duration.ofSeconds(1));
 
-    assertThat(scenario.allFlowsAdded(device, 1 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 1 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldForgetARuleThatExpiredUnseenDuringAHandOver() {
     FlowRule rule = timed(8);
-    scenario.desire(device, rule, rule(device, 7));
-    scenario.until(() -> scenario.allFlowsAdded(device, 2 + BASE_RULES));
+    scenario.desire(sw, rule, rule(sw, 7));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
 
-    device.loseFlow(rule.key());
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    sw.loseFlow(rule.key());
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.until(() -> scenario.state(rule.key()).isEmpty());
 
-    assertThat(scenario.state(rule(device, 7).key())).isEqualTo(added());
+    assertThat(scenario.state(rule(sw, 7).key())).isEqualTo(added());
   }
 
   @Test
   void shouldCarryOnAfterAHandOverInTheMiddleOfProgramming() {
     FlowRule[] rules =
-        IntStream.range(0, 3000).mapToObj(n -> rule(device, 1000 + n)).toArray(FlowRule[]::new);
-    scenario.desire(device, rules);
-    assertThat(device.flows().size()).as("still under way").isBetween(100, 2999 + BASE_RULES);
+        IntStream.range(0, 3000).mapToObj(n -> rule(sw, 1000 + n)).toArray(FlowRule[]::new);
+    scenario.desire(sw, rules);
+    assertThat(sw.flows().size()).as("still under way").isBetween(100, 2999 + BASE_RULES);
 
-    scenario.cluster().elect(scenario.partitionOf(device), 3);
+    scenario.cluster().elect(scenario.partitionOf(sw), 3);
 
-    scenario.until(() -> scenario.allFlowsAdded(device, 3000 + BASE_RULES));
-    assertThat(device.flows().size()).isEqualTo(3000 + BASE_RULES);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 3000 + BASE_RULES));
+    assertThat(sw.flows().size()).isEqualTo(3000 + BASE_RULES);
   }
 
   @Test
   void shouldProgramTenThousandRulesWithinTheQueue() {
-    SimulatedChannel master =
-        (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    SimulatedChannel master = (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
     scenario.desire(
-        device,
-        IntStream.range(0, 10_000).mapToObj(n -> rule(device, 1000 + n)).toArray(FlowRule[]::new));
-    scenario.until(() -> scenario.allFlowsAdded(device, 10_000 + BASE_RULES));
-    device.deleteAllFlows();
-    scenario.until(() -> device.flows().size() == 10_000 + BASE_RULES);
+        sw, IntStream.range(0, 10_000).mapToObj(n -> rule(sw, 1000 + n)).toArray(FlowRule[]::new));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 10_000 + BASE_RULES));
+    sw.deleteAllFlows();
+    scenario.until(() -> sw.flows().size() == 10_000 + BASE_RULES);
 
     assertThat(master.mostOnTheWay()).isLessThanOrEqualTo(SimulatedChannel.QUEUE);
     scenario.pass(Duration.ofSeconds(6));
-    assertThat(scenario.replica(1).rulesOn(device.id()).orElseThrow()).hasSize(10_000 + BASE_RULES);
+    assertThat(scenario.replica(1).rulesOn(sw.id()).orElseThrow()).hasSize(10_000 + BASE_RULES);
   }
 
   @Test
   void shouldGiveEverySwitchItsBaseRules() {
     Action controller = new Action.Output(PortNumbers.CONTROLLER);
-    assertThat(device.flows().values())
+    assertThat(sw.flows().values())
         .extracting(FlowRule::table, FlowRule::priority, FlowRule::actions, FlowRule::gotoTable)
         .containsExactlyInAnyOrder(
             tuple(0, 40000, List.of(controller), OptionalInt.empty()),
@@ -296,30 +291,30 @@ class FlowTest {
   @Test
   void shouldReplaceTheTableMissOfAnOlderRelease() {
     FlowRule miss =
-        FlowRule.on(device.id())
+        FlowRule.on(sw.id())
             .priority(0)
             .output(PortNumbers.CONTROLLER)
             .owner(BaseRules.OWNER)
             .build();
-    scenario.desire(device, miss);
-    scenario.until(() -> device.flows().get(miss.key()).gotoTable().isEmpty());
-    FlowRule nobodys = Cookies.replicated(rule(device, 10));
-    device.putForeign(nobodys);
+    scenario.desire(sw, miss);
+    scenario.until(() -> sw.flows().get(miss.key()).gotoTable().isEmpty());
+    FlowRule nobodys = Cookies.replicated(rule(sw, 10));
+    sw.putForeign(nobodys);
 
     scenario.pass(Duration.ofSeconds(26));
 
-    assertThat(device.flows()).hasSize(BASE_RULES).doesNotContainKey(nobodys.key());
-    assertThat(device.flows().get(miss.key()).gotoTable()).hasValue(1);
-    assertThat(scenario.allFlowsAdded(device, BASE_RULES)).isTrue();
+    assertThat(sw.flows()).hasSize(BASE_RULES).doesNotContainKey(nobodys.key());
+    assertThat(sw.flows().get(miss.key()).gotoTable()).hasValue(1);
+    assertThat(scenario.allFlowsAdded(sw, BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldReadStatisticsOnTheMasterOnly() {
     scenario.pass(Duration.ofSeconds(6));
 
-    var reading = scenario.replica(1).rulesOn(device.id()).orElseThrow();
+    var reading = scenario.replica(1).rulesOn(sw.id()).orElseThrow();
     assertThat(reading).hasSize(BASE_RULES).allMatch(flow -> flow.packets() == 7);
-    assertThat(scenario.replica(2).rulesOn(device.id())).isEmpty();
+    assertThat(scenario.replica(2).rulesOn(sw.id())).isEmpty();
   }
 
   private static Optional<FlowState> added() {

@@ -28,83 +28,80 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Groups and meters, and the rules that use them. */
 class GroupTest {
   private final Scenario scenario = new Scenario(3, 1);
-  private final SimulatedSwitch device = scenario.settledSwitch(1, 4);
+  private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
 
   /** An echo request waits behind them, and silence ends the connection. */
   @Test
   void shouldGiveASlowSwitchFewGroupsAtATime() {
-    device.installSlowly(Duration.ofMillis(100));
+    sw.installSlowly(Duration.ofMillis(100));
     for (int id = 1; id <= 200; id++) {
       scenario.submit(new NetworkCommand.PutGroup(group(id, new Action.Output(3))));
     }
     scenario.pass(Duration.ofSeconds(25));
 
-    SimulatedChannel master =
-        (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    SimulatedChannel master = (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
     assertThat(master.mostOnTheWay()).isLessThan(50);
-    assertThat(scenario.view(1).groups(device.id())).allMatch(g -> g.state() == FlowState.ADDED);
+    assertThat(scenario.view(1).groups(sw.id())).allMatch(g -> g.state() == FlowState.ADDED);
   }
 
   /** A switch deletes rules along with their group. */
   @Test
   void shouldNotLoseARuleThatMovesToAnotherGroup() {
-    device.installSlowly(Duration.ofMillis(20));
+    sw.installSlowly(Duration.ofMillis(20));
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    FlowRule.Builder rule = FlowRule.on(device.id()).priority(9).owner("test");
-    scenario.desire(device, rule.actions(List.of(new Action.ToGroup(1))).build());
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    FlowRule.Builder rule = FlowRule.on(sw.id()).priority(9).owner("test");
+    scenario.desire(sw, rule.actions(List.of(new Action.ToGroup(1))).build());
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     scenario.submit(new NetworkCommand.PutGroup(group(2, new Action.Output(3))));
     FlowRule moved = rule.actions(List.of(new Action.ToGroup(2))).build();
-    scenario.desire(device, moved);
-    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), 1));
+    scenario.desire(sw, moved);
+    scenario.submit(new NetworkCommand.RemoveGroup(sw.id(), 1));
 
     for (int i = 0; i < 5_000; i++) {
       scenario.pass(Duration.ofNanos(100_000));
-      assertThat(device.flows()).containsKey(moved.key());
+      assertThat(sw.flows()).containsKey(moved.key());
     }
-    assertThat(device.groups()).containsExactly(2);
+    assertThat(sw.groups()).containsExactly(2);
   }
 
   @Test
   void shouldNotLoseARuleWhoseEgressGroupGoesBetweenTwoMasters() {
-    Group egress = Egress.group(device.id(), 3, "test");
-    FlowKey entry = Egress.entry(device.id());
-    FlowRule rule = FlowRule.on(device.id()).priority(9).output(3).build();
+    Group egress = Egress.group(sw.id(), 3, "test");
+    FlowKey entry = Egress.entry(sw.id());
+    FlowRule rule = FlowRule.on(sw.id()).priority(9).output(3).build();
     scenario.desire(
-        device,
-        rule,
-        FlowRule.on(device.id()).priority(entry.priority()).match(entry.match()).build());
+        sw, rule, FlowRule.on(sw.id()).priority(entry.priority()).match(entry.match()).build());
     scenario.submit(new NetworkCommand.PutGroup(egress));
     scenario.pass(Duration.ofSeconds(1));
-    assertThat(device.flows().get(rule.key()).actions())
+    assertThat(sw.flows().get(rule.key()).actions())
         .containsExactly(new Action.ToGroup(egress.id()));
 
-    IntStream.rangeClosed(1, 3).forEach(replica -> device.disconnect(scenario.replica(replica)));
-    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), egress.id()));
-    scenario.connectToAll(device);
+    IntStream.rangeClosed(1, 3).forEach(replica -> sw.disconnect(scenario.replica(replica)));
+    scenario.submit(new NetworkCommand.RemoveGroup(sw.id(), egress.id()));
+    scenario.connectToAll(sw);
 
     for (int i = 0; i < 5_000; i++) {
       scenario.pass(Duration.ofNanos(100_000));
-      assertThat(device.flows()).containsKey(rule.key());
+      assertThat(sw.flows()).containsKey(rule.key());
     }
-    assertThat(device.groups()).isEmpty();
-    assertThat(device.flows().get(rule.key()).actions()).isEqualTo(rule.actions());
+    assertThat(sw.groups()).isEmpty();
+    assertThat(sw.flows().get(rule.key()).actions()).isEqualTo(rule.actions());
   }
 
   @Test
   void shouldNotKeepRulesWaitingForGroupsThatTheSwitchHasNoRoomFor() {
-    device.limitGroups(0);
-    device.installSlowly(Duration.ofMillis(20));
+    sw.limitGroups(0);
+    sw.installSlowly(Duration.ofMillis(20));
     for (int id = 1; id <= 500; id++) {
       scenario.submit(new NetworkCommand.PutGroup(group(id, new Action.Output(3))));
     }
     scenario.pass(Duration.ofMinutes(8));
 
     for (int priority = 1; priority <= 10; priority++) {
-      FlowRule rule = rule(device, priority);
-      scenario.desire(device, rule);
-      scenario.time().until(() -> device.flows().containsKey(rule.key()), Duration.ofSeconds(1));
+      FlowRule rule = rule(sw, priority);
+      scenario.desire(sw, rule);
+      scenario.time().until(() -> sw.flows().containsKey(rule.key()), Duration.ofSeconds(1));
       scenario.pass(Duration.ofSeconds(3));
     }
   }
@@ -113,28 +110,28 @@ class GroupTest {
   void shouldAddGroupsAndMetersBeforeTheRulesThatUseThem() {
     Group inner = group(2, new Action.Output(3));
     Group outer = group(1, new Action.ToGroup(2));
-    FlowRule rule = FlowRule.on(device.id()).priority(9).actions(new Action.ToGroup(1)).build();
-    scenario.desire(device, rule);
+    FlowRule rule = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    scenario.desire(sw, rule);
     scenario.until(() -> scenario.state(rule.key()).equals(Optional.of(FlowState.FAILED)));
 
     scenario.submit(new NetworkCommand.PutGroup(outer));
     scenario.submit(new NetworkCommand.PutGroup(inner));
     scenario.submit(
         new NetworkCommand.PutMeter(
-            new Meter(device.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test")));
+            new Meter(sw.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test")));
 
     scenario.until(() -> scenario.state(rule.key()).equals(added()));
-    assertThat(scenario.view(1).groups(device.id())).allMatch(g -> g.state() == FlowState.ADDED);
-    assertThat(scenario.view(1).meters(device.id())).allMatch(m -> m.state() == FlowState.ADDED);
+    assertThat(scenario.view(1).groups(sw.id())).allMatch(g -> g.state() == FlowState.ADDED);
+    assertThat(scenario.view(1).meters(sw.id())).allMatch(m -> m.state() == FlowState.ADDED);
   }
 
   @Test
   void shouldNotReportARuleAsFailedThatComesWithItsGroup() {
-    device.installSlowly(Duration.ofMillis(5));
-    FlowRule user = FlowRule.on(device.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    sw.installSlowly(Duration.ofMillis(5));
+    FlowRule user = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
     Network network = scenario.cluster().member(1).network();
     network.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    network.submit(new NetworkCommand.AddFlows(device.id(), List.of(user)));
+    network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(user)));
 
     while (!scenario.state(user.key()).equals(added())) {
       scenario.pass(Duration.ofMillis(1));
@@ -146,28 +143,28 @@ class GroupTest {
   void shouldAddARuleWhoseGroupComesWhileItsRefusalIsBeingReported() {
     Network network = scenario.cluster().member(1).network();
     for (int id = 1; id <= 20; id++) {
-      FlowRule user = FlowRule.on(device.id()).priority(id).actions(new Action.ToGroup(id)).build();
-      network.submit(new NetworkCommand.AddFlows(device.id(), List.of(rule(device, 100 + id))));
+      FlowRule user = FlowRule.on(sw.id()).priority(id).actions(new Action.ToGroup(id)).build();
+      network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule(sw, 100 + id))));
       scenario.pass(Duration.ofNanos(id % 5 * 500_000L));
-      network.submit(new NetworkCommand.AddFlows(device.id(), List.of(user)));
+      network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(user)));
       scenario.pass(Duration.ofNanos(id / 5 * 500_000L));
       network.submit(new NetworkCommand.PutGroup(group(id, new Action.Output(3))));
       scenario.pass(Duration.ofSeconds(1));
     }
 
-    assertThat(scenario.allFlowsAdded(device, 40 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 40 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldRepairAGroupThatWasDeletedWithItsRules() {
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    FlowRule rule = FlowRule.on(device.id()).priority(9).actions(new Action.ToGroup(1)).build();
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    FlowRule rule = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    device.deleteGroup(1);
+    sw.deleteGroup(1);
 
-    scenario.until(() -> device.groups().contains(1) && device.flows().containsKey(rule.key()));
+    scenario.until(() -> sw.groups().contains(1) && sw.flows().containsKey(rule.key()));
     scenario.pass(Duration.ofSeconds(6));
     assertThat(scenario.state(rule.key())).isEqualTo(added());
   }
@@ -176,23 +173,23 @@ class GroupTest {
   @ValueSource(ints = {1, 50})
   void shouldRepairARuleWhoseGroupWasDeletedDuringAComparison(int commitMillis) {
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    FlowRule rule = FlowRule.on(device.id()).priority(9).actions(new Action.ToGroup(1)).build();
-    scenario.desire(device, rule);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
-    Object before = scenario.replica(1).rulesOn(device.id()).orElseThrow();
+    FlowRule rule = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    scenario.desire(sw, rule);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    Object before = scenario.replica(1).rulesOn(sw.id()).orElseThrow();
     scenario
         .time()
         .until(
-            () -> scenario.replica(1).rulesOn(device.id()).orElseThrow() != before,
+            () -> scenario.replica(1).rulesOn(sw.id()).orElseThrow() != before,
             Duration.ofSeconds(6));
 
     scenario.pass(Duration.ofMillis(4999)); // the groups are read, the rules not yet
     scenario.cluster().commitSlowly(Duration.ofMillis(commitMillis));
-    device.deleteGroup(1);
+    sw.deleteGroup(1);
     scenario.pass(Duration.ofSeconds(20));
 
     assertThat(scenario.state(rule.key())).isEqualTo(added());
-    assertThat(device.flows()).containsKey(rule.key());
+    assertThat(sw.flows()).containsKey(rule.key());
   }
 
   @Test
@@ -201,29 +198,29 @@ class GroupTest {
     for (int id = 3; id >= 1; id--) {
       scenario.submit(new NetworkCommand.PutGroup(group(id, new Action.ToGroup(id + 1))));
     }
-    scenario.until(() -> device.groups().size() == 4);
+    scenario.until(() -> sw.groups().size() == 4);
 
-    device.restart();
+    sw.restart();
 
-    assertThat(scenario.until(() -> device.groups().size() == 4)).isLessThan(Duration.ofSeconds(1));
+    assertThat(scenario.until(() -> sw.groups().size() == 4)).isLessThan(Duration.ofSeconds(1));
   }
 
   @Test
   void shouldRemoveAGroupThatIsNoLongerDesired() {
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    scenario.until(() -> device.groups().contains(1));
+    scenario.until(() -> sw.groups().contains(1));
 
-    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), 1));
+    scenario.submit(new NetworkCommand.RemoveGroup(sw.id(), 1));
 
-    scenario.until(() -> scenario.view(1).groups(device.id()).isEmpty());
-    assertThat(device.groups()).isEmpty();
+    scenario.until(() -> scenario.view(1).groups(sw.id()).isEmpty());
+    assertThat(sw.groups()).isEmpty();
   }
 
   @Test
   void shouldRemoveAGroupBeforeTheOneThatItUses() {
     scenario.submit(new NetworkCommand.PutGroup(group(2, new Action.Output(3))));
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.ToGroup(2))));
-    scenario.until(() -> device.groups().size() == 2);
+    scenario.until(() -> sw.groups().size() == 2);
 
     for (int id = 1; id <= 2; id++) {
       var unused =
@@ -231,46 +228,46 @@ class GroupTest {
               .cluster()
               .member(1)
               .network()
-              .submit(new NetworkCommand.RemoveGroup(device.id(), id));
+              .submit(new NetworkCommand.RemoveGroup(sw.id(), id));
     }
 
-    scenario.until(() -> scenario.view(1).groups(device.id()).isEmpty());
-    assertThat(device.groups()).isEmpty();
+    scenario.until(() -> scenario.view(1).groups(sw.id()).isEmpty());
+    assertThat(sw.groups()).isEmpty();
   }
 
   @Test
   void shouldRemoveAGroupThatWasStillUsedWhenItsRemovalCame() {
     scenario.submit(new NetworkCommand.PutGroup(group(2, new Action.Output(3))));
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.ToGroup(2))));
-    scenario.until(() -> device.groups().size() == 2);
+    scenario.until(() -> sw.groups().size() == 2);
 
-    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), 2));
+    scenario.submit(new NetworkCommand.RemoveGroup(sw.id(), 2));
     scenario.pass(Duration.ofMillis(100));
-    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), 1));
+    scenario.submit(new NetworkCommand.RemoveGroup(sw.id(), 1));
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(device.groups()).isEmpty();
-    assertThat(scenario.view(1).groups(device.id())).isEmpty();
+    assertThat(sw.groups()).isEmpty();
+    assertThat(scenario.view(1).groups(sw.id())).isEmpty();
   }
 
   @Test
   void shouldAddAGroupOnceThereIsRoomForIt() {
-    device.limitGroups(1);
+    sw.limitGroups(1);
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
     scenario.submit(new NetworkCommand.PutGroup(group(2, new Action.Output(3))));
     scenario.pass(Duration.ofSeconds(10));
-    assertThat(device.groups()).containsExactly(1);
+    assertThat(sw.groups()).containsExactly(1);
 
-    scenario.submit(new NetworkCommand.RemoveGroup(device.id(), 1));
+    scenario.submit(new NetworkCommand.RemoveGroup(sw.id(), 1));
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(device.groups()).containsExactly(2);
-    assertThat(scenario.view(1).groups(device.id()).get(0).state()).isEqualTo(FlowState.ADDED);
+    assertThat(sw.groups()).containsExactly(2);
+    assertThat(scenario.view(1).groups(sw.id()).get(0).state()).isEqualTo(FlowState.ADDED);
   }
 
   private Group group(int id, Action action) {
     return new Group(
-        device.id(),
+        sw.id(),
         id,
         Group.Type.INDIRECT,
         List.of(new Group.Bucket(0, PortNumbers.ANY, List.of(action))),

@@ -22,29 +22,29 @@ class LeftoversTest {
   private static final int LINK = 2;
 
   private final Scenario scenario = new Scenario(2, 2);
-  private final SimulatedSwitch device = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
+  private final SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
   private final SimulatedSwitch next = scenario.newSwitch(2, OpenFlowVersion.OF_1_3, 2);
   private final FlowKey fromHost = leave(HOST, LINK);
   private final FlowKey fromNext = leave(LINK, HOST);
 
   private FlowKey leave(int in, int out) {
     FlowRule rule =
-        FlowRule.on(device.id()).priority(10).match(Field.IN_PORT.is(in)).output(out).build();
-    device.putForeign(Cookies.replicated(rule));
+        FlowRule.on(sw.id()).priority(10).match(Field.IN_PORT.is(in)).output(out).build();
+    sw.putForeign(Cookies.replicated(rule));
     return rule.key();
   }
 
   private Set<FlowKey> leftAfter(int seconds) {
     scenario.pass(Duration.ofSeconds(seconds).minusNanos(scenario.time().nanoTime()));
-    Set<FlowKey> left = new HashSet<>(device.flows().keySet());
+    Set<FlowKey> left = new HashSet<>(sw.flows().keySet());
     left.retainAll(List.of(fromHost, fromNext));
     return left;
   }
 
   @Test
   void shouldCarryTrafficUntilTheClusterCanAndGiveWayFromTheEntranceOn() {
-    device.wire(LINK, next, LINK);
-    List.of(device, next).forEach(scenario::connectToAll);
+    sw.wire(LINK, next, LINK);
+    List.of(sw, next).forEach(scenario::connectToAll);
 
     assertThat(leftAfter(9)).containsExactlyInAnyOrder(fromHost, fromNext);
     assertThat(leftAfter(12)).containsExactly(fromNext);
@@ -54,11 +54,11 @@ class LeftoversTest {
 
   @Test
   void shouldCarryTrafficWhileAPartOfTheNetworkHasNoLeader() {
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.masters(device).size() == 1);
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.masters(sw).size() == 1);
     PartitionId other =
         scenario.view(1).dataPartitions().stream()
-            .filter(id -> !id.equals(scenario.partitionOf(device)))
+            .filter(id -> !id.equals(scenario.partitionOf(sw)))
             .findFirst()
             .orElseThrow();
     scenario.cluster().depose(other);
@@ -71,13 +71,13 @@ class LeftoversTest {
   @Test
   void shouldGiveWayToTheRulesOfTheClusterAtOnce() {
     FlowRule wanted =
-        FlowRule.on(device.id()).priority(10).match(Field.IN_PORT.is(HOST)).output(HOST).build();
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.masters(device).size() == 1);
+        FlowRule.on(sw.id()).priority(10).match(Field.IN_PORT.is(HOST)).output(HOST).build();
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.masters(sw).size() == 1);
 
-    scenario.desire(device, wanted);
+    scenario.desire(sw, wanted);
 
-    scenario.until(() -> device.flows().get(fromHost).actions().equals(wanted.actions()));
-    assertThat(device.flows()).containsKey(fromNext);
+    scenario.until(() -> sw.flows().get(fromHost).actions().equals(wanted.actions()));
+    assertThat(sw.flows()).containsKey(fromNext);
   }
 }

@@ -81,8 +81,8 @@ class LivesTest {
     scenario.pass(Duration.ofMinutes(1));
 
     assertThat(commits()).as("commits").isEqualTo(before);
-    for (SimulatedSwitch device : switches) {
-      assertThat(device.requests()).as("requests to %s", device.id()).isSubsetOf("NO_CHANGE");
+    for (SimulatedSwitch sw : switches) {
+      assertThat(sw.requests()).as("requests to %s", sw.id()).isSubsetOf("NO_CHANGE");
     }
   }
 
@@ -117,34 +117,32 @@ class LivesTest {
   }
 
   private void live() {
-    SimulatedSwitch device = switches.get(random.nextInt(switches.size()));
+    SimulatedSwitch sw = switches.get(random.nextInt(switches.size()));
     SimulatedSwitch connectedToAll = switches.get(2 * random.nextInt(2));
     PartitionId partition = PartitionId.data(1 + random.nextInt(PARTITIONS));
     PartitionId log = random.nextInt(4) == 0 ? PartitionId.SYSTEM : partition;
     int replica = anyReplica();
     int group = 1 + random.nextInt(2);
     switch (random.nextInt(29)) {
-      case 0, 1, 2, 3, 4 ->
-          submit(new NetworkCommand.AddFlows(device.id(), List.of(anyRule(device))));
-      case 5, 6 ->
-          submit(new NetworkCommand.RemoveFlows(device.id(), List.of(anyRule(device).key())));
+      case 0, 1, 2, 3, 4 -> submit(new NetworkCommand.AddFlows(sw.id(), List.of(anyRule(sw))));
+      case 5, 6 -> submit(new NetworkCommand.RemoveFlows(sw.id(), List.of(anyRule(sw).key())));
       case 7, 8 -> {
-        if (device.version() == OpenFlowVersion.OF_1_3) {
+        if (sw.version() == OpenFlowVersion.OF_1_3) {
           String owner = "owner " + random.nextInt(2);
           submit(
               new NetworkCommand.PutGroup(
-                  new Group(device.id(), group, Group.Type.ALL, List.of(), owner)));
+                  new Group(sw.id(), group, Group.Type.ALL, List.of(), owner)));
         }
       }
-      case 9 -> submit(new NetworkCommand.RemoveGroup(device.id(), group));
-      case 10 -> submit(new NetworkCommand.BeginMove(device.id(), partition));
+      case 9 -> submit(new NetworkCommand.RemoveGroup(sw.id(), group));
+      case 10 -> submit(new NetworkCommand.BeginMove(sw.id(), partition));
       case 11, 12, 13 -> {
         if (replica != cutOff) {
           scenario.cluster().elect(log, replica);
         }
       }
       case 14 -> scenario.cluster().depose(log);
-      case 15 -> device.restart();
+      case 15 -> sw.restart();
       case 16 -> {
         if (connectedToAll.isConnectedTo(scenario.replica(replica))) {
           connectedToAll.disconnect(scenario.replica(replica));
@@ -165,14 +163,14 @@ class LivesTest {
       }
       case 21 -> scenario.setClock(replica, Duration.ofSeconds(random.nextInt(40) - 20));
       case 22, 23 ->
-          device.flows().values().stream()
+          sw.flows().values().stream()
               .filter(FlowRule::isTimed)
               .findFirst()
-              .ifPresent(rule -> device.expire(rule.key()));
-      case 24 -> device.flows().keySet().stream().findFirst().ifPresent(device::loseFlow);
-      case 25 -> device.deleteGroup(group);
-      case 26 -> device.deleteAllFlows();
-      default -> device.setPort(1 + random.nextInt(PORTS), random.nextBoolean());
+              .ifPresent(rule -> sw.expire(rule.key()));
+      case 24 -> sw.flows().keySet().stream().findFirst().ifPresent(sw::loseFlow);
+      case 25 -> sw.deleteGroup(group);
+      case 26 -> sw.deleteAllFlows();
+      default -> sw.setPort(1 + random.nextInt(PORTS), random.nextBoolean());
     }
   }
 
@@ -180,10 +178,10 @@ class LivesTest {
     scenario.cluster().member(anyReplica()).network().submit(command);
   }
 
-  private FlowRule anyRule(SimulatedSwitch device) {
-    boolean toGroup = random.nextBoolean() && device.version() == OpenFlowVersion.OF_1_3;
+  private FlowRule anyRule(SimulatedSwitch sw) {
+    boolean toGroup = random.nextBoolean() && sw.version() == OpenFlowVersion.OF_1_3;
     int target = 1 + random.nextInt(2);
-    return FlowRule.on(device.id())
+    return FlowRule.on(sw.id())
         .priority(100 + random.nextInt(3))
         .match(Field.IN_PORT.is(1 + random.nextInt(2)))
         .actions(toGroup ? new Action.ToGroup(target) : new Action.Output(target))
@@ -195,31 +193,31 @@ class LivesTest {
     for (int replica = 1; replica <= REPLICAS; replica++) {
       scenario.cluster().heal(replica);
       scenario.setClock(replica, Duration.ZERO);
-      for (SimulatedSwitch device : List.of(switches.get(0), switches.get(2))) {
-        if (!device.isConnectedTo(scenario.replica(replica))) {
-          device.connect(scenario.replica(replica));
+      for (SimulatedSwitch sw : List.of(switches.get(0), switches.get(2))) {
+        if (!sw.isConnectedTo(scenario.replica(replica))) {
+          sw.connect(scenario.replica(replica));
         }
       }
     }
     for (PartitionId log : scenario.cluster().member(1).partitions().keySet()) {
       scenario.cluster().elect(log, anyReplica());
     }
-    for (SimulatedSwitch device : switches) {
+    for (SimulatedSwitch sw : switches) {
       for (int port = 1; port <= PORTS; port++) {
-        device.setPort(port, true);
+        sw.setPort(port, true);
       }
     }
   }
 
-  private void check(SimulatedSwitch device) {
-    assertThat(scenario.masters(device)).as("masters of %s", device.id()).hasSize(1);
-    List<GroupEntry> groups = scenario.view(1).groups(device.id());
+  private void check(SimulatedSwitch sw) {
+    assertThat(scenario.masters(sw)).as("masters of %s", sw.id()).hasSize(1);
+    List<GroupEntry> groups = scenario.view(1).groups(sw.id());
     assertThat(groups).allMatch(entry -> entry.state() == FlowState.ADDED);
-    assertThat(groups).extracting(entry -> entry.group().id()).hasSameElementsAs(device.groups());
+    assertThat(groups).extracting(entry -> entry.group().id()).hasSameElementsAs(sw.groups());
     Map<FlowKey, List<Action>> desired = new HashMap<>();
     Map<FlowKey, List<Action>> present = new HashMap<>();
-    device.flows().forEach((key, rule) -> present.put(key, rule.actions()));
-    for (FlowEntry entry : scenario.view(1).flows(device.id())) {
+    sw.flows().forEach((key, rule) -> present.put(key, rule.actions()));
+    for (FlowEntry entry : scenario.view(1).flows(sw.id())) {
       FlowRule rule = entry.rule();
       if (entry.state() == FlowState.ADDED) {
         desired.put(rule.key(), rule.actions());
@@ -227,10 +225,10 @@ class LivesTest {
         assertThat(entry.state()).as("%s", entry).isEqualTo(FlowState.FAILED);
         assertThat(rule.actions())
             .as("%s", entry)
-            .noneMatch(a -> a instanceof Action.ToGroup to && device.groups().contains(to.group()));
+            .noneMatch(a -> a instanceof Action.ToGroup to && sw.groups().contains(to.group()));
         present.remove(rule.key()); // the rule that it was to replace
       }
     }
-    assertThat(present).as("rules of %s", device.id()).isEqualTo(desired);
+    assertThat(present).as("rules of %s", sw.id()).isEqualTo(desired);
   }
 }

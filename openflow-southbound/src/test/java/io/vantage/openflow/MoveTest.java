@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.PacketIn;
-import io.vantage.network.DeviceMove;
-import io.vantage.network.DeviceMove.Phase;
 import io.vantage.network.MoveRequest;
 import io.vantage.network.NetworkEvent.MoveEnded;
+import io.vantage.network.SwitchMove;
+import io.vantage.network.SwitchMove.Phase;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel.Role;
@@ -24,11 +24,10 @@ class MoveTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private final Scenario scenario = new Scenario(3, 2);
-  private final SimulatedSwitch device = scenario.settledSwitch(7, 2); // in p2
+  private final SimulatedSwitch sw = scenario.settledSwitch(7, 2); // in p2
 
   private CompletableFuture<MoveEnded> move(int replica, PartitionId to) {
-    return new MoveRequest(scenario.cluster().member(replica).network(), device.id(), to)
-        .submit(LIMIT);
+    return new MoveRequest(scenario.cluster().member(replica).network(), sw.id(), to).submit(LIMIT);
   }
 
   @Test
@@ -37,19 +36,19 @@ class MoveTest {
     for (int round = 0; round < 6; round++) {
       scenario.cluster().elect(P2, 2); // its term is higher than that of p1
     }
-    scenario.until(() -> scenario.masters(device).equals(List.of(2)));
-    long before = device.generation();
+    scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
+    long before = sw.generation();
 
     CompletableFuture<MoveEnded> outcome = move(1, P1);
-    scenario.until(() -> scenario.masters(device).equals(List.of(3)));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(3)));
     scenario.pass(Duration.ofSeconds(3));
 
-    DeviceMove move = outcome.join().move();
+    SwitchMove move = outcome.join().move();
     assertThat(move.phase()).isEqualTo(Phase.COMMITTED);
     assertThat(move.from()).isEqualTo(P2);
-    assertThat(device.generation()).isGreaterThan(before);
-    assertThat(device.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.MASTER);
-    assertThat(scenario.view(2).partitionOf(device.id())).contains(P1);
+    assertThat(sw.generation()).isGreaterThan(before);
+    assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.MASTER);
+    assertThat(scenario.view(2).partitionOf(sw.id())).contains(P1);
   }
 
   @Test
@@ -64,8 +63,8 @@ class MoveTest {
     for (int round = 0; round < 6; round++) {
       scenario.cluster().elect(P2, 1);
       scenario.pass(Duration.ofSeconds(1));
-      assertThat(scenario.masters(device)).containsExactly(3);
-      assertThat(device.roles().get(2)).isEqualTo(Role.MASTER);
+      assertThat(scenario.masters(sw)).containsExactly(3);
+      assertThat(sw.roles().get(2)).isEqualTo(Role.MASTER);
     }
   }
 
@@ -76,63 +75,63 @@ class MoveTest {
     scenario.cluster().cutOff(2, P1);
     scenario.cluster().commitSlowly(Duration.ofMillis(50));
     move(1, P1);
-    scenario.until(() -> scenario.view(1).partitionOf(device.id()).equals(Optional.of(P1)));
+    scenario.until(() -> scenario.view(1).partitionOf(sw.id()).equals(Optional.of(P1)));
     scenario.cluster().cutOff(1, P2); // so p2 does not release the switch yet
 
     for (int round = 0; round < 6; round++) {
       scenario.cluster().elect(P2, 2);
       scenario.pass(Duration.ofMillis(200));
-      assertThat(scenario.view(2).partitionOf(device.id())).contains(P2);
-      assertThat(scenario.masters(device)).containsExactly(3);
-      assertThat(device.roles().get(2)).isEqualTo(Role.MASTER);
+      assertThat(scenario.view(2).partitionOf(sw.id())).contains(P2);
+      assertThat(scenario.masters(sw)).containsExactly(3);
+      assertThat(sw.roles().get(2)).isEqualTo(Role.MASTER);
     }
   }
 
   @Test
   void shouldStayMasterAnewIfOneReplicaLeadsBothPartitions() {
     move(2, P1);
-    scenario.until(() -> scenario.view(1).partitionOf(device.id()).equals(Optional.of(P1)));
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    scenario.until(() -> scenario.view(1).partitionOf(sw.id()).equals(Optional.of(P1)));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     scenario.cluster().elect(P2, 3);
     scenario.pass(Duration.ofSeconds(2));
-    assertThat(scenario.masters(device)).as("p2 is of no concern any more").containsExactly(1);
+    assertThat(scenario.masters(sw)).as("p2 is of no concern any more").containsExactly(1);
     scenario.cluster().elect(P1, 2);
-    scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
   }
 
   @Test
   void shouldNotTouchTheRulesOfTheSwitch() {
-    scenario.desire(device, FlowTest.rule(device, 1), FlowTest.rule(device, 2));
-    scenario.until(() -> scenario.allFlowsAdded(device, 2 + BASE_RULES));
-    var flows = List.copyOf(scenario.view(2).flows(device.id()));
+    scenario.desire(sw, FlowTest.rule(sw, 1), FlowTest.rule(sw, 2));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
+    var flows = List.copyOf(scenario.view(2).flows(sw.id()));
 
     CompletableFuture<MoveEnded> outcome = move(2, P1);
     scenario.until(outcome::isDone);
-    scenario.until(() -> scenario.masters(device).size() == 1);
+    scenario.until(() -> scenario.masters(sw).size() == 1);
 
-    assertThat(scenario.view(2).flows(device.id())).isEqualTo(flows);
-    scenario.desire(device, FlowTest.rule(device, 3));
-    scenario.until(() -> scenario.allFlowsAdded(device, 3 + BASE_RULES));
-    scenario.undesire(device, FlowTest.rule(device, 1));
-    scenario.until(() -> scenario.allFlowsAdded(device, 2 + BASE_RULES));
+    assertThat(scenario.view(2).flows(sw.id())).isEqualTo(flows);
+    scenario.desire(sw, FlowTest.rule(sw, 3));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 3 + BASE_RULES));
+    scenario.undesire(sw, FlowTest.rule(sw, 1));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
   }
 
   @Test
   void shouldDeliverEveryPacketToSomebodyWhileItMoves() {
     scenario.cluster().elect(P1, 3);
     scenario.cluster().elect(P2, 2);
-    scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
     int before = received();
 
     move(1, P1);
     for (int packet = 0; packet < 200; packet++) {
-      device.receive(1, new byte[60]);
+      sw.receive(1, new byte[60]);
       scenario.pass(Duration.ofMillis(1));
     }
     scenario.pass(Duration.ofSeconds(1));
 
-    assertThat(scenario.masters(device)).containsExactly(3);
+    assertThat(scenario.masters(sw)).containsExactly(3);
     assertThat(received() - before).isEqualTo(200);
   }
 
@@ -149,7 +148,7 @@ class MoveTest {
     scenario.until(outcome::isDone);
 
     assertThat(outcome.join().move())
-        .isEqualTo(new DeviceMove(device.id(), 0, P2, P2, Phase.COMMITTED, ""));
+        .isEqualTo(new SwitchMove(sw.id(), 0, P2, P2, Phase.COMMITTED, ""));
   }
 
   @Test
@@ -164,6 +163,6 @@ class MoveTest {
 
     assertThat(outcome.join().move().phase()).isEqualTo(Phase.ABORTED);
     assertThat(outcome.join().move().reason()).contains("within 5 s");
-    assertThat(scenario.masters(device)).hasSize(1);
+    assertThat(scenario.masters(sw)).hasSize(1);
   }
 }

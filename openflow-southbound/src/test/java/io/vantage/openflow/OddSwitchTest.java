@@ -30,17 +30,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Switches that are slow, do not keep what they confirm, or leave requests unanswered. */
 class OddSwitchTest {
   private final Scenario scenario = new Scenario(2, 1);
-  private final SimulatedSwitch device = scenario.settledSwitch(1, 4);
-  private final FlowRule rule = rule(device, 7);
+  private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
+  private final FlowRule rule = rule(sw, 7);
 
   private FlowRule[] many(int count) {
-    return IntStream.range(0, count).mapToObj(n -> rule(device, 100 + n)).toArray(FlowRule[]::new);
+    return IntStream.range(0, count).mapToObj(n -> rule(sw, 100 + n)).toArray(FlowRule[]::new);
   }
 
   private void install(FlowRule one) {
-    scenario.desire(device, one);
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
-    device.requests();
+    scenario.desire(sw, one);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    sw.requests();
   }
 
   /** Runs a task every 50 ms. */
@@ -52,62 +52,62 @@ class OddSwitchTest {
   }
 
   private void untilAdded(int rules, Duration patience) {
-    scenario.time().until(() -> scenario.allFlowsAdded(device, rules + BASE_RULES), patience);
+    scenario.time().until(() -> scenario.allFlowsAdded(sw, rules + BASE_RULES), patience);
   }
 
   @Test
   void shouldNotKeepAFewRulesWaitingBehindAThousandOfAnotherOwner() {
-    device.installSlowly(Duration.ofMillis(20));
-    scenario.desire(device, many(1000));
+    sw.installSlowly(Duration.ofMillis(20));
+    scenario.desire(sw, many(1000));
     scenario.pass(Duration.ofSeconds(2));
 
-    scenario.desire(device, rule.toBuilder().owner("app").build(), rule(device, 8));
+    scenario.desire(sw, rule.toBuilder().owner("app").build(), rule(sw, 8));
 
-    assertThat(scenario.until(() -> device.flows().containsKey(rule.key())))
+    assertThat(scenario.until(() -> sw.flows().containsKey(rule.key())))
         .isLessThan(Duration.ofSeconds(1));
     scenario.pass(Duration.ofSeconds(2));
-    assertThat(device.flows()).as("one owner's order").doesNotContainKey(rule(device, 8).key());
+    assertThat(sw.flows()).as("one owner's order").doesNotContainKey(rule(sw, 8).key());
   }
 
   @Test
   void shouldNotFloodASwitchThatWasFastBefore() {
     FlowRule[] rules = many(1000);
-    scenario.desire(device, Arrays.copyOf(rules, 500));
+    scenario.desire(sw, Arrays.copyOf(rules, 500));
     untilAdded(500, Duration.ofSeconds(5));
     scenario.pass(Duration.ofSeconds(2));
-    device.installSlowly(Duration.ofMillis(20));
+    sw.installSlowly(Duration.ofMillis(20));
 
-    scenario.desire(device, rules);
+    scenario.desire(sw, rules);
     scenario.pass(Duration.ofMillis(100));
 
     assertThat(master().onTheWay()).isBetween(1, 32);
   }
 
   private SimulatedChannel master() {
-    return (SimulatedChannel) scenario.replica(1).channel(device.id()).orElseThrow();
+    return (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
   }
 
   @Test
   void shouldNotWritePendingRulesThatTheSwitchHasAlready() {
-    device.installSlowly(Duration.ofMillis(20));
-    Stream.of(many(1000)).map(Cookies::replicated).forEach(device::putForeign);
+    sw.installSlowly(Duration.ofMillis(20));
+    Stream.of(many(1000)).map(Cookies::replicated).forEach(sw::putForeign);
 
-    scenario.desire(device, many(1000));
+    scenario.desire(sw, many(1000));
     scenario.pass(Duration.ofSeconds(8));
 
-    assertThat(scenario.allFlowsAdded(device, 1000 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 1000 + BASE_RULES)).isTrue();
   }
 
   @Test
   void shouldServeASwitchThatIgnoresBarriers() {
     master().ignoreBarriers();
-    device.requests();
+    sw.requests();
 
-    scenario.desire(device, many(500));
+    scenario.desire(sw, many(500));
     scenario.pass(Duration.ofSeconds(8));
 
-    assertThat(scenario.allFlowsAdded(device, 500 + BASE_RULES)).isTrue();
-    assertThat(device.requests()).filteredOn(each -> each.startsWith("ADD")).hasSize(500);
+    assertThat(scenario.allFlowsAdded(sw, 500 + BASE_RULES)).isTrue();
+    assertThat(sw.requests()).filteredOn(each -> each.startsWith("ADD")).hasSize(500);
   }
 
   @Test
@@ -129,10 +129,10 @@ class OddSwitchTest {
     install(rule.toBuilder().idleTimeoutSeconds(idle).hardTimeoutSeconds(hard).build());
     scenario.pass(Duration.ofSeconds(seconds));
 
-    device.remove(rule.key(), said);
+    sw.remove(rule.key(), said);
     scenario.pass(Duration.ofSeconds(1));
 
-    assertThat(scenario.allFlowsAdded(device, 1 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 1 + BASE_RULES)).isTrue();
   }
 
   @Test
@@ -140,10 +140,10 @@ class OddSwitchTest {
     install(rule.toBuilder().hardTimeoutSeconds(600).build());
     scenario.pass(Duration.ofSeconds(10));
 
-    device.loseFlow(rule.key());
+    sw.loseFlow(rule.key());
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(scenario.allFlowsAdded(device, 1 + BASE_RULES)).isTrue();
+    assertThat(scenario.allFlowsAdded(sw, 1 + BASE_RULES)).isTrue();
   }
 
   @ParameterizedTest
@@ -151,7 +151,7 @@ class OddSwitchTest {
   void shouldRarelyWriteARuleThatIsThrownOutAndSayWhy(Reason said) {
     install(rule);
 
-    forMinutes(2, () -> device.remove(rule.key(), said));
+    forMinutes(2, () -> sw.remove(rule.key(), said));
 
     requireBrakedThenRestored();
   }
@@ -160,15 +160,15 @@ class OddSwitchTest {
   void shouldRarelyWriteARuleThatIsConfirmedButNotInstalledAndSayWhy() {
     install(rule);
 
-    device.display(any -> any.priority() == 7 ? rule(device, 9) : any);
+    sw.display(any -> any.priority() == 7 ? rule(sw, 9) : any);
     scenario.pass(Duration.ofMinutes(2));
-    device.display(any -> any);
+    sw.display(any -> any);
 
     requireBrakedThenRestored();
   }
 
   private void requireBrakedThenRestored() {
-    assertThat(device.requests()).filteredOn("ADD 7"::equals).hasSizeBetween(3, 6);
+    assertThat(sw.requests()).filteredOn("ADD 7"::equals).hasSizeBetween(3, 6);
     FlowEntry entry = scenario.view(2).flow(rule.key()).orElseThrow();
     assertThat(entry.state()).isEqualTo(FlowState.FAILED);
     assertThat(entry.reason()).startsWith("the switch does not keep it");
@@ -177,17 +177,17 @@ class OddSwitchTest {
 
   @Test
   void shouldRarelyWriteAGroupThatIsThrownOutAndSayWhy() {
-    Group group = new Group(device.id(), 1, Group.Type.ALL, List.of(), "test");
+    Group group = new Group(sw.id(), 1, Group.Type.ALL, List.of(), "test");
     scenario.submit(new NetworkCommand.PutGroup(group));
     install(rule.toBuilder().actions(new Action.ToGroup(1)).build());
 
-    forMinutes(2, () -> device.deleteGroup(1));
+    forMinutes(2, () -> sw.deleteGroup(1));
 
-    assertThat(device.requests()).filteredOn("group ADD 1"::equals).hasSizeBetween(3, 6);
-    assertThat(scenario.view(2).groups(device.id()).get(0).reason()).contains("does not keep");
+    assertThat(sw.requests()).filteredOn("group ADD 1"::equals).hasSizeBetween(3, 6);
+    assertThat(scenario.view(2).groups(sw.id()).get(0).reason()).contains("does not keep");
     untilAdded(1, Duration.ofMinutes(6));
     scenario.pass(Duration.ofSeconds(6));
-    assertThat(scenario.view(2).groups(device.id()).get(0).state()).isEqualTo(FlowState.ADDED);
+    assertThat(scenario.view(2).groups(sw.id()).get(0).state()).isEqualTo(FlowState.ADDED);
   }
 
   @Test
@@ -195,10 +195,10 @@ class OddSwitchTest {
     install(rule);
     for (int round = 0; round < 10; round++) {
       scenario.pass(Duration.ofSeconds(11));
-      device.remove(rule.key(), Reason.DELETE);
+      sw.remove(rule.key(), Reason.DELETE);
       scenario.pass(Duration.ofMillis(100));
 
-      assertThat(scenario.allFlowsAdded(device, 1 + BASE_RULES)).isTrue();
+      assertThat(scenario.allFlowsAdded(sw, 1 + BASE_RULES)).isTrue();
     }
   }
 }

@@ -25,37 +25,37 @@ class ReachTest {
   private final Scenario scenario = new Scenario(3, 3);
 
   private SimulatedSwitch switchThatKnows(int replica, OpenFlowVersion version) {
-    SimulatedSwitch device = scenario.newSwitch(7, version, 2);
-    device.connect(scenario.replica(replica));
-    return device;
+    SimulatedSwitch sw = scenario.newSwitch(7, version, 2);
+    sw.connect(scenario.replica(replica));
+    return sw;
   }
 
   @Test
   void shouldJoinAPartitionThatIsLedByTheReplicaItKnows() {
     scenario.cluster().elect(PartitionId.data(3), 2);
-    SimulatedSwitch device = switchThatKnows(2, OpenFlowVersion.OF_1_3);
+    SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
 
-    Duration took = scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    Duration took = scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
 
-    assertThat(scenario.partitionOf(device)).isEqualTo(PartitionId.data(3));
+    assertThat(scenario.partitionOf(sw)).isEqualTo(PartitionId.data(3));
     assertThat(took).as("the first ping waits").isLessThan(Duration.ofMillis(400));
   }
 
   @ParameterizedTest
   @EnumSource(OpenFlowVersion.class)
   void shouldBeServedThroughTheReplicaItKnowsWhoeverLeads(OpenFlowVersion version) {
-    SimulatedSwitch device = switchThatKnows(2, version);
+    SimulatedSwitch sw = switchThatKnows(2, version);
 
-    Duration took = scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    Duration took = scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
     assertThat(took).isLessThan(Duration.ofMillis(500));
-    scenario.cluster().elect(scenario.partitionOf(device), 3);
-    took = scenario.until(() -> scenario.masters(device).equals(List.of(3)));
+    scenario.cluster().elect(scenario.partitionOf(sw), 3);
+    took = scenario.until(() -> scenario.masters(sw).equals(List.of(3)));
     assertThat(took).isLessThan(Duration.ofMillis(100));
 
     scenario.pass(Duration.ofSeconds(20));
-    assertThat(scenario.replica(1).reach().lender(device.id())).contains(new ReplicaId("r2"));
-    assertThat(scenario.masters(device)).containsExactly(3);
-    assertThat(scenario.view(1).topology().devices().get(device.id()).connected()).isTrue();
+    assertThat(scenario.replica(1).reach().lender(sw.id())).contains(new ReplicaId("r2"));
+    assertThat(scenario.masters(sw)).containsExactly(3);
+    assertThat(scenario.view(1).topology().switches().get(sw.id()).connected()).isTrue();
   }
 
   @Test
@@ -71,8 +71,8 @@ class ReachTest {
               }
 
               @Override
-              public CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender) {
-                asked.add(device);
+              public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId lender) {
+                asked.add(dpid);
                 return new CompletableFuture<>();
               }
             });
@@ -85,75 +85,74 @@ class ReachTest {
 
   @Test
   void shouldBeServedDirectlyOnceTheReplicaItKnowsLeads() {
-    SimulatedSwitch device = switchThatKnows(2, OpenFlowVersion.OF_1_3);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
-    scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
 
-    assertThat(scenario.replica(2).channel(device.id()).orElseThrow().isBorrowed()).isFalse();
-    scenario.until(() -> scenario.replica(1).reach().lender(device.id()).isEmpty());
-    scenario.until(() -> scenario.allFlowsAdded(device, BASE_RULES));
+    assertThat(scenario.replica(2).channel(sw.id()).orElseThrow().isBorrowed()).isFalse();
+    scenario.until(() -> scenario.replica(1).reach().lender(sw.id()).isEmpty());
+    scenario.until(() -> scenario.allFlowsAdded(sw, BASE_RULES));
   }
 
   @Test
   void shouldGiveTheConnectionBackWhenTheNextLeaderHasOneOfItsOwn() {
-    SimulatedSwitch device = switchThatKnows(2, OpenFlowVersion.OF_1_3);
-    device.connect(scenario.replica(3));
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
+    sw.connect(scenario.replica(3));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
-    scenario.cluster().elect(scenario.partitionOf(device), 3);
+    scenario.cluster().elect(scenario.partitionOf(sw), 3);
     scenario.pass(Duration.ofSeconds(5));
 
-    assertThat(scenario.masters(device)).containsExactly(3);
-    assertThat(scenario.replica(1).channel(device.id())).isEmpty();
-    assertThat(scenario.replica(2).channel(device.id())).isPresent();
+    assertThat(scenario.masters(sw)).containsExactly(3);
+    assertThat(scenario.replica(1).channel(sw.id())).isEmpty();
+    assertThat(scenario.replica(2).channel(sw.id())).isPresent();
   }
 
   @Test
   void shouldSoonBeServedByItsNewConnectionWhenTheOldOneIsDeadButNotClosed() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    SimulatedChannel old = device.connect(scenario.replica(1));
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    SimulatedChannel old = sw.connect(scenario.replica(1));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
     scenario.pass(Duration.ofSeconds(1));
 
     old.beAway(Duration.ofDays(1));
-    device.connect(scenario.replica(2));
+    sw.connect(scenario.replica(2));
     scenario.pass(Duration.ofSeconds(8));
     scenario.until(
-        () ->
-            scenario.replica(1).channel(device.id()).filter(SwitchChannel::isBorrowed).isPresent());
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+        () -> scenario.replica(1).channel(sw.id()).filter(SwitchChannel::isBorrowed).isPresent());
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     assertThat(old.isOpen()).isFalse();
   }
 
   @Test
   void shouldMoveToAPartitionWhoseLeaderItKnowsOnceThatHasLasted() {
-    SimulatedSwitch device = switchThatKnows(2, OpenFlowVersion.OF_1_3);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     scenario.cluster().elect(PartitionId.data(3), 2);
     scenario.pass(Duration.ofSeconds(9));
-    assertThat(scenario.masters(device)).containsExactly(1);
-    scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    assertThat(scenario.masters(sw)).containsExactly(1);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
 
-    assertThat(scenario.partitionOf(device)).isEqualTo(PartitionId.data(3));
-    assertThat(scenario.replica(2).channel(device.id()).orElseThrow().isBorrowed()).isFalse();
+    assertThat(scenario.partitionOf(sw)).isEqualTo(PartitionId.data(3));
+    assertThat(scenario.replica(2).channel(sw.id()).orElseThrow().isBorrowed()).isFalse();
   }
 
   @Test
   void shouldRememberWhatADeadReplicaReached() {
-    SimulatedSwitch device = switchThatKnows(2, OpenFlowVersion.OF_1_3);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     scenario.cluster().cutOff(2);
     scenario.pass(Duration.ofSeconds(10));
-    device.disconnect(scenario.replica(1));
+    sw.disconnect(scenario.replica(1));
     scenario.pass(Duration.ofSeconds(10));
 
-    assertThat(scenario.replica(1).reach().of(device.id())).containsExactly(new ReplicaId("r2"));
+    assertThat(scenario.replica(1).reach().of(sw.id())).containsExactly(new ReplicaId("r2"));
     assertThat(scenario.replica(1).reach().isSilent(new ReplicaId("r2"))).isTrue();
-    assertThat(scenario.view(1).topology().devices().get(device.id()).connected()).isFalse();
+    assertThat(scenario.view(1).topology().switches().get(sw.id()).connected()).isFalse();
   }
 }

@@ -23,23 +23,23 @@ class RefusalTest {
       new SwitchError(2, 4, "OFPET_BAD_ACTION/OFPBAC_BAD_OUT_PORT");
 
   private final Scenario scenario = new Scenario(3, 1);
-  private final SimulatedSwitch device = scenario.settledSwitch(1, 4);
+  private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
 
   private FlowRule timed(int priority) {
-    return FlowRule.on(device.id()).priority(priority).output(2).idleTimeoutSeconds(60).build();
+    return FlowRule.on(sw.id()).priority(priority).output(2).idleTimeoutSeconds(60).build();
   }
 
   @Test
   void shouldReportARefusalWithTheSwitchsReasonAndAddTheRest() {
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
 
-    scenario.desire(device, rule(device, 7), rule(device, 8), rule(device, 9));
-    scenario.until(() -> scenario.state(rule(device, 9).key()).equals(added()));
+    scenario.desire(sw, rule(sw, 7), rule(sw, 8), rule(sw, 9));
+    scenario.until(() -> scenario.state(rule(sw, 9).key()).equals(added()));
 
-    var refused = scenario.view(2).flow(rule(device, 8).key()).orElseThrow();
+    var refused = scenario.view(2).flow(rule(sw, 8).key()).orElseThrow();
     assertThat(refused.state()).isEqualTo(FlowState.FAILED);
     assertThat(refused.reason()).isEqualTo("OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL");
-    assertThat(scenario.state(rule(device, 7).key())).isEqualTo(added());
+    assertThat(scenario.state(rule(sw, 7).key())).isEqualTo(added());
   }
 
   @Test
@@ -53,66 +53,65 @@ class RefusalTest {
   }
 
   private void refuseAndRelent(SwitchError error, Duration patience) {
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(error) : Optional.empty());
-    scenario.desire(device, rule(device, 8));
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(error) : Optional.empty());
+    scenario.desire(sw, rule(sw, 8));
     scenario.pass(Duration.ofSeconds(10));
-    assertThat(scenario.state(rule(device, 8).key())).contains(FlowState.FAILED);
+    assertThat(scenario.state(rule(sw, 8).key())).contains(FlowState.FAILED);
 
-    device.refuse(rule -> Optional.empty());
+    sw.refuse(rule -> Optional.empty());
 
-    scenario.time().until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES), patience);
+    scenario.time().until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES), patience);
   }
 
   @Test
   void shouldAddARuleWithinMinutesOfRoomHoweverLongTheTableWasFull() {
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
-    scenario.desire(device, rule(device, 8));
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
+    scenario.desire(sw, rule(sw, 8));
     scenario.pass(Duration.ofMinutes(45));
 
-    device.refuse(rule -> Optional.empty());
+    sw.refuse(rule -> Optional.empty());
     scenario.pass(Duration.ofMinutes(6));
 
-    assertThat(scenario.state(rule(device, 8).key())).isEqualTo(added());
+    assertThat(scenario.state(rule(sw, 8).key())).isEqualTo(added());
   }
 
   /** The next comparison comes before a round of retries is over. */
   @Test
   void shouldBackOffOnASlowSwitchThatHasNoRoomForManyRules() {
-    device.installSlowly(Duration.ofMillis(20));
-    device.refuse(rule -> rule.priority() >= 8 ? Optional.of(TABLE_FULL) : Optional.empty());
+    sw.installSlowly(Duration.ofMillis(20));
+    sw.refuse(rule -> rule.priority() >= 8 ? Optional.of(TABLE_FULL) : Optional.empty());
     scenario.desire(
-        device,
-        IntStream.range(0, 2000).mapToObj(i -> rule(device, 8 + i)).toArray(FlowRule[]::new));
+        sw, IntStream.range(0, 2000).mapToObj(i -> rule(sw, 8 + i)).toArray(FlowRule[]::new));
     scenario.pass(Duration.ofMinutes(10));
-    device.requests();
+    sw.requests();
 
     scenario.pass(Duration.ofMinutes(10));
 
-    assertThat(device.requests()).filteredOn(r -> r.startsWith("ADD")).hasSizeLessThan(10_000);
+    assertThat(sw.requests()).filteredOn(r -> r.startsWith("ADD")).hasSizeLessThan(10_000);
   }
 
   @Test
   void shouldNotLeaveTheOldVersionOfARuleWhoseChangeIsRefused() {
-    scenario.desire(device, rule(device, 8));
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(BAD_PORT) : Optional.empty());
+    scenario.desire(sw, rule(sw, 8));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(BAD_PORT) : Optional.empty());
 
-    scenario.desire(device, FlowRule.on(device.id()).priority(8).output(99).build());
+    scenario.desire(sw, FlowRule.on(sw.id()).priority(8).output(99).build());
     scenario.pass(Duration.ofSeconds(26));
 
-    assertThat(scenario.state(rule(device, 8).key())).contains(FlowState.FAILED);
-    assertThat(device.flows()).hasSize(BASE_RULES);
+    assertThat(scenario.state(rule(sw, 8).key())).contains(FlowState.FAILED);
+    assertThat(sw.flows()).hasSize(BASE_RULES);
   }
 
   @Test
   void shouldForgetATimedRuleThatTheTableHasNoRoomFor() {
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
-    scenario.desire(device, timed(8));
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
+    scenario.desire(sw, timed(8));
     scenario.pass(Duration.ofSeconds(6));
-    device.refuse(rule -> Optional.empty());
+    sw.refuse(rule -> Optional.empty());
     scenario.pass(Duration.ofSeconds(30));
 
-    assertThat(device.flows()).doesNotContainKey(timed(8).key());
+    assertThat(sw.flows()).doesNotContainKey(timed(8).key());
     assertThat(scenario.state(timed(8).key())).isEmpty();
   }
 
@@ -120,8 +119,8 @@ class RefusalTest {
   @Test
   void shouldForgetATimedRuleThatTheSwitchRefuses() {
     SwitchError badField = new SwitchError(4, 6, "OFPET_BAD_MATCH/OFPBMC_BAD_FIELD");
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(badField) : Optional.empty());
-    scenario.desire(device, timed(8));
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(badField) : Optional.empty());
+    scenario.desire(sw, timed(8));
     scenario.until(() -> scenario.state(timed(8).key()).equals(Optional.of(FlowState.FAILED)));
     scenario.pass(Duration.ofSeconds(6));
 
@@ -130,13 +129,13 @@ class RefusalTest {
 
   @Test
   void shouldForgetARefusedRuleThatIsRemoved() {
-    device.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
-    scenario.desire(device, rule(device, 8));
+    sw.refuse(rule -> rule.priority() == 8 ? Optional.of(TABLE_FULL) : Optional.empty());
+    scenario.desire(sw, rule(sw, 8));
     scenario.pass(Duration.ofMillis(50));
 
-    scenario.undesire(device, rule(device, 8));
+    scenario.undesire(sw, rule(sw, 8));
 
-    scenario.until(() -> scenario.state(rule(device, 8).key()).isEmpty());
+    scenario.until(() -> scenario.state(rule(sw, 8).key()).isEmpty());
   }
 
   private static Optional<FlowState> added() {

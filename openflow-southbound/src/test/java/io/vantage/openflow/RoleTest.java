@@ -25,139 +25,139 @@ class RoleTest {
 
   @Test
   void shouldMakeTheLeaderMasterAndTheOthersSlaves() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
 
     scenario.pass(Duration.ofSeconds(1));
 
-    assertThat(scenario.masters(device)).containsExactly(1);
-    assertThat(device.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
-    assertThat(scenario.partitionOf(device)).isEqualTo(PartitionId.data(2)); // 1 + 7 mod 2
+    assertThat(scenario.masters(sw)).containsExactly(1);
+    assertThat(sw.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
+    assertThat(scenario.partitionOf(sw)).isEqualTo(PartitionId.data(2)); // 1 + 7 mod 2
   }
 
   @Test
   void shouldReportTheSwitchWithAllItsPortsOnBecomingMaster() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 3);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 3);
 
     var topology = scenario.view(3).topology();
 
-    assertThat(topology.devices().get(device.id()).connected()).isTrue();
-    assertThat(topology.portsOf(device.id())).hasSize(3);
+    assertThat(topology.switches().get(sw.id()).connected()).isTrue();
+    assertThat(topology.portsOf(sw.id())).hasSize(3);
   }
 
   @Test
   void shouldReportTenThousandPortsInAFewCommands() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 10_000);
-    scenario.until(() -> scenario.view(3).topology().portsOf(device.id()).size() == 10_000);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 10_000);
+    scenario.until(() -> scenario.view(3).topology().portsOf(sw.id()).size() == 10_000);
 
-    assertThat(scenario.cluster().member(3).partition(scenario.partitionOf(device)).appliedIndex())
+    assertThat(scenario.cluster().member(3).partition(scenario.partitionOf(sw)).appliedIndex())
         .isLessThan(40);
   }
 
   /** Apps would take the paths through them down. */
   @Test
   void shouldKeepAllPortsOfALargeSwitchThatReturns() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 600);
-    scenario.until(() -> scenario.view(3).topology().portsOf(device.id()).size() == 600);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 600);
+    scenario.until(() -> scenario.view(3).topology().portsOf(sw.id()).size() == 600);
     for (int n = 1; n <= 3; n++) {
-      device.disconnect(scenario.replica(n));
+      sw.disconnect(scenario.replica(n));
     }
-    scenario.until(() -> !scenario.view(3).topology().devices().get(device.id()).connected());
+    scenario.until(() -> !scenario.view(3).topology().switches().get(sw.id()).connected());
 
-    scenario.connectToAll(device);
+    scenario.connectToAll(sw);
 
     for (int i = 0; i < 300; i++) {
       scenario.pass(Duration.ofMillis(1));
-      assertThat(scenario.view(3).topology().portsOf(device.id())).hasSize(600);
+      assertThat(scenario.view(3).topology().portsOf(sw.id())).hasSize(600);
     }
-    assertThat(scenario.view(3).topology().devices().get(device.id()).connected()).isTrue();
+    assertThat(scenario.view(3).topology().switches().get(sw.id()).connected()).isTrue();
   }
 
   @Test
   void shouldFollowTheLeaderWithAGrowingGeneration() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
-    long before = device.generation();
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
+    long before = sw.generation();
 
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
-    Duration took = scenario.until(() -> scenario.masters(device).equals(List.of(2)));
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
+    Duration took = scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
     scenario.pass(Duration.ofSeconds(3));
 
     assertThat(took).isLessThan(Duration.ofMillis(20));
-    assertThat(device.generation()).isGreaterThan(before);
-    assertThat(device.roles()).containsExactly(Role.SLAVE, Role.MASTER, Role.SLAVE);
+    assertThat(sw.generation()).isGreaterThan(before);
+    assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.MASTER, Role.SLAVE);
   }
 
   @Test
   void shouldStayMasterUntilANewLeaderTakesOverSoThatNoPacketIsLost() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
 
-    scenario.cluster().depose(scenario.partitionOf(device));
+    scenario.cluster().depose(scenario.partitionOf(sw));
     scenario.pass(Duration.ofMillis(500));
-    device.receive(1, new byte[60]);
+    sw.receive(1, new byte[60]);
     scenario.pass(Duration.ofMillis(10));
 
-    assertThat(scenario.masters(device)).isEmpty();
+    assertThat(scenario.masters(sw)).isEmpty();
     assertThat(scenario.packets(1)).hasSize(1);
-    assertThat(device.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
+    assertThat(sw.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
 
     scenario.pass(Duration.ofSeconds(1));
-    assertThat(device.roles()).containsOnly(Role.SLAVE);
+    assertThat(sw.roles()).containsOnly(Role.SLAVE);
   }
 
   @Test
   void shouldNotLetADeposedMasterStealTheSwitchBack() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
-    PartitionId partition = scenario.partitionOf(device);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
+    PartitionId partition = scenario.partitionOf(sw);
     scenario.cluster().cutOff(1);
     scenario.cluster().elect(partition, 2);
-    scenario.until(() -> scenario.masters(device).contains(2));
-    device.requests();
+    scenario.until(() -> scenario.masters(sw).contains(2));
+    sw.requests();
 
     // It still believes to lead, and connects anew: it asks for the role with its old term.
-    device.disconnect(scenario.replica(1));
-    device.connect(scenario.replica(1));
+    sw.disconnect(scenario.replica(1));
+    sw.connect(scenario.replica(1));
     scenario.pass(Duration.ofSeconds(20));
 
-    assertThat(device.roles().get(0)).as("role of replica 2").isEqualTo(Role.MASTER);
-    assertThat(device.requests()).noneMatch(request -> request.startsWith("MASTER"));
+    assertThat(sw.roles().get(0)).as("role of replica 2").isEqualTo(Role.MASTER);
+    assertThat(sw.requests()).noneMatch(request -> request.startsWith("MASTER"));
 
     scenario.cluster().heal(1);
     scenario.pass(Duration.ofSeconds(10));
-    assertThat(scenario.masters(device)).containsExactly(2);
-    assertThat(device.roles().get(0)).isEqualTo(Role.MASTER);
+    assertThat(scenario.masters(sw)).containsExactly(2);
+    assertThat(sw.roles().get(0)).isEqualTo(Role.MASTER);
   }
 
   @Test
   void shouldTakeOverASwitchThatShowsAHigherGenerationThanAWipedClusterWouldSend() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    device.showGeneration(5_000_000_000L);
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    sw.showGeneration(5_000_000_000L);
 
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
-    assertThat(device.generation()).isEqualTo(5_000_000_001L);
-    assertThat(device.requests()).noneMatch(request -> request.equals("MASTER 1"));
+    assertThat(sw.generation()).isEqualTo(5_000_000_001L);
+    assertThat(sw.requests()).noneMatch(request -> request.equals("MASTER 1"));
 
-    scenario.cluster().elect(scenario.partitionOf(device), 3);
-    scenario.until(() -> scenario.masters(device).equals(List.of(3)));
-    assertThat(device.generation()).isEqualTo(5_000_000_002L);
+    scenario.cluster().elect(scenario.partitionOf(sw), 3);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(3)));
+    assertThat(sw.generation()).isEqualTo(5_000_000_002L);
   }
 
   @Test
   void shouldUnderstandGenerationsThatHaveWrappedAround() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    device.showGeneration(-2L);
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    sw.showGeneration(-2L);
 
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     // All but the highest id: 1 is newer than that by the circular comparison.
-    assertThat(device.generation()).isEqualTo(1);
+    assertThat(sw.generation()).isEqualTo(1);
   }
 
   @Test
   void shouldEndWithTheNewestTermWhenLeadershipMovesDuringARoleTransaction() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
-    PartitionId partition = scenario.partitionOf(device);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
+    PartitionId partition = scenario.partitionOf(sw);
 
     for (int round = 0; round < 12; round++) {
       scenario.cluster().elect(partition, 1 + round % 3);
@@ -165,52 +165,52 @@ class RoleTest {
     }
     scenario.pass(Duration.ofSeconds(5));
 
-    assertThat(scenario.masters(device)).containsExactly(3);
-    assertThat(device.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.MASTER);
-    assertThat(device.generation()).isEqualTo(13);
+    assertThat(scenario.masters(sw)).containsExactly(3);
+    assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.MASTER);
+    assertThat(sw.generation()).isEqualTo(13);
   }
 
   @Test
   void shouldRegainTheRoleAfterSomebodyElseTookIt() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
-    var intruder = device.connect(new SilentController());
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
+    var intruder = sw.connect(new SilentController());
     scenario.pass(Duration.ofMillis(5));
     var unused = intruder.requestRole(Role.MASTER, 1_000);
     scenario.pass(Duration.ofMillis(5));
-    assertThat(device.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.SLAVE, Role.MASTER);
+    assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.SLAVE, Role.MASTER);
 
-    scenario.desire(device, FlowTest.rule(device, 1));
-    scenario.until(() -> scenario.allFlowsAdded(device, 1 + BASE_RULES));
+    scenario.desire(sw, FlowTest.rule(sw, 1));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
-    assertThat(device.roles().get(0)).isEqualTo(Role.MASTER);
-    assertThat(device.generation()).isEqualTo(1_001);
+    assertThat(sw.roles().get(0)).isEqualTo(Role.MASTER);
+    assertThat(sw.generation()).isEqualTo(1_001);
   }
 
   /** The switch sends no packet to slaves, so nothing else would show it. */
   @Test
   void shouldRegainTheRoleOnAQuietSwitchToo() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
-    var intruder = device.connect(new SilentController());
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
+    var intruder = sw.connect(new SilentController());
     var unused = intruder.requestRole(Role.MASTER, 1_000);
     scenario.pass(Duration.ofMillis(5));
     intruder.close("gone");
 
     scenario.pass(Duration.ofSeconds(6));
 
-    assertThat(device.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
+    assertThat(sw.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
   }
 
   /** Another cluster, say, which takes the role back every time. */
   @Test
   void shouldNotFightForeverOverASwitchThatAnotherControllerClaims() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
-    var other = device.connect(new SilentController());
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
+    var other = sw.connect(new SilentController());
     scenario.pass(Duration.ofMillis(5));
 
     int losses = 0;
     for (int second = 0; second < 1200; second++) {
       if (other.role() != Role.MASTER) {
-        var unused = other.requestRole(Role.MASTER, device.generation() + 1);
+        var unused = other.requestRole(Role.MASTER, sw.generation() + 1);
         losses++;
       }
       scenario.pass(Duration.ofSeconds(1));
@@ -219,33 +219,33 @@ class RoleTest {
     scenario.pass(Duration.ofMinutes(2));
 
     assertThat(losses).isLessThan(40);
-    assertThat(scenario.masters(device)).containsExactly(1);
+    assertThat(scenario.masters(sw)).containsExactly(1);
   }
 
   @Test
   void shouldPassOnWhatASwitchWithoutSlavesSendsBetweenTwoLeaders() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_0, 2);
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.allFlowsAdded(device, 2));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_0, 2);
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2));
 
-    scenario.cluster().depose(scenario.partitionOf(device));
-    device.receive(1, new byte[60]);
+    scenario.cluster().depose(scenario.partitionOf(sw));
+    sw.receive(1, new byte[60]);
     scenario.pass(Duration.ofMillis(10));
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
 
     assertThat(scenario.packets(2)).hasSize(1);
   }
 
   @Test
   void shouldImplyMastershipByLeadershipOnOpenFlow10() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_0, 2);
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.allFlowsAdded(device, 2));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_0, 2);
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 2));
 
-    device.receive(1, new byte[60]);
+    sw.receive(1, new byte[60]);
     scenario.pass(Duration.ofMillis(10));
 
-    assertThat(scenario.masters(device)).containsExactly(1);
+    assertThat(scenario.masters(sw)).containsExactly(1);
     assertThat(scenario.packets(1)).extracting(PacketIn::inPort).containsExactly(1);
     assertThat(scenario.packets(2)).isEmpty();
     assertThat(scenario.packets(3)).isEmpty();
@@ -253,80 +253,80 @@ class RoleTest {
 
   @Test
   void shouldReportPortChanges() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
 
-    device.setPort(2, false);
+    sw.setPort(2, false);
     scenario.pass(Duration.ofMillis(20));
-    assertThat(scenario.view(2).topology().ports().get(device.at(2)).up()).isFalse();
+    assertThat(scenario.view(2).topology().ports().get(sw.at(2)).up()).isFalse();
 
     // A change that only the next master has seen in time.
-    scenario.cluster().depose(scenario.partitionOf(device));
-    device.setPort(1, false);
+    scenario.cluster().depose(scenario.partitionOf(sw));
+    sw.setPort(1, false);
     scenario.pass(Duration.ofMillis(20));
-    assertThat(scenario.view(2).topology().ports().get(device.at(1)).up()).isTrue();
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    assertThat(scenario.view(2).topology().ports().get(sw.at(1)).up()).isTrue();
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.pass(Duration.ofMillis(20));
-    assertThat(scenario.view(2).topology().ports().get(device.at(1)).up()).isFalse();
+    assertThat(scenario.view(2).topology().ports().get(sw.at(1)).up()).isFalse();
   }
 
   @Test
   void shouldReportThatASwitchIsGoneAndBack() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
     scenario.pass(Duration.ofSeconds(1));
 
     for (int n = 1; n <= 3; n++) {
-      device.disconnect(scenario.replica(n));
+      sw.disconnect(scenario.replica(n));
     }
-    Duration took = scenario.until(() -> !isConnected(device));
-    scenario.connectToAll(device);
-    scenario.until(() -> isConnected(device));
+    Duration took = scenario.until(() -> !isConnected(sw));
+    scenario.connectToAll(sw);
+    scenario.until(() -> isConnected(sw));
 
     assertThat(took).isBetween(Duration.ofMillis(400), Duration.ofSeconds(2));
   }
 
   @Test
   void shouldReportASwitchThatANewLeaderNeverSaw() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
     for (int n = 1; n <= 3; n++) {
-      device.disconnect(scenario.replica(n));
+      sw.disconnect(scenario.replica(n));
     }
     scenario.pass(Duration.ofMillis(100));
 
-    scenario.cluster().elect(scenario.partitionOf(device), 2);
+    scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.pass(Duration.ofSeconds(1));
-    assertThat(isConnected(device)).as("within the grace period").isTrue();
+    assertThat(isConnected(sw)).as("within the grace period").isTrue();
     scenario.pass(Duration.ofSeconds(3));
 
-    assertThat(isConnected(device)).isFalse();
+    assertThat(isConnected(sw)).isFalse();
   }
 
   @Test
   void shouldMakeGoodAStrayReportOfAbsence() {
-    SimulatedSwitch device = scenario.settledSwitch(7, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(7, 2);
 
-    scenario.submit(new NetworkCommand.DisconnectDevice(device.id()));
+    scenario.submit(new NetworkCommand.DisconnectSwitch(sw.id()));
 
-    assertThat(isConnected(device)).isFalse();
-    scenario.until(() -> isConnected(device));
+    assertThat(isConnected(sw)).isFalse();
+    scenario.until(() -> isConnected(sw));
   }
 
   @Test
   void shouldAssignASwitchOnceALeaderOfTheSystemPartitionIsThere() {
     scenario.cluster().depose(PartitionId.SYSTEM);
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    scenario.connectToAll(device);
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    scenario.connectToAll(sw);
     scenario.pass(Duration.ofSeconds(12));
-    assertThat(scenario.view(1).partitionOf(device.id())).isEmpty();
+    assertThat(scenario.view(1).partitionOf(sw.id())).isEmpty();
 
     scenario.cluster().elect(PartitionId.SYSTEM, 3);
 
-    scenario.time().until(() -> scenario.masters(device).size() == 1, Duration.ofSeconds(10));
+    scenario.time().until(() -> scenario.masters(sw).size() == 1, Duration.ofSeconds(10));
   }
 
   @Test
   void shouldGiveUpASwitchThatNeverAnswersRoleRequests() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    SimulatedChannel channel = device.connect(scenario.replica(1));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    SimulatedChannel channel = sw.connect(scenario.replica(1));
     channel.failRoles(new IllegalStateException("no answer"));
     scenario.pass(Duration.ofSeconds(3));
     assertThat(channel.isOpen()).isTrue();
@@ -334,19 +334,19 @@ class RoleTest {
     scenario.pass(Duration.ofSeconds(20));
 
     assertThat(channel.isOpen()).isFalse();
-    assertThat(scenario.replica(1).channel(device.id())).isEmpty();
+    assertThat(scenario.replica(1).channel(sw.id())).isEmpty();
   }
 
   @Test
   void shouldNotPesterASwitchThatHasNoSlaves() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    device.haveNoSlaves();
-    scenario.connectToAll(device);
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    sw.haveNoSlaves();
+    scenario.connectToAll(sw);
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     scenario.pass(Duration.ofSeconds(10));
 
-    assertThat(device.requests()).filteredOn(request -> request.startsWith("SLAVE")).hasSize(2);
+    assertThat(sw.requests()).filteredOn(request -> request.startsWith("SLAVE")).hasSize(2);
   }
 
   @Test
@@ -359,29 +359,29 @@ class RoleTest {
       equal.connect(scenario.replica(n));
       roleless.connect(scenario.replica(n)).failRoles(new SwitchRefusedException(unsupported));
     }
-    for (SimulatedSwitch device : List.of(equal, roleless)) {
-      scenario.until(() -> scenario.masters(device).size() == 1);
+    for (SimulatedSwitch sw : List.of(equal, roleless)) {
+      scenario.until(() -> scenario.masters(sw).size() == 1);
       scenario.pass(Duration.ofSeconds(1));
-      device.receive(1, new byte[60]);
+      sw.receive(1, new byte[60]);
     }
     scenario.pass(Duration.ofMillis(10));
 
     assertThat(IntStream.rangeClosed(1, 3).mapToObj(scenario::packets).flatMap(List::stream))
-        .extracting(PacketIn::device)
+        .extracting(PacketIn::dpid)
         .containsExactlyInAnyOrder(equal.id(), roleless.id());
   }
 
   @Test
   void shouldBecomeMasterOnceTheSwitchAnswersAgain() {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    SimulatedChannel channel = device.connect(scenario.replica(1));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    SimulatedChannel channel = sw.connect(scenario.replica(1));
     channel.failRoles(new IllegalStateException("no answer"));
     scenario.pass(Duration.ofSeconds(1));
-    assertThat(scenario.masters(device)).isEmpty();
+    assertThat(scenario.masters(sw)).isEmpty();
 
     channel.answerRoles();
 
-    scenario.until(() -> scenario.masters(device).equals(List.of(1)));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
   }
 
   @ParameterizedTest
@@ -391,17 +391,17 @@ class RoleTest {
     "1, 1, OFPET_BAD_REQUEST/OFPBRC_BAD_TYPE"
   })
   void shouldTreatASwitchWithoutRolesLikeOneOfOpenFlow10(int type, int code, String text) {
-    SimulatedSwitch device = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
-    SimulatedChannel channel = device.connect(scenario.replica(1));
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    SimulatedChannel channel = sw.connect(scenario.replica(1));
     channel.failRoles(new SwitchRefusedException(new SwitchError(type, code, text)));
 
-    scenario.until(() -> scenario.allFlowsAdded(device, BASE_RULES));
+    scenario.until(() -> scenario.allFlowsAdded(sw, BASE_RULES));
 
-    assertThat(scenario.masters(device)).containsExactly(1);
-    assertThat(device.requests()).noneMatch(request -> request.startsWith("MASTER"));
+    assertThat(scenario.masters(sw)).containsExactly(1);
+    assertThat(sw.requests()).noneMatch(request -> request.startsWith("MASTER"));
   }
 
-  private boolean isConnected(SimulatedSwitch device) {
-    return scenario.view(1).topology().devices().get(device.id()).connected();
+  private boolean isConnected(SimulatedSwitch sw) {
+    return scenario.view(1).topology().switches().get(sw.id()).connected();
   }
 }

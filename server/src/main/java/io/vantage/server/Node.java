@@ -91,7 +91,7 @@ public final class Node implements AutoCloseable {
             switches,
             cluster.local(),
             cluster.messaging(),
-            (replica, device) -> southbound.leaderOf(device).equals(Optional.of(replica)),
+            (replica, dpid) -> southbound.leaderOf(dpid).equals(Optional.of(replica)),
             southbound.reach()));
     SwitchCounters counters = new SwitchCounters(cluster.messaging(), southbound);
     this.backend =
@@ -106,7 +106,7 @@ public final class Node implements AutoCloseable {
             new Queues(
                 cluster.messaging(),
                 southbound.reach()::live,
-                device -> southbound.channel(device).flatMap(SwitchChannel::origin),
+                dpid -> southbound.channel(dpid).flatMap(SwitchChannel::origin),
                 Queues.usualSocket()),
             this::ways,
             southbound.reach()::isSilent,
@@ -177,13 +177,13 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private SwitchConnectivity ways(DatapathId device) {
+  private SwitchConnectivity ways(DatapathId dpid) {
     Reach reach = controller.southbound().reach();
     return new SwitchConnectivity(
-        reach.live(device),
-        reach.lost(device),
-        reach.lender(device),
-        controller.southbound().twins.alarm(device));
+        reach.live(dpid),
+        reach.lost(dpid),
+        reach.lender(dpid),
+        controller.southbound().twins.alarm(dpid));
   }
 
   /**

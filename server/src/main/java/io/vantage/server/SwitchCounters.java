@@ -73,15 +73,15 @@ final class SwitchCounters {
   SwitchCounters(ClusterMessaging messaging, Southbound southbound) {
     this.messaging = messaging;
     this.southbound = southbound;
-    serve(PORTS, device -> portsHere(device).thenApply(Ports::new).thenApply(CODEC::encode));
-    serve(RULES, device -> rulesHere(device, rules -> rules));
-    serve(COMPLETE_RULES, device -> rulesHere(device, CompleteRules::of));
+    serve(PORTS, dpid -> portsHere(dpid).thenApply(Ports::new).thenApply(CODEC::encode));
+    serve(RULES, dpid -> rulesHere(dpid, rules -> rules));
+    serve(COMPLETE_RULES, dpid -> rulesHere(dpid, CompleteRules::of));
   }
 
   /** Works away from the threads of the network, which carry Raft's messages too. */
-  private CompletableFuture<byte[]> rulesHere(DatapathId device, Function<Rules, Record> form) {
+  private CompletableFuture<byte[]> rulesHere(DatapathId dpid, Function<Rules, Record> form) {
     return CompletableFuture.supplyAsync(
-        () -> CODEC.encode(form.apply(Rules.fitting(southbound.rulesOn(device).orElse(List.of())))),
+        () -> CODEC.encode(form.apply(Rules.fitting(southbound.rulesOn(dpid).orElse(List.of())))),
         coder);
   }
 
@@ -94,53 +94,52 @@ final class SwitchCounters {
    * Reads port counters from a switch: over this replica's own connection, even if it is not the
    * master, or else through the leader.
    */
-  CompletableFuture<List<PortCounters>> ports(DatapathId device) {
-    Optional<ReplicaId> leader = southbound.leaderOf(device);
-    return southbound.channel(device).isPresent() || leader.isEmpty()
-        ? portsHere(device)
-        : ask(leader.get(), PORTS, device)
-            .thenApply(answer -> CODEC.decode(answer, Ports.class).all);
+  CompletableFuture<List<PortCounters>> ports(DatapathId dpid) {
+    Optional<ReplicaId> leader = southbound.leaderOf(dpid);
+    return southbound.channel(dpid).isPresent() || leader.isEmpty()
+        ? portsHere(dpid)
+        : ask(leader.get(), PORTS, dpid).thenApply(answer -> CODEC.decode(answer, Ports.class).all);
   }
 
-  private CompletableFuture<List<PortCounters>> portsHere(DatapathId device) {
+  private CompletableFuture<List<PortCounters>> portsHere(DatapathId dpid) {
     return southbound
-        .channel(device)
+        .channel(dpid)
         .map(SwitchChannel::portStatistics)
-        .orElseGet(() -> CompletableFuture.failedFuture(gone(device, "not connected")));
+        .orElseGet(() -> CompletableFuture.failedFuture(gone(dpid, "not connected")));
   }
 
   /**
    * Returns the rules that the switch's master has last found on it, those of other controllers
    * included; some may be missing if there are more than 10,000.
    */
-  CompletableFuture<List<FlowCounters>> rules(DatapathId device) {
-    Optional<List<FlowCounters>> here = southbound.rulesOn(device);
-    Optional<ReplicaId> leader = southbound.leaderOf(device);
+  CompletableFuture<List<FlowCounters>> rules(DatapathId dpid) {
+    Optional<List<FlowCounters>> here = southbound.rulesOn(dpid);
+    Optional<ReplicaId> leader = southbound.leaderOf(dpid);
     return here.isPresent() || leader.isEmpty()
         ? CompletableFuture.completedFuture(here.orElse(List.of()))
-        : ask(leader.get(), RULES, device)
+        : ask(leader.get(), RULES, dpid)
             .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all, coder)
             .exceptionallyCompose(
                 failure ->
                     !ReplicaMessaging.isOfOlderRelease(failure)
                         ? CompletableFuture.failedFuture(failure)
-                        : ask(leader.get(), COMPLETE_RULES, device)
+                        : ask(leader.get(), COMPLETE_RULES, dpid)
                             .thenApplyAsync(
                                 answer -> CODEC.decode(answer, CompleteRules.class).counters(),
                                 coder));
   }
 
-  private CompletableFuture<byte[]> ask(ReplicaId leader, String subject, DatapathId device) {
+  private CompletableFuture<byte[]> ask(ReplicaId leader, String subject, DatapathId dpid) {
 
     return messaging
-        .request(leader, subject, CODEC.encode(device), DEADLINE)
+        .request(leader, subject, CODEC.encode(dpid), DEADLINE)
         .exceptionally(
             error -> {
-              throw gone(device, error.getMessage());
+              throw gone(dpid, error.getMessage());
             });
   }
 
-  private static SwitchGoneException gone(DatapathId device, String reason) {
-    return new SwitchGoneException("switch " + device + " cannot be reached: " + reason);
+  private static SwitchGoneException gone(DatapathId dpid, String reason) {
+    return new SwitchGoneException("switch " + dpid + " cannot be reached: " + reason);
   }
 }

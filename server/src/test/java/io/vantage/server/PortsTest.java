@@ -187,7 +187,7 @@ class PortsTest {
   @ValueSource(strings = {"plain", "none", "foreign r2", "r2"})
   void shouldAskForATokenWhateverTheCertificate(String who) throws Exception {
     String request =
-        "GET /api/v1/devices HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n\r\n";
+        "GET /api/v1/switches HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n\r\n";
 
     assertThat(answer(node.httpPort(), who, request.formatted(foreign.token()).getBytes(UTF_8), 12))
         .endsWith("401");

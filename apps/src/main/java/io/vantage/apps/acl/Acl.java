@@ -10,12 +10,12 @@ import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.TrafficSelector;
-import io.vantage.model.Device;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -74,11 +74,11 @@ public final class Acl implements App {
           rule -> findings.checkHosts(rule.traffic, "the line covers only that address"));
       if (parse(rules).stream().dropWhile(rule -> !rule.allow).anyMatch(rule -> !rule.allow)) {
         findings.checkSwitches(
-            device -> !device.hasStages(),
+            sw -> !sw.hasStages(),
             "allowed packets that a later deny matches go through the controller, which is slow");
       }
       findings.checkSwitches(
-          device -> device.version() == OpenFlowVersion.OF_1_0,
+          sw -> sw.version() == OpenFlowVersion.OF_1_0,
           "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
       findings.checkBypasses(Stage.ACCESS);
       return findings.andRefusalsOf(NAME);
@@ -107,9 +107,9 @@ public final class Acl implements App {
     }
 
     /** OpenFlow 1.0 cannot look into IPv6 packets, so it errs on the side of dropping them. */
-    List<Match> matches(Device device, NamedHosts hosts) {
+    List<Match> matches(SwitchInfo sw, NamedHosts hosts) {
       List<Match> matches = traffic.matches(hosts, allow);
-      if (device.version() != OpenFlowVersion.OF_1_0) {
+      if (sw.version() != OpenFlowVersion.OF_1_0) {
         return matches;
       }
       return matches.stream()
@@ -151,23 +151,22 @@ public final class Acl implements App {
           boolean everywhere = settings.switches.equals(ALL);
           // Also where ports are down: rules must be there before the first packet of a host.
           reconciler.want(
-              (device, topology) ->
-                  everywhere || RuleReconciler.isAtEdge(context, device, topology, port -> true)
-                      ? DesiredRules.of(list(device, rules, hosts).rules(context.network()))
+              (sw, topology) ->
+                  everywhere || RuleReconciler.isAtEdge(context, sw, topology, port -> true)
+                      ? DesiredRules.of(list(sw, rules, hosts).rules(context.network()))
                       : DesiredRules.NOTHING);
         });
   }
 
-  private static RuleList list(Device device, List<AccessRule> rules, NamedHosts hosts) {
-    RuleList list = new RuleList(device, Stage.ACCESS, NAME);
-    List<List<Match>> matches = rules.stream().map(rule -> rule.matches(device, hosts)).toList();
+  private static RuleList list(SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
+    RuleList list = new RuleList(sw, Stage.ACCESS, NAME);
+    List<List<Match>> matches = rules.stream().map(rule -> rule.matches(sw, hosts)).toList();
     for (int at = 0; at < rules.size(); at++) {
       AccessRule rule = rules.get(at);
       if (!rule.allow) {
         list.add(rule.cookie, matches.get(at), drop -> {});
-      } else if (device.hasStages()) {
-        list.add(
-            rule.cookie, matches.get(at), pass -> pass.gotoTable(device.tableAfter(Stage.ACCESS)));
+      } else if (sw.hasStages()) {
+        list.add(rule.cookie, matches.get(at), pass -> pass.gotoTable(sw.tableAfter(Stage.ACCESS)));
       } else {
         List<Match> denied =
             IntStream.range(at, rules.size())

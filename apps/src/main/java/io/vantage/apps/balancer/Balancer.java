@@ -9,7 +9,6 @@ import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.SecondPass;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
@@ -21,6 +20,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
@@ -100,7 +100,7 @@ public final class Balancer implements App {
       Findings findings = new Findings(network, "services");
       findings.eachLine(services, Service::parse, service -> service.check(findings));
       findings.checkSwitches(
-          device -> !device.hasStages(), "hosts there can neither use services nor provide them");
+          sw -> !sw.hasStages(), "hosts there can neither use services nor provide them");
       return findings.andRefusalsOf(NAME);
     }
   }
@@ -160,19 +160,19 @@ public final class Balancer implements App {
     }
   }
 
-  private DesiredRules desired(Device device, Topology topology) {
-    if (!device.hasStages()) {
+  private DesiredRules desired(SwitchInfo sw, Topology topology) {
+    if (!sw.hasStages()) {
       return DesiredRules.NOTHING;
     }
     // No path from a disconnected switch is known, but its present rules may still work.
-    if (!device.connected() || awaitsFirstCheck()) {
-      return DesiredRules.present(context.network(), device.id(), name());
+    if (!sw.connected() || awaitsFirstCheck()) {
+      return DesiredRules.present(context.network(), sw.id(), name());
     }
-    boolean edge = RuleReconciler.isAtEdge(context, device, topology, Port::up);
+    boolean edge = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
     List<FlowRule> rules = new ArrayList<>();
     List<Group> groups = new ArrayList<>();
-    if (edge && device.canResubmit() && !services.isEmpty()) {
-      rules.addAll(SecondPass.rules(device, NAME));
+    if (edge && sw.canResubmit() && !services.isEmpty()) {
+      rules.addAll(SecondPass.rules(sw, NAME));
     }
     for (Service service : services) {
       Map<Backend, Group.Bucket> ways = new HashMap<>();
@@ -181,21 +181,21 @@ public final class Balancer implements App {
             backend
                 .host(topology)
                 .filter(found -> Neighbours.isReachable(found, topology, context.paths()))
-                .filter(found -> topology.table(found.location().device(), Stage.SERVICES) > 0);
-        if (host.filter(near -> near.location().device().equals(device.id())).isPresent()) {
-          rules.add(answers(service, backend, device));
+                .filter(found -> topology.table(found.location().dpid(), Stage.SERVICES) > 0);
+        if (host.filter(near -> near.location().dpid().equals(sw.id())).isPresent()) {
+          rules.add(answers(service, backend, sw));
         }
         host.filter(known -> checks.serves(service, backend))
-            .flatMap(known -> way(device, backend, known))
+            .flatMap(known -> way(sw, backend, known))
             .ifPresent(bucket -> ways.put(backend, bucket));
       }
       if (edge) {
-        rules.add(requests(service, device));
+        rules.add(requests(service, sw));
         List<Group.Bucket> buckets =
             BucketAssignment.of(service.backends(), ways::containsKey).stream()
                 .map(ways::get)
                 .toList();
-        groups.add(new Group(device.id(), service.group(), Group.Type.SELECT, buckets, name()));
+        groups.add(new Group(sw.id(), service.group(), Group.Type.SELECT, buckets, name()));
       }
     }
     return new DesiredRules(rules, List.of(), groups);
@@ -211,7 +211,7 @@ public final class Balancer implements App {
   }
 
   /** Returns a bucket that sends packets from a switch towards a backend, with its address. */
-  private Optional<Group.Bucket> way(Device from, Backend backend, Host host) {
+  private Optional<Group.Bucket> way(SwitchInfo from, Backend backend, Host host) {
     return context
         .paths()
         .toHost(new ConnectPoint(from.id(), 0), host.location())
@@ -227,19 +227,19 @@ public final class Balancer implements App {
             });
   }
 
-  private FlowRule requests(Service service, Device device) {
-    return rule(device, service.requests()).actions(new Action.ToGroup(service.group())).build();
+  private FlowRule requests(Service service, SwitchInfo sw) {
+    return rule(sw, service.requests()).actions(new Action.ToGroup(service.group())).build();
   }
 
-  private FlowRule answers(Service service, Backend backend, Device device) {
-    return rule(device, service.answers(backend))
+  private FlowRule answers(Service service, Backend backend, SwitchInfo sw) {
+    return rule(sw, service.answers(backend))
         .actions(new Action.SetField(Field.IP_SRC.is(IpPrefix.of(service.address()))))
-        .gotoTable(device.tableAfter(Stage.SERVICES))
+        .gotoTable(sw.tableAfter(Stage.SERVICES))
         .build();
   }
 
-  private FlowRule.Builder rule(Device device, Match match) {
-    return DesiredRules.rule(device, Stage.SERVICES, PRIORITY, match, name());
+  private FlowRule.Builder rule(SwitchInfo sw, Match match) {
+    return DesiredRules.rule(sw, Stage.SERVICES, PRIORITY, match, name());
   }
 
   /**

@@ -99,7 +99,7 @@ final class Checks {
   private void ask(Service service, Backend backend, String server, int misses) {
     Topology topology = context.network().topology();
     Optional<Host> host = backend.host(topology);
-    Optional<Switch> near = host.flatMap(known -> context.switchOf(known.location().device()));
+    Optional<Switch> near = host.flatMap(known -> context.switchOf(known.location().dpid()));
     boolean serves = serving.get(server).isPresent();
     if (near.isPresent()) {
       // A port that goes down may be that of a host that restarts: its program comes up later.

@@ -165,7 +165,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
                         + host.location()
                         + " has this address, and the service cuts it off"));
     if (topology.connected().stream()
-        .flatMap(device -> findings.network().groups(device).stream())
+        .flatMap(dpid -> findings.network().groups(dpid).stream())
         .anyMatch(entry -> entry.group().id() == group() && entry.group().buckets().isEmpty())) {
       findings.warn("no backend answers its checks");
     }

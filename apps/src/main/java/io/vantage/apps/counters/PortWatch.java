@@ -2,9 +2,9 @@ package io.vantage.apps.counters;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
+import io.vantage.model.SwitchInfo;
 import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,7 +44,7 @@ public final class PortWatch {
      * @param rates rates of the reported ports; empty in a switch's first answer, or if it has
      *     reset its counters
      */
-    void onAnswer(DatapathId device, Map<Port, Optional<PortRates>> rates);
+    void onAnswer(DatapathId dpid, Map<Port, Optional<PortRates>> rates);
   }
 
   private PortWatch(AppContext context, IntSupplier pollSeconds, Listener listener) {
@@ -70,45 +70,45 @@ public final class PortWatch {
     }
     polledNanos = now;
     Set<DatapathId> mine = new HashSet<>();
-    for (Device device : context.network().topology().devices().values()) {
-      if (device.connected() && context.leads(device.id())) {
-        mine.add(device.id());
-        ask(device.id());
+    for (SwitchInfo sw : context.network().topology().switches().values()) {
+      if (sw.connected() && context.leads(sw.id())) {
+        mine.add(sw.id());
+        ask(sw.id());
       }
     }
     samples.keySet().retainAll(mine);
   }
 
-  private void ask(DatapathId device) {
-    if (!asked.add(device)) {
+  private void ask(DatapathId dpid) {
+    if (!asked.add(dpid)) {
       return; // It has not answered yet: one request at a time.
     }
     context
-        .portCounters(device)
+        .portCounters(dpid)
         .whenComplete(
             (counters, error) -> {
               try {
                 if (error == null) {
-                  look(device, counters);
+                  look(dpid, counters);
                 } else {
-                  LOG.debug("switch {} did not report its counters", device, error);
+                  LOG.debug("switch {} did not report its counters", dpid, error);
                 }
               } finally {
-                asked.remove(device);
+                asked.remove(dpid);
               }
             });
   }
 
-  private void look(DatapathId device, List<PortCounters> counters) {
+  private void look(DatapathId dpid, List<PortCounters> counters) {
     Sample now = Sample.of(counters, context.nanoTime());
-    Optional<Sample> before = Optional.ofNullable(samples.put(device, now));
+    Optional<Sample> before = Optional.ofNullable(samples.put(dpid, now));
     Map<ConnectPoint, Port> ports = context.network().topology().ports();
     Map<Port, Optional<PortRates>> rates = new HashMap<>();
     for (PortCounters each : counters) {
-      Optional.ofNullable(ports.get(new ConnectPoint(device, each.port())))
+      Optional.ofNullable(ports.get(new ConnectPoint(dpid, each.port())))
           .ifPresent(
               port -> rates.put(port, before.flatMap(old -> now.ratesSince(old, each.port()))));
     }
-    listener.onAnswer(device, rates);
+    listener.onAnswer(dpid, rates);
   }
 }

@@ -234,7 +234,7 @@ public final class DhcpServer implements App {
   private boolean isUsed(long address, Request request) {
     return context.network().topology().hostsWith(Address.of(address)).stream()
         .filter(host -> host.vlan() == request.frame().vlan())
-        .filter(host -> context.paths().areJoined(host.location().device(), request.at().device()))
+        .filter(host -> context.paths().areJoined(host.location().dpid(), request.at().dpid()))
         .anyMatch(host -> !host.mac().equals(request.message().hardware()));
   }
 

@@ -164,7 +164,7 @@ public final class Forwarding implements App {
   private Optional<ConnectPoint> locate(MacAddress mac, int vlan, ConnectPoint from) {
     return Neighbours.reachable(mac, vlan, context.network().topology(), context.paths())
         .map(Host::location)
-        .filter(place -> context.paths().areJoined(from.device(), place.device()));
+        .filter(place -> context.paths().areJoined(from.dpid(), place.dpid()));
   }
 
   /** Sends a packet one hop further. Returns false if no path is known from here. */
@@ -332,7 +332,7 @@ public final class Forwarding implements App {
 
   /** A packet that came in at a port has missed its rule there, whatever the view still shows. */
   private static boolean isMissed(FlowRule rule, PacketIn packet) {
-    return rule.device().equals(packet.device())
+    return rule.dpid().equals(packet.dpid())
         && rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(packet.inPort())));
   }
 

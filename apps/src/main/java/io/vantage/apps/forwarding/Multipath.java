@@ -81,7 +81,7 @@ final class Multipath {
       Set<ConnectPoint> next = new TreeSet<>();
       int widest = 1;
       for (ConnectPoint in : entries) {
-        List<Link> ways = ways(in.device(), path.to(), left, topology);
+        List<Link> ways = ways(in.dpid(), path.to(), left, topology);
         if (ways.isEmpty()
             || ways.stream().anyMatch(way -> context.paths().medium(way.from()).size() > 2)) {
           return Optional.empty();
@@ -89,7 +89,7 @@ final class Multipath {
         FlowRule rule = pair.rule(in, ways.get(0).from().port(), topology, owner, priority);
         Group group = group(ways, waysSoFar);
         if (ways.size() > 1
-            && topology.devices().get(in.device()).hasStages()
+            && topology.switches().get(in.dpid()).hasStages()
             && isUsable(group, missing)) {
           rule = rule.toBuilder().actions(new Action.ToGroup(group.id())).build();
         } else {
@@ -107,9 +107,9 @@ final class Multipath {
   }
 
   /** Returns the links from a switch after which so many are left to the target. */
-  private List<Link> ways(DatapathId device, ConnectPoint target, int left, Topology topology) {
-    return topology.links().tailSet(new Link(new ConnectPoint(device, 0), target)).stream()
-        .takeWhile(link -> link.from().device().equals(device))
+  private List<Link> ways(DatapathId dpid, ConnectPoint target, int left, Topology topology) {
+    return topology.links().tailSet(new Link(new ConnectPoint(dpid, 0), target)).stream()
+        .takeWhile(link -> link.from().dpid().equals(dpid))
         .filter(
             link ->
                 context
@@ -137,12 +137,12 @@ final class Multipath {
       hash = (hash + port) * 0x9e37_79b1;
     }
     return new Group(
-        ways.get(0).from().device(), GROUPS | (hash >>> 4), Group.Type.SELECT, buckets, owner);
+        ways.get(0).from().dpid(), GROUPS | (hash >>> 4), Group.Type.SELECT, buckets, owner);
   }
 
   /** Returns false if the switch has refused the group, or another one has its ID. */
   private boolean isUsable(Group group, Set<Group> missing) {
-    for (GroupEntry entry : context.network().groups(group.device())) {
+    for (GroupEntry entry : context.network().groups(group.dpid())) {
       if (entry.group().id() == group.id() && entry.state() != FlowState.PENDING_REMOVE) {
         return entry.group().equals(group) && entry.state() != FlowState.FAILED;
       }
@@ -157,16 +157,16 @@ final class Multipath {
    */
   void sweep() {
     Set<Group> now = new HashSet<>();
-    for (DatapathId device : context.network().topology().devices().keySet()) {
-      for (GroupEntry entry : context.network().groups(device)) {
+    for (DatapathId dpid : context.network().topology().switches().keySet()) {
+      for (GroupEntry entry : context.network().groups(dpid)) {
         Group group = entry.group();
         List<Action> use = List.of(new Action.ToGroup(group.id()));
         if (group.owner().equals(owner)
             && isOurs(group.id())
-            && context.leads(device)
+            && context.leads(dpid)
             && entry.state() != FlowState.PENDING_REMOVE
             && !(on && entry.state() == FlowState.FAILED)
-            && DesiredRules.rulesOn(context.network(), device)
+            && DesiredRules.rulesOn(context.network(), dpid)
                 .noneMatch(rule -> rule.actions().equals(use))) {
           now.add(group);
         }
@@ -174,7 +174,7 @@ final class Multipath {
     }
     now.stream()
         .filter(unused::contains)
-        .forEach(group -> context.removeGroup(group.device(), group.id()));
+        .forEach(group -> context.removeGroup(group.dpid(), group.id()));
     unused = now;
   }
 }

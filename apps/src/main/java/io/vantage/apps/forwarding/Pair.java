@@ -56,7 +56,7 @@ public record Pair(MacAddress src, MacAddress dst, int vlan) {
     List<Action> actions = rule.actions();
     int first = !actions.isEmpty() && actions.get(0) instanceof Action.PopVlan ? 1 : 0;
     return actions.size() == first + 1 && actions.get(first) instanceof Action.Output output
-        ? Optional.of(new ConnectPoint(rule.device(), output.port()))
+        ? Optional.of(new ConnectPoint(rule.dpid(), output.port()))
         : Optional.empty();
   }
 
@@ -74,8 +74,8 @@ public record Pair(MacAddress src, MacAddress dst, int vlan) {
 
   /** Returns the rule for packets that come in by a port. */
   FlowRule rule(ConnectPoint in, int outPort, Topology topology, String owner, int priority) {
-    return FlowRule.on(in.device())
-        .table(topology.table(in.device(), Stage.FORWARDING))
+    return FlowRule.on(in.dpid())
+        .table(topology.table(in.dpid(), Stage.FORWARDING))
         .priority(priority)
         .match(
             Field.IN_PORT.is(in.port()),

@@ -101,7 +101,7 @@ public final class Rerouting {
   private void repair() {
     long began = context.nanoTime();
     Topology topology = context.network().topology();
-    delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.devices().size() / 100);
+    delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.switches().size() / 100);
     List<DesiredRules> rules = new ArrayList<>();
     Set<Pair> changed = new HashSet<>();
     for (Pair pair : broken(topology)) {
@@ -172,9 +172,9 @@ public final class Rerouting {
   private Set<Pair> broken(Topology topology) {
     RuleCheck now = new RuleCheck(topology);
     Set<Pair> broken = new HashSet<>();
-    for (DatapathId device : topology.devices().keySet()) {
-      if (context.leads(device)) {
-        for (FlowRule rule : rulesOn(device)) {
+    for (DatapathId dpid : topology.switches().keySet()) {
+      if (context.leads(dpid)) {
+        for (FlowRule rule : rulesOn(dpid)) {
           Pair.of(rule).filter(pair -> !now.isSound(rule, pair)).ifPresent(broken::add);
         }
       }
@@ -185,14 +185,14 @@ public final class Rerouting {
   /** Returns the rules for some pairs on all switches. */
   private DesiredRules present(Set<Pair> pairs, Topology topology) {
     return DesiredRules.of(
-        topology.devices().keySet().stream()
-            .flatMap(device -> rulesOn(device).stream())
+        topology.switches().keySet().stream()
+            .flatMap(dpid -> rulesOn(dpid).stream())
             .filter(rule -> Pair.of(rule).filter(pairs::contains).isPresent())
             .toList());
   }
 
-  private List<FlowRule> rulesOn(DatapathId device) {
-    return DesiredRules.rulesOn(context.network(), device, this::isOurs).toList();
+  private List<FlowRule> rulesOn(DatapathId dpid) {
+    return DesiredRules.rulesOn(context.network(), dpid, this::isOurs).toList();
   }
 
   /** Returns whether this app has made a rule; others may have been added in its name. */
@@ -227,7 +227,7 @@ public final class Rerouting {
     RuleCheck(Topology topology) {
       this.topology = topology;
       for (Link link : topology.links()) {
-        if (topology.connected().contains(link.to().device())) {
+        if (topology.connected().contains(link.to().dpid())) {
           starts.add(link.from());
         }
       }
@@ -237,10 +237,10 @@ public final class Rerouting {
       if (Multipath.splits(rule)) {
         DesiredRules plan = plan(pair);
         return plan.rules().contains(rule)
-            && plan.groups().stream().noneMatch(missing -> missing.device().equals(rule.device()));
+            && plan.groups().stream().noneMatch(missing -> missing.dpid().equals(rule.dpid()));
       }
       ConnectPoint out = Pair.output(rule).orElseThrow();
-      return rule.table() == topology.table(rule.device(), Stage.FORWARDING)
+      return rule.table() == topology.table(rule.dpid(), Stage.FORWARDING)
           && topology.isUp(out)
           && !rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(out.port())))
           && leadsOn(pair, out)
@@ -268,7 +268,7 @@ public final class Rerouting {
     private boolean isLeftBehind(FlowRule rule, Pair pair) {
       return rule.match()
           .get(Field.IN_PORT)
-          .map(in -> new ConnectPoint(rule.device(), in.number()))
+          .map(in -> new ConnectPoint(rule.dpid(), in.number()))
           .filter(paths::isEdge)
           .flatMap(
               in ->

@@ -46,11 +46,11 @@ final class RuleBudget {
   void count() {
     NetworkView view = context.network();
     Map<ConnectPoint, Integer> pairs = new HashMap<>();
-    for (DatapathId device : view.topology().devices().keySet()) {
-      if (view.flowCount(device) >= MAX_PAIRS) {
-        DesiredRules.rulesOn(view, device, rule -> rule.owner().equals(owner))
+    for (DatapathId dpid : view.topology().switches().keySet()) {
+      if (view.flowCount(dpid) >= MAX_PAIRS) {
+        DesiredRules.rulesOn(view, dpid, rule -> rule.owner().equals(owner))
             .flatMap(rule -> rule.match().get(Field.IN_PORT).stream())
-            .forEach(in -> pairs.merge(new ConnectPoint(device, in.number()), 1, Integer::sum));
+            .forEach(in -> pairs.merge(new ConnectPoint(dpid, in.number()), 1, Integer::sum));
       }
     }
     pairs.keySet().removeIf(port -> pairs.get(port) < MAX_PAIRS || !context.paths().isEdge(port));

@@ -132,14 +132,14 @@ final class Strays {
    */
   Optional<ConnectPoint> detourFrom(Pair pair, ConnectPoint port) {
     return DesiredRules.rulesOn(
-            context.network(), port.device(), rule -> Pair.output(rule).equals(Optional.of(port)))
+            context.network(), port.dpid(), rule -> Pair.output(rule).equals(Optional.of(port)))
         .filter(
             rule ->
                 Pair.of(rule)
                     .filter(other -> other.src().equals(pair.src()) && other.vlan() == pair.vlan())
                     .isPresent())
         .flatMap(rule -> rule.match().get(Field.IN_PORT).stream())
-        .map(in -> new ConnectPoint(port.device(), in.number()))
+        .map(in -> new ConnectPoint(port.dpid(), in.number()))
         .findFirst();
   }
 

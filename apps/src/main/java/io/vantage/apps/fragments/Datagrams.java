@@ -70,7 +70,7 @@ final class Datagrams {
     if (fragment.isEmpty()) {
       return own.map(label -> List.of(new Labelled(packet, label))).orElse(List.of());
     }
-    Key key = new Key(packet.device(), frame.src(), ip.src(), ip.dst(), fragment.get().id());
+    Key key = new Key(packet.dpid(), frame.src(), ip.src(), ip.dst(), fragment.get().id());
     return fragment.get().first() ? first(key, packet, own) : later(key, packet, own);
   }
 

@@ -39,17 +39,16 @@ public final class Fragments implements App {
   public void start(AppContext context) {
     new RuleReconciler(context, NAME, Fragments::mayConcern)
         .want(
-            (device, topology) -> {
-              if (context.network().flows(device.id(), Fragments::missesFragments).isEmpty()) {
+            (sw, topology) -> {
+              if (context.network().flows(sw.id(), Fragments::missesFragments).isEmpty()) {
                 return DesiredRules.of(List.of());
               }
               List<FlowRule> others =
-                  context.network().flows(device.id(), Fragments::isInForce).stream()
+                  context.network().flows(sw.id(), Fragments::isInForce).stream()
                       .map(FlowEntry::rule)
                       .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
                       .toList();
-              return DesiredRules.of(
-                  new FragmentRules(device, Stage.FORWARDING, NAME).beside(others));
+              return DesiredRules.of(new FragmentRules(sw, Stage.FORWARDING, NAME).beside(others));
             });
     Datagrams datagrams = new Datagrams(context::nanoTime);
     context.guard((packet, from) -> relay(packet, from, datagrams));
@@ -63,7 +62,7 @@ public final class Fragments implements App {
   }
 
   private static boolean mayConcern(NetworkEvent event) {
-    return event instanceof NetworkEvent.DeviceChanged
+    return event instanceof NetworkEvent.SwitchChanged
         || event instanceof NetworkEvent.PartitionRestored
         || (event instanceof NetworkEvent.FlowChanged changed && missesFragments(changed.entry()));
   }

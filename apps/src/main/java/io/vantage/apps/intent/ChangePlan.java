@@ -37,12 +37,12 @@ public final class ChangePlan {
   public static List<Changes> between(DesiredRules before, Installed after) {
     Set<FlowKey> oldRules = before.rules().stream().map(FlowRule::key).collect(toSet());
     // An intent has at most one group on each switch.
-    Set<DatapathId> oldGroups = before.groups().stream().map(Group::device).collect(toSet());
+    Set<DatapathId> oldGroups = before.groups().stream().map(Group::dpid).collect(toSet());
     Set<ConnectPoint> entries =
         after.ways().stream().map(way -> way.path().from()).collect(toSet());
     Predicate<FlowRule> isReached =
         rule -> oldRules.contains(rule.key()) || entries.contains(ingress(rule));
-    Predicate<Group> isChanged = group -> oldGroups.contains(group.device());
+    Predicate<Group> isChanged = group -> oldGroups.contains(group.dpid());
 
     Changes all = Changes.between(before, after.desired());
     List<Changes> steps = new ArrayList<>();
@@ -71,12 +71,12 @@ public final class ChangePlan {
   }
 
   private static boolean uses(FlowRule rule, Group group) {
-    return rule.device().equals(group.device())
+    return rule.dpid().equals(group.dpid())
         && rule.actions().contains(new Action.ToGroup(group.id()));
   }
 
   /** Every rule of an intent is for one port. */
   static ConnectPoint ingress(FlowRule rule) {
-    return new ConnectPoint(rule.device(), rule.match().get(Field.IN_PORT).orElseThrow().number());
+    return new ConnectPoint(rule.dpid(), rule.match().get(Field.IN_PORT).orElseThrow().number());
   }
 }

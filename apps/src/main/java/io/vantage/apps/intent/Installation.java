@@ -79,7 +79,7 @@ final class Installation {
    *
    * @param entry what the view shows of it
    */
-  private record Requested(String what, DatapathId device, Optional<? extends DesiredEntry> entry) {
+  private record Requested(String what, DatapathId dpid, Optional<? extends DesiredEntry> entry) {
     boolean is(FlowState state) {
       return entry.filter(shown -> shown.state() == state).isPresent();
     }
@@ -101,8 +101,8 @@ final class Installation {
   static Map<IntentId, DesiredRules> all(NetworkView view) {
     Map<IntentId, List<FlowRule>> rules = new HashMap<>();
     Map<IntentId, List<Group>> groups = new HashMap<>();
-    for (DatapathId device : view.assignments().keySet()) {
-      for (FlowEntry entry : view.flows(device, each -> isOurs(each.rule().owner(), each))) {
+    for (DatapathId dpid : view.assignments().keySet()) {
+      for (FlowEntry entry : view.flows(dpid, each -> isOurs(each.rule().owner(), each))) {
         FlowRule rule = entry.rule();
         Optional<IntentId> id = IntentId.ofCookie(rule.cookie());
         if (id.isPresent()) {
@@ -111,7 +111,7 @@ final class Installation {
               .add(entry.state() == FlowState.FAILED ? rule.toBuilder().actions().build() : rule);
         }
       }
-      for (GroupEntry entry : view.groups(device)) {
+      for (GroupEntry entry : view.groups(dpid)) {
         Group group = entry.group();
         Optional<IntentId> id = IntentId.ofGroup(group.id());
         if (id.isPresent() && isOurs(group.owner(), entry)) {
@@ -134,7 +134,7 @@ final class Installation {
   }
 
   private static Group withoutActions(Group group) {
-    return new Group(group.device(), group.id(), group.type(), List.of(), group.owner());
+    return new Group(group.dpid(), group.id(), group.type(), List.of(), group.owner());
   }
 
   /** Takes what the view shows as what has been requested. */
@@ -147,7 +147,7 @@ final class Installation {
 
   private void remember(DesiredRules requested) {
     requested.rules().forEach(rule -> rules.put(rule.key(), rule));
-    requested.groups().forEach(group -> groups.put(group.device(), group));
+    requested.groups().forEach(group -> groups.put(group.dpid(), group));
   }
 
   private DesiredRules remembered() {
@@ -196,7 +196,7 @@ final class Installation {
                         .filter(Action.Output.class::isInstance)
                         .map(to -> ((Action.Output) to).port())
                         .filter(PortNumbers::isOrdinary)
-                        .map(port -> new ConnectPoint(rule.device(), port)))
+                        .map(port -> new ConnectPoint(rule.dpid(), port)))
             .anyMatch(place -> !topology.isUp(place));
   }
 
@@ -219,7 +219,7 @@ final class Installation {
         Requested one = refused.get();
         String why = one.entry().get().reason();
         return new Progress.Stuck(
-            "switch " + one.device() + " has refused a " + one.what() + ": " + why, true);
+            "switch " + one.dpid() + " has refused a " + one.what() + ": " + why, true);
       }
       if (!requested.stream().allMatch(each -> each.is(FlowState.ADDED))) {
         return nowNanos - deadlineNanos < 0
@@ -246,7 +246,7 @@ final class Installation {
 
   private boolean isStillThere(FlowRule rule) {
     NetworkView view = context.network();
-    return view.flow(rule.key()).isPresent() && view.topology().connected().contains(rule.device());
+    return view.flow(rule.key()).isPresent() && view.topology().connected().contains(rule.dpid());
   }
 
   /** Returns the part of a step that is due: no packet may enter a path that is being deleted. */
@@ -275,7 +275,7 @@ final class Installation {
     step.stale().rules().forEach(rule -> inUse.remove(rule.key()));
     // A disconnected switch confirms a deletion only when it returns: nothing waits for that.
     step.stale().rules().forEach(rule -> rules.remove(rule.key()));
-    step.stale().groups().forEach(group -> groups.remove(group.device()));
+    step.stale().groups().forEach(group -> groups.remove(group.dpid()));
     commit = CompletableFuture.allOf(step.missing().put(context), step.stale().remove(context));
     var unused = commit.whenComplete((done, error) -> wake.run());
   }
@@ -294,17 +294,17 @@ final class Installation {
                 rule ->
                     new Requested(
                         "rule",
-                        rule.device(),
+                        rule.dpid(),
                         view.flow(rule.key()).filter(entry -> entry.rule().equals(rule))));
     Stream<Requested> ofGroups =
         target.groups().stream()
-            .filter(group -> group.equals(groups.get(group.device())))
+            .filter(group -> group.equals(groups.get(group.dpid())))
             .map(
                 group ->
                     new Requested(
                         "group",
-                        group.device(),
-                        view.groups(group.device()).stream()
+                        group.dpid(),
+                        view.groups(group.dpid()).stream()
                             .filter(entry -> entry.group().equals(group))
                             .findFirst()));
     return Stream.concat(ofRules, ofGroups).toList();

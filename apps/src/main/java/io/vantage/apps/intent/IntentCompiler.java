@@ -7,7 +7,6 @@ import io.vantage.apps.intent.IntentStatus.Way;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
@@ -17,6 +16,7 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.HostKey;
 import io.vantage.network.Topology;
 import io.vantage.path.ConstrainedPaths;
@@ -257,12 +257,12 @@ public final class IntentCompiler {
     Set<ConnectPoint> chosen = Set.copyOf(entry.exits);
     follow(backup, hops);
     entry.exits.retainAll(chosen);
-    DatapathId device = path.from().device();
-    if (hasGroups(device)) {
+    DatapathId dpid = path.from().dpid();
+    if (hasGroups(dpid)) {
       entry.hasGroup = true;
       groups.add(
           new Group(
-              device,
+              dpid,
               intent.id().group(),
               Group.Type.FAST_FAILOVER,
               List.of(bucket(path), bucket(backup)),
@@ -271,8 +271,8 @@ public final class IntentCompiler {
   }
 
   private boolean hasGroups(DatapathId id) {
-    Device device = topology.devices().get(id);
-    return device != null && device.version() != OpenFlowVersion.OF_1_0;
+    SwitchInfo sw = topology.switches().get(id);
+    return sw != null && sw.version() != OpenFlowVersion.OF_1_0;
   }
 
   private static Group.Bucket bucket(Path path) {
@@ -289,8 +289,8 @@ public final class IntentCompiler {
     } else {
       hop.exits.forEach(exit -> actions.add(new Action.Output(exit.port())));
     }
-    return FlowRule.on(in.device())
-        .table(topology.table(in.device(), Stage.FORWARDING))
+    return FlowRule.on(in.dpid())
+        .table(topology.table(in.dpid(), Stage.FORWARDING))
         .priority(PRIORITY)
         .match(new Match(fields))
         .actions(actions)

@@ -15,7 +15,7 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
     this(
         before,
         after,
-        before.devices().equals(after.devices())
+        before.switches().equals(after.switches())
             && before.ports().equals(after.ports())
             && before.links().equals(after.links()));
   }
@@ -56,13 +56,13 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
     long usual = speedKbps(port, before);
     return usual == 0 // it was of no use before; its switch may be unknown
         || speedKbps(port, after) < usual
-        || after.devices().get(port.device()).version()
-            != before.devices().get(port.device()).version();
+        || after.switches().get(port.dpid()).version()
+            != before.switches().get(port.dpid()).version();
   }
 
   /** Returns the speed that paths can count on; 0 if the port is down or its switch away. */
   private static long speedKbps(ConnectPoint port, Topology topology) {
-    if (!topology.isUp(port) || !topology.connected().contains(port.device())) {
+    if (!topology.isUp(port) || !topology.connected().contains(port.dpid())) {
       return 0;
     }
     long known = topology.ports().get(port).speedKbps();

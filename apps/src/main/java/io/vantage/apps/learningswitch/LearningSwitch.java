@@ -6,7 +6,6 @@ import io.vantage.apps.policy.Wakeup;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
@@ -14,6 +13,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
@@ -89,7 +89,7 @@ public final class LearningSwitch implements App {
         (partition, index, event) -> {
           // Without its controller, a switch leaves the tree of broadcasts, though its links stay.
           if (event instanceof NetworkEvent.LinkChanged
-              || event instanceof NetworkEvent.DeviceChanged
+              || event instanceof NetworkEvent.SwitchChanged
               || event instanceof NetworkEvent.PartitionRestored) {
             links.incrementAndGet();
             ending.request();
@@ -103,8 +103,8 @@ public final class LearningSwitch implements App {
   /** Deletes rules that follow the old links. Many changes of links are handled together. */
   private void endAllRules() {
     long busy =
-        context.network().topology().devices().keySet().stream()
-            .flatMap(device -> context.switchOf(device).stream())
+        context.network().topology().switches().keySet().stream()
+            .flatMap(dpid -> context.switchOf(dpid).stream())
             .filter(each -> !each.removeEphemeral(OURS, OURS))
             .count();
     if (busy > 0) {
@@ -204,13 +204,13 @@ public final class LearningSwitch implements App {
   }
 
   private OptionalInt tableOn(DatapathId id) {
-    Device device = context.network().topology().devices().get(id);
-    return device == null ? OptionalInt.empty() : OptionalInt.of(device.table(Stage.FORWARDING));
+    SwitchInfo sw = context.network().topology().switches().get(id);
+    return sw == null ? OptionalInt.empty() : OptionalInt.of(sw.table(Stage.FORWARDING));
   }
 
   private FlowRule rule(PacketIn packet, int table, List<Action> output) {
     byte[] frame = packet.data();
-    return FlowRule.on(packet.device())
+    return FlowRule.on(packet.dpid())
         .table(table)
         .priority(PRIORITY)
         .match(

@@ -10,12 +10,12 @@ import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.TrafficSelector;
-import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.Port;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -88,7 +88,7 @@ public final class Limits implements App {
               findings.warn("an earlier line selects the same traffic, so this one has no effect");
             }
           });
-      findings.checkSwitches(device -> !device.hasStages(), "nothing is limited there");
+      findings.checkSwitches(sw -> !sw.hasStages(), "nothing is limited there");
       findings.checkBypasses(Stage.LIMITS);
       return findings.andRefusalsOf(NAME);
     }
@@ -117,8 +117,8 @@ public final class Limits implements App {
       return new Limit(traffic, kbps, burst, RuleList.cookie(traffic.identity()));
     }
 
-    Meter meter(Device device, int id) {
-      return new Meter(device.id(), id, Meter.Unit.KBPS, kbps, burstKbits, NAME);
+    Meter meter(SwitchInfo sw, int id) {
+      return new Meter(sw.id(), id, Meter.Unit.KBPS, kbps, burstKbits, NAME);
     }
   }
 
@@ -142,27 +142,27 @@ public final class Limits implements App {
           List<Limit> limits = Settings.parse(settings.limits);
           hosts.follow(limits.stream().map(Limit::traffic));
           reconciler.want(
-              (device, topology) -> {
-                boolean edge = RuleReconciler.isAtEdge(context, device, topology, Port::up);
+              (sw, topology) -> {
+                boolean edge = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
                 Predicate<Limit> applies =
                     limit ->
                         limit
                             .traffic
                             .host()
-                            .map(host -> hosts.switchesOf(host).contains(device.id()))
+                            .map(host -> hosts.switchesOf(host).contains(sw.id()))
                             .orElse(edge);
                 return desired(
-                    context.network(), device, limits.stream().filter(applies).toList(), hosts);
+                    context.network(), sw, limits.stream().filter(applies).toList(), hosts);
               });
         });
   }
 
   private static DesiredRules desired(
-      NetworkView view, Device device, List<Limit> limits, NamedHosts hosts) {
-    if (limits.isEmpty() || !device.hasStages()) {
+      NetworkView view, SwitchInfo sw, List<Limit> limits, NamedHosts hosts) {
+    if (limits.isEmpty() || !sw.hasStages()) {
       return DesiredRules.NOTHING;
     }
-    DesiredRules before = DesiredRules.present(view, device.id(), NAME);
+    DesiredRules before = DesiredRules.present(view, sw.id(), NAME);
     Map<Long, Set<Integer>> used = new HashMap<>();
     for (FlowRule rule : before.rules()) {
       rule.meter()
@@ -170,12 +170,10 @@ public final class Limits implements App {
     }
     Set<Meter> present = new HashSet<>(before.meters());
     Set<Integer> taken =
-        view.meters(device.id()).stream()
-            .map(entry -> entry.meter().id())
-            .collect(Collectors.toSet());
+        view.meters(sw.id()).stream().map(entry -> entry.meter().id()).collect(Collectors.toSet());
     PrimitiveIterator.OfInt free =
         IntStream.iterate(FIRST_METER, id -> id + 1).filter(id -> !taken.contains(id)).iterator();
-    RuleList list = new RuleList(device, Stage.LIMITS, NAME);
+    RuleList list = new RuleList(sw, Stage.LIMITS, NAME);
     list.dropDoubleTags();
     Map<Long, Meter> meters = new LinkedHashMap<>();
     for (Limit limit : limits) {
@@ -183,14 +181,12 @@ public final class Limits implements App {
       if (!matches.isEmpty() && !meters.containsKey(limit.cookie)) {
         int id =
             used.getOrDefault(limit.cookie, Set.of()).stream()
-                .filter(known -> present.contains(limit.meter(device, known)))
+                .filter(known -> present.contains(limit.meter(sw, known)))
                 .findFirst()
                 .orElseGet(free::nextInt);
-        meters.put(limit.cookie, limit.meter(device, id));
+        meters.put(limit.cookie, limit.meter(sw, id));
         list.add(
-            limit.cookie,
-            matches,
-            rule -> rule.meter(id).gotoTable(device.tableAfter(Stage.LIMITS)));
+            limit.cookie, matches, rule -> rule.meter(id).gotoTable(sw.tableAfter(Stage.LIMITS)));
       }
     }
     return new DesiredRules(list.rules(view), List.copyOf(meters.values()), List.of());

@@ -37,7 +37,7 @@ record Copies(
     PolicyLine line =
         PolicyLine.parse(text, TrafficSelector.keysAnd("switch", "port", "to")).noWords();
     Optional<Integer> port = line.number("port", 1, MAX_PORT);
-    DatapathId device =
+    DatapathId dpid =
         line.value("switch").map(DatapathId::parse).orElseThrow(PolicyLine.missing("switch"));
     Optional<TrafficSelector> traffic =
         Optional.of(line).filter(TrafficSelector::isIn).map(TrafficSelector::of);
@@ -47,8 +47,8 @@ record Copies(
         "must have port or at least one of %s",
         String.join(", ", TrafficSelector.KEYS));
     checkArgument(!port.equals(Optional.of(to)), "port and to must differ");
-    String identity = List.of(device, to, port, traffic.map(TrafficSelector::identity)).toString();
-    return new Copies(new ConnectPoint(device, to), port, traffic, RuleList.cookie(identity));
+    String identity = List.of(dpid, to, port, traffic.map(TrafficSelector::identity)).toString();
+    return new Copies(new ConnectPoint(dpid, to), port, traffic, RuleList.cookie(identity));
   }
 
   /** Returns the hosts at whose switch the packets are copied; the first that is known counts. */

@@ -63,7 +63,7 @@ public final class Mirror implements App {
 
     private static void check(Copies copies, Set<ConnectPoint> remote, Findings findings) {
       ConnectPoint to = copies.to();
-      copies.port().ifPresent(port -> findings.hasPort(new ConnectPoint(to.device(), port)));
+      copies.port().ifPresent(port -> findings.hasPort(new ConnectPoint(to.dpid(), port)));
       findings.hasPort(to);
       findings
           .linkOf(to)
@@ -89,7 +89,7 @@ public final class Mirror implements App {
       }
       boolean follows = !copies.followed().isEmpty();
       findings.checkSwitches(
-          device -> !device.hasStages() && (follows || device.id().equals(to.device())),
+          sw -> !sw.hasStages() && (follows || sw.id().equals(to.dpid())),
           follows ? "copies are neither made nor carried there" : "nothing is copied");
       if (follows && !remote.contains(to)) {
         findings.warn(
@@ -120,12 +120,12 @@ public final class Mirror implements App {
           List<Copies> mirrors = Settings.parse(settings.mirrors);
           hosts.follow(mirrors.stream().flatMap(copies -> copies.traffic().stream()));
           reconciler.want(
-              (device, topology) -> {
+              (sw, topology) -> {
                 rules =
                     rules
                         .filter(known -> known.isOf(mirrors, topology))
                         .or(() -> Optional.of(new MirrorRules(mirrors, hosts, topology)));
-                return DesiredRules.of(rules.orElseThrow().on(device, context.network()));
+                return DesiredRules.of(rules.orElseThrow().on(sw, context.network()));
               });
         });
     context.guard(new PacketOutCopies(context));

@@ -6,7 +6,6 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Link;
@@ -14,6 +13,7 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.path.Paths;
@@ -69,7 +69,7 @@ final class MirrorRules {
 
   /** Returns the paths over the switches that can carry copies. */
   private static Paths carriers(Topology topology) {
-    Predicate<ConnectPoint> carries = end -> topology.table(end.device(), Stage.MIRRORS) > 0;
+    Predicate<ConnectPoint> carries = end -> topology.table(end.dpid(), Stage.MIRRORS) > 0;
     Topology some = topology.only(link -> carries.test(link.from()) && carries.test(link.to()));
     return new Paths(() -> some);
   }
@@ -80,7 +80,7 @@ final class MirrorRules {
     for (Copies copies : mirrors) {
       ConnectPoint to = copies.to();
       if (!copies.followed().isEmpty() && !numbers.containsKey(to) && numbers.size() < MAX_REMOTE) {
-        int number = Math.floorMod(3 * to.device().value() + to.port(), MAX_REMOTE);
+        int number = Math.floorMod(3 * to.dpid().value() + to.port(), MAX_REMOTE);
         while (numbers.containsValue(number)) {
           number = (number + 1) % MAX_REMOTE;
         }
@@ -90,19 +90,19 @@ final class MirrorRules {
     return numbers;
   }
 
-  List<FlowRule> on(Device device, NetworkView view) {
-    if (!device.hasStages()) {
+  List<FlowRule> on(SwitchInfo sw, NetworkView view) {
+    if (!sw.hasStages()) {
       return List.of();
     }
-    RuleList list = new RuleList(device, Stage.MIRRORS, Mirror.NAME);
+    RuleList list = new RuleList(sw, Stage.MIRRORS, Mirror.NAME);
     for (Copies copies : mirrors) {
-      if (sources(copies).contains(device.id())) {
-        add(copies, device, list);
+      if (sources(copies).contains(sw.id())) {
+        add(copies, sw, list);
       }
     }
     List<FlowRule> rules = new ArrayList<>(list.rules(view));
     if (!remote.isEmpty()) {
-      carry(device, rules);
+      carry(sw, rules);
     }
     return rules;
   }
@@ -113,18 +113,18 @@ final class MirrorRules {
         .map(hosts::switchesOf)
         .filter(switches -> !switches.isEmpty() && remote.containsKey(copies.to()))
         .findFirst()
-        .orElse(Set.of(copies.to().device()));
+        .orElse(Set.of(copies.to().dpid()));
   }
 
-  private void add(Copies copies, Device device, RuleList list) {
+  private void add(Copies copies, SwitchInfo sw, RuleList list) {
     List<Match> matches = copies.matches(hosts);
-    int onwards = device.tableAfter(Stage.MIRRORS);
-    if (device.id().equals(copies.to().device())) {
+    int onwards = sw.tableAfter(Stage.MIRRORS);
+    if (sw.id().equals(copies.to().dpid())) {
       list.add(
           copies.cookie(), matches, rule -> rule.output(copies.to().port()).gotoTable(onwards));
       return;
     }
-    next(device.id(), copies.to())
+    next(sw.id(), copies.to())
         .ifPresent(
             port -> {
               // A switch sends a frame back to where it came from only if told so.
@@ -157,35 +157,29 @@ final class MirrorRules {
   }
 
   /** Adds the rules that pass on the copies from links, and drop those that hosts make up. */
-  private void carry(Device device, List<FlowRule> rules) {
+  private void carry(SwitchInfo sw, List<FlowRule> rules) {
     for (Link link : topology.links()) {
-      if (link.to().device().equals(device.id())) {
+      if (link.to().dpid().equals(sw.id())) {
         Match match = Match.of(CARRIED, Field.IN_PORT.is(link.to().port()));
         rules.add(
-            rule(device, Stage.ACCESS, CARRYING + 1, match)
-                .gotoTable(device.table(Stage.MIRRORS))
-                .build());
+            rule(sw, Stage.ACCESS, CARRYING + 1, match).gotoTable(sw.table(Stage.MIRRORS)).build());
       }
     }
-    rules.add(rule(device, Stage.ACCESS, CARRYING, Match.of(CARRIED)).build());
+    rules.add(rule(sw, Stage.ACCESS, CARRYING, Match.of(CARRIED)).build());
     remote.forEach(
         (to, number) -> {
           FlowRule.Builder rule =
-              rule(
-                  device,
-                  Stage.MIRRORS,
-                  CARRYING + 3,
-                  Match.of(CARRIED, Field.VLAN_PCP.is(number)));
-          if (to.device().equals(device.id())) {
+              rule(sw, Stage.MIRRORS, CARRYING + 3, Match.of(CARRIED, Field.VLAN_PCP.is(number)));
+          if (to.dpid().equals(sw.id())) {
             rules.add(rule.actions(new Action.PopVlan(), new Action.Output(to.port())).build());
           } else {
-            next(device.id(), to).ifPresent(port -> rules.add(rule.output(port).build()));
+            next(sw.id(), to).ifPresent(port -> rules.add(rule.output(port).build()));
           }
         });
-    rules.add(rule(device, Stage.MIRRORS, CARRYING + 2, Match.of(CARRIED)).build());
+    rules.add(rule(sw, Stage.MIRRORS, CARRYING + 2, Match.of(CARRIED)).build());
   }
 
-  private static FlowRule.Builder rule(Device device, Stage stage, int priority, Match match) {
-    return DesiredRules.rule(device, stage, priority, match, Mirror.NAME);
+  private static FlowRule.Builder rule(SwitchInfo sw, Stage stage, int priority, Match match) {
+    return DesiredRules.rule(sw, stage, priority, match, Mirror.NAME);
   }
 }

@@ -36,7 +36,7 @@ final class PacketOutCopies implements PacketInterceptor {
   /** The rules of mirrors, the highest priority first. */
   private final Map<DatapathId, List<FlowRule>> rules = new ConcurrentHashMap<>();
 
-  private record Passage(DatapathId device, int frameHash) {}
+  private record Passage(DatapathId dpid, int frameHash) {}
 
   PacketOutCopies(AppContext context) {
     this.view = context.network();
@@ -45,9 +45,9 @@ final class PacketOutCopies implements PacketInterceptor {
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.FlowChanged changed
               && isMirror(changed.entry().rule())) {
-            rules.remove(changed.entry().rule().device());
+            rules.remove(changed.entry().rule().dpid());
           } else if (event instanceof NetworkEvent.PartitionRestored
-              || event instanceof NetworkEvent.DeviceChanged) {
+              || event instanceof NetworkEvent.SwitchChanged) {
             rules.clear();
           }
         });
@@ -57,9 +57,9 @@ final class PacketOutCopies implements PacketInterceptor {
     return RuleList.isOfLine(rule) && rule.owner().equals(Mirror.NAME);
   }
 
-  private List<FlowRule> rulesOn(DatapathId device) {
+  private List<FlowRule> rulesOn(DatapathId dpid) {
     return rules.computeIfAbsent(
-        device, id -> DesiredRules.rulesOn(view, id, PacketOutCopies::isMirror).toList());
+        dpid, id -> DesiredRules.rulesOn(view, id, PacketOutCopies::isMirror).toList());
   }
 
   @Override
@@ -73,9 +73,9 @@ final class PacketOutCopies implements PacketInterceptor {
   }
 
   @Override
-  public List<Action> copies(DatapathId device, byte[] frame) {
-    List<FlowRule> mirrors = rulesOn(device);
-    if (mirrors.isEmpty() || passed.contains(new Passage(device, Arrays.hashCode(frame)))) {
+  public List<Action> copies(DatapathId dpid, byte[] frame) {
+    List<FlowRule> mirrors = rulesOn(dpid);
+    if (mirrors.isEmpty() || passed.contains(new Passage(dpid, Arrays.hashCode(frame)))) {
       return List.of();
     }
     PacketFields packet = new PacketFields(PortNumbers.CONTROLLER, 0, frame);

@@ -158,7 +158,7 @@ public final class Neighbours {
             .filter(host -> host.vlan() == vlan)
             .filter(host -> !host.location().equals(asker))
             .filter(host -> isReachable(host, topology, context.paths()))
-            .filter(host -> context.paths().areJoined(asker.device(), host.location().device()))
+            .filter(host -> context.paths().areJoined(asker.dpid(), host.location().dpid()))
             .toList();
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
   }

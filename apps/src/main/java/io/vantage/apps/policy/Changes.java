@@ -36,8 +36,8 @@ public record Changes(DesiredRules missing, DesiredRules stale) {
             without(present.rules(), wanted.rules(), FlowRule::key).stream()
                 .sorted(BY_PRIORITY)
                 .toList(),
-            without(present.meters(), wanted.meters(), each -> List.of(each.device(), each.id())),
-            without(present.groups(), wanted.groups(), each -> List.of(each.device(), each.id()))));
+            without(present.meters(), wanted.meters(), each -> List.of(each.dpid(), each.id())),
+            without(present.groups(), wanted.groups(), each -> List.of(each.dpid(), each.id()))));
   }
 
   private static <T> List<T> without(List<T> all, List<T> others, Function<T, Object> identity) {

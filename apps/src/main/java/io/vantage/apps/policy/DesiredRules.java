@@ -2,7 +2,6 @@ package io.vantage.apps.policy;
 
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
-import io.vantage.model.Device;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -12,6 +11,7 @@ import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
 import java.util.ArrayList;
@@ -45,22 +45,18 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
 
   /** Begins a rule in the table that a switch has for a stage. */
   public static FlowRule.Builder rule(
-      Device device, Stage stage, int priority, Match match, String owner) {
-    return FlowRule.on(device.id())
-        .table(device.table(stage))
-        .priority(priority)
-        .match(match)
-        .owner(owner);
+      SwitchInfo sw, Stage stage, int priority, Match match, String owner) {
+    return FlowRule.on(sw.id()).table(sw.table(stage)).priority(priority).match(match).owner(owner);
   }
 
   /** Returns what an app has requested on a switch so far. */
-  public static DesiredRules present(NetworkView view, DatapathId device, String owner) {
+  public static DesiredRules present(NetworkView view, DatapathId dpid, String owner) {
     return new DesiredRules(
-        rulesOn(view, device, rule -> rule.owner().equals(owner)).toList(),
-        requested(view.meters(device), MeterEntry::meter)
+        rulesOn(view, dpid, rule -> rule.owner().equals(owner)).toList(),
+        requested(view.meters(dpid), MeterEntry::meter)
             .filter(meter -> meter.owner().equals(owner))
             .toList(),
-        requested(view.groups(device), GroupEntry::group)
+        requested(view.groups(dpid), GroupEntry::group)
             .filter(group -> group.owner().equals(owner))
             .toList());
   }
@@ -68,23 +64,23 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
   /**
    * Returns an app's rules, meters and groups on a switch with their states, whatever these are.
    */
-  static Stream<DesiredEntry> entries(NetworkView view, DatapathId device, String owner) {
+  static Stream<DesiredEntry> entries(NetworkView view, DatapathId dpid, String owner) {
     return Stream.<Stream<? extends DesiredEntry>>of(
-            view.flows(device, entry -> entry.rule().owner().equals(owner)).stream(),
-            view.meters(device).stream().filter(entry -> entry.meter().owner().equals(owner)),
-            view.groups(device).stream().filter(entry -> entry.group().owner().equals(owner)))
+            view.flows(dpid, entry -> entry.rule().owner().equals(owner)).stream(),
+            view.meters(dpid).stream().filter(entry -> entry.meter().owner().equals(owner)),
+            view.groups(dpid).stream().filter(entry -> entry.group().owner().equals(owner)))
         .flatMap(Function.identity());
   }
 
   /** Returns the rules that anybody has requested on a switch, without those that are to go. */
-  public static Stream<FlowRule> rulesOn(NetworkView view, DatapathId device) {
-    return rulesOn(view, device, any -> true);
+  public static Stream<FlowRule> rulesOn(NetworkView view, DatapathId dpid) {
+    return rulesOn(view, dpid, any -> true);
   }
 
   /** Returns some of those rules; much faster than filtering all of them afterwards. */
   public static Stream<FlowRule> rulesOn(
-      NetworkView view, DatapathId device, Predicate<FlowRule> wanted) {
-    return requested(view.flows(device, entry -> wanted.test(entry.rule())), FlowEntry::rule);
+      NetworkView view, DatapathId dpid, Predicate<FlowRule> wanted) {
+    return requested(view.flows(dpid, entry -> wanted.test(entry.rule())), FlowEntry::rule);
   }
 
   private static <E extends DesiredEntry, T> Stream<T> requested(
@@ -109,8 +105,8 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
   public CompletableFuture<Void> remove(AppContext context) {
     List<CompletableFuture<?>> commits = new ArrayList<>();
     commits.add(context.removeFlows(rules.stream().map(FlowRule::key).toList()));
-    meters.forEach(meter -> commits.add(context.removeMeter(meter.device(), meter.id())));
-    groups.forEach(group -> commits.add(context.removeGroup(group.device(), group.id())));
+    meters.forEach(meter -> commits.add(context.removeMeter(meter.dpid(), meter.id())));
+    groups.forEach(group -> commits.add(context.removeGroup(group.dpid(), group.id())));
     return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
   }
 }

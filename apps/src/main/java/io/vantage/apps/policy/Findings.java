@@ -5,13 +5,13 @@ import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
-import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
@@ -97,19 +97,19 @@ public final class Findings {
   }
 
   /** Returns a switch; warns if there is none. */
-  public Optional<Device> device(DatapathId id) {
-    Optional<Device> device = Optional.ofNullable(topology.devices().get(id));
-    if (device.isEmpty()) {
+  public Optional<SwitchInfo> findSwitch(DatapathId id) {
+    Optional<SwitchInfo> sw = Optional.ofNullable(topology.switches().get(id));
+    if (sw.isEmpty()) {
       warn("there is no switch " + id);
     }
-    return device;
+    return sw;
   }
 
   /** Returns whether a port exists; warns if not. */
   public boolean hasPort(ConnectPoint port) {
     boolean exists = topology.ports().containsKey(port);
-    if (device(port.device()).isPresent() && !exists) {
-      warn("switch " + port.device() + " has no port " + port.port());
+    if (findSwitch(port.dpid()).isPresent() && !exists) {
+      warn("switch " + port.dpid() + " has no port " + port.port());
     }
     return exists;
   }
@@ -133,25 +133,21 @@ public final class Findings {
    *
    * @param consequence what follows for them
    */
-  public void checkSwitches(Predicate<Device> lacks, String consequence) {
+  public void checkSwitches(Predicate<SwitchInfo> lacks, String consequence) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
-    topology.devices().values().stream()
+    topology.switches().values().stream()
         .filter(lacks)
-        .forEach(
-            device ->
-                byReason
-                    .computeIfAbsent(reason(device), any -> new ArrayList<>())
-                    .add(device.id()));
+        .forEach(sw -> byReason.computeIfAbsent(reason(sw), any -> new ArrayList<>()).add(sw.id()));
     byReason.forEach((reason, ids) -> warn(switches(ids) + " (" + reason + "): " + consequence));
   }
 
-  private static String reason(Device device) {
-    if (device.version() == OpenFlowVersion.OF_1_0) {
+  private static String reason(SwitchInfo sw) {
+    if (sw.version() == OpenFlowVersion.OF_1_0) {
       return "OpenFlow 1.0";
     }
-    return device.tables() > Stage.values().length
+    return sw.tables() > Stage.values().length
         ? "not Open vSwitch"
-        : "only " + device.tables() + (device.tables() == 1 ? " table" : " tables");
+        : "only " + sw.tables() + (sw.tables() == 1 ? " table" : " tables");
   }
 
   private static String switches(List<DatapathId> ids) {
@@ -164,20 +160,19 @@ public final class Findings {
   /** Warns of rules that forward packets before they reach the policy of a stage. */
   public void checkBypasses(Stage stage) {
     Map<String, List<DatapathId>> byOwner = new TreeMap<>();
-    for (Device device : topology.devices().values()) {
+    for (SwitchInfo sw : topology.switches().values()) {
       DesiredRules.rulesOn(
               network,
-              device.id(),
+              sw.id(),
               rule ->
-                  rule.table() < device.table(stage)
+                  rule.table() < sw.table(stage)
                       || (stage == Stage.ACCESS
                           && rule.table() == 0
                           && rule.priority() > RuleList.BOTTOM))
           .filter(Findings::forwards)
           .map(FlowRule::owner)
           .distinct()
-          .forEach(
-              owner -> byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(device.id()));
+          .forEach(owner -> byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(sw.id()));
     }
     byOwner.forEach(
         (owner, ids) ->
@@ -206,13 +201,12 @@ public final class Findings {
    */
   public List<Finding> andRefusalsOf(String owner) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
-    for (DatapathId device : topology.devices().keySet()) {
-      DesiredRules.entries(network, device, owner)
+    for (DatapathId dpid : topology.switches().keySet()) {
+      DesiredRules.entries(network, dpid, owner)
           .filter(entry -> entry.state() == FlowState.FAILED)
           .map(DesiredEntry::reason)
           .distinct()
-          .forEach(
-              reason -> byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(device));
+          .forEach(reason -> byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(dpid));
     }
     byReason.forEach(
         (reason, ids) ->

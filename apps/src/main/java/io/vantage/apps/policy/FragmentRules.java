@@ -1,7 +1,6 @@
 package io.vantage.apps.policy;
 
 import io.vantage.model.Action;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -9,6 +8,7 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.Fragment;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  *
  * @param stage tells the owner's rules that send fragments to the controller from those of others
  */
-public record FragmentRules(Device device, Stage stage, String owner) {
+public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   /** Above all policies, below the rules that catch probes. */
   private static final int TO_CONTROLLER = 39_999;
 
@@ -77,7 +77,7 @@ public record FragmentRules(Device device, Stage stage, String owner) {
     Set<Match> closed = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (FlowRule rule : others) {
-      if (!device.canResubmit()) {
+      if (!sw.canResubmit()) {
         closing(rule).filter(drop -> closed.add(drop.match())).ifPresent(rules::add);
       } else if (missesFragments(rule.match())) {
         rules.addAll(labelled(rule));
@@ -147,7 +147,7 @@ public record FragmentRules(Device device, Stage stage, String owner) {
         .forEach(fields::add);
     // Later fragments wait for the first one, so their rule comes after its rule, and goes before.
     int priority = TO_CONTROLLER - 2 * stage.ordinal() - (fragments.equals(LATER) ? 1 : 0);
-    return DesiredRules.rule(device, Stage.ACCESS, priority, new Match(fields), owner)
+    return DesiredRules.rule(sw, Stage.ACCESS, priority, new Match(fields), owner)
         .output(PortNumbers.CONTROLLER)
         .cookie(PacketInterceptor.COOKIE)
         .build();

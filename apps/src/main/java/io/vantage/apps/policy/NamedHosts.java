@@ -77,7 +77,7 @@ public final class NamedHosts {
             : macs(host).stream().flatMap(mac -> topology.hostsWith(mac).stream()).toList();
     return hosts.stream()
         .flatMap(known -> context.paths().medium(known.location()).stream())
-        .map(ConnectPoint::device)
+        .map(ConnectPoint::dpid)
         .collect(Collectors.toSet());
   }
 

@@ -1,10 +1,10 @@
 package io.vantage.apps.policy;
 
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class RuleList {
   private static final long MARK = 0x70;
   private static final int MARK_SHIFT = 40;
 
-  private final Device device;
+  private final SwitchInfo sw;
   private final Stage stage;
   private final String owner;
 
@@ -48,8 +48,8 @@ public final class RuleList {
 
   private final List<FlowRule> guards = new ArrayList<>();
 
-  public RuleList(Device device, Stage stage, String owner) {
-    this.device = device;
+  public RuleList(SwitchInfo sw, Stage stage, String owner) {
+    this.sw = sw;
     this.stage = stage;
     this.owner = owner;
   }
@@ -74,7 +74,7 @@ public final class RuleList {
   public void add(long cookie, List<Match> matches, Consumer<FlowRule.Builder> effect) {
     List<FlowRule> rules = new ArrayList<>();
     for (Match match : matches) {
-      FlowRule.Builder rule = DesiredRules.rule(device, stage, 0, match, owner).cookie(cookie);
+      FlowRule.Builder rule = DesiredRules.rule(sw, stage, 0, match, owner).cookie(cookie);
       effect.accept(rule);
       rules.add(rule.build());
     }
@@ -90,8 +90,7 @@ public final class RuleList {
   public void dropDoubleTags() {
     for (int type : List.of(0x8100, 0x88a8)) {
       guards.add(
-          DesiredRules.rule(device, stage, TOP + 2, Match.of(Field.ETH_TYPE.is(type)), owner)
-              .build());
+          DesiredRules.rule(sw, stage, TOP + 2, Match.of(Field.ETH_TYPE.is(type)), owner).build());
     }
   }
 
@@ -103,7 +102,7 @@ public final class RuleList {
     Map<Long, Integer> present = new HashMap<>();
     DesiredRules.rulesOn(
             view,
-            device.id(),
+            sw.id(),
             rule ->
                 rule.owner().equals(owner) && rule.priority() > BOTTOM && rule.priority() <= TOP)
         .forEach(rule -> present.put(rule.cookie(), rule.priority()));
@@ -116,8 +115,8 @@ public final class RuleList {
       int priority = priorities[position++];
       line.forEach(rule -> rules.add(rule.toBuilder().priority(priority).build()));
     }
-    List<FlowRule> again = SecondPass.beside(rules, view, device, stage);
-    rules.addAll(new FragmentRules(device, stage, owner).beside(rules));
+    List<FlowRule> again = SecondPass.beside(rules, view, sw, stage);
+    rules.addAll(new FragmentRules(sw, stage, owner).beside(rules));
     rules.addAll(again);
     rules.addAll(guards);
     return rules;

@@ -3,10 +3,10 @@ package io.vantage.apps.policy;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
-import io.vantage.model.Device;
 import io.vantage.model.FlowState;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
@@ -48,7 +48,7 @@ public final class RuleReconciler {
   private volatile boolean waiting;
   private boolean led;
 
-  private record Goal(BiFunction<Device, Topology, DesiredRules> rules, Runnable reached) {}
+  private record Goal(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {}
 
   private record Request(DesiredRules rules, CompletableFuture<?> commit, long sinceNanos) {}
 
@@ -81,8 +81,8 @@ public final class RuleReconciler {
   }
 
   /** Returns what the app has requested on a switch so far. */
-  public DesiredRules present(Device device, Topology topology) {
-    return DesiredRules.present(context.network(), device.id(), owner);
+  public DesiredRules present(SwitchInfo sw, Topology topology) {
+    return DesiredRules.present(context.network(), sw.id(), owner);
   }
 
   /**
@@ -90,7 +90,7 @@ public final class RuleReconciler {
    *
    * @param rules returns what is wanted on a switch; called on the app's thread
    */
-  public void want(BiFunction<Device, Topology, DesiredRules> rules) {
+  public void want(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
     goal = new Goal(rules, () -> {});
     request();
   }
@@ -101,7 +101,7 @@ public final class RuleReconciler {
    * @param reached called on the app's thread whenever all connected switches are found to have
    *     confirmed these rules, or have had 30 s for that
    */
-  public void want(BiFunction<Device, Topology, DesiredRules> rules, Runnable reached) {
+  public void want(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
     goal = new Goal(rules, reached);
     look(false);
   }
@@ -136,12 +136,12 @@ public final class RuleReconciler {
   private void keep(boolean thorough) {
     Goal now = goal;
     Topology topology = context.network().topology();
-    confirmed.keySet().retainAll(topology.devices().keySet());
-    underWay.keySet().retainAll(topology.devices().keySet());
+    confirmed.keySet().retainAll(topology.switches().keySet());
+    underWay.keySet().retainAll(topology.switches().keySet());
     waiting = true; // first, so that no confirmation is missed
     boolean reached = true;
-    for (Device device : topology.devices().values()) {
-      reached &= keep(device, topology, now, thorough) || !device.connected();
+    for (SwitchInfo sw : topology.switches().values()) {
+      reached &= keep(sw, topology, now, thorough) || !sw.connected();
     }
     waiting = !underWay.isEmpty();
     if (reached) {
@@ -150,15 +150,15 @@ public final class RuleReconciler {
   }
 
   /** Returns whether the switch has what is wanted. */
-  private boolean keep(Device device, Topology topology, Goal now, boolean thorough) {
-    DatapathId id = device.id();
-    if (!confirmed.containsKey(id) && isBusy(device, topology)) {
+  private boolean keep(SwitchInfo sw, Topology topology, Goal now, boolean thorough) {
+    DatapathId id = sw.id();
+    if (!confirmed.containsKey(id) && isBusy(sw, topology)) {
       return false;
     }
     underWay.remove(id);
-    DesiredRules desired = now.rules.apply(device, topology);
+    DesiredRules desired = now.rules.apply(sw, topology);
     if (thorough || !desired.equals(confirmed.get(id))) {
-      Changes changes = Changes.between(present(device, topology), desired);
+      Changes changes = Changes.between(present(sw, topology), desired);
       if (!changes.isEmpty()) {
         confirmed.remove(id);
         CompletableFuture<Void> commit = changes.make(context);
@@ -172,18 +172,18 @@ public final class RuleReconciler {
   }
 
   /** Returns whether the last change, perhaps that of another replica, is still on its way. */
-  private boolean isBusy(Device device, Topology topology) {
-    DesiredRules present = present(device, topology);
+  private boolean isBusy(SwitchInfo sw, Topology topology) {
+    DesiredRules present = present(sw, topology);
     Request last =
         underWay.computeIfAbsent(
-            device.id(),
+            sw.id(),
             id ->
                 new Request(present, CompletableFuture.completedFuture(true), context.nanoTime()));
     long age = context.nanoTime() - last.sinceNanos;
     boolean isHidden = age < VISIBLE.toNanos() && !Changes.between(present, last.rules).isEmpty();
     boolean isPending =
         age < PATIENCE.toNanos()
-            && DesiredRules.entries(context.network(), device.id(), owner)
+            && DesiredRules.entries(context.network(), sw.id(), owner)
                 .map(DesiredEntry::state)
                 .anyMatch(
                     state -> state == FlowState.PENDING_ADD || state == FlowState.PENDING_REMOVE);
@@ -197,10 +197,10 @@ public final class RuleReconciler {
    * @param which ports that count, such as {@code Port::up}
    */
   public static boolean isAtEdge(
-      AppContext context, Device device, Topology topology, Predicate<Port> which) {
-    return topology.portsOf(device.id()).stream()
+      AppContext context, SwitchInfo sw, Topology topology, Predicate<Port> which) {
+    return topology.portsOf(sw.id()).stream()
         .filter(port -> which.test(port) && PortNumbers.mayHaveHost(port.number()))
-        .map(port -> new ConnectPoint(device.id(), port.number()))
+        .map(port -> new ConnectPoint(sw.id(), port.number()))
         .anyMatch(
             port ->
                 context.paths().isEdge(port)

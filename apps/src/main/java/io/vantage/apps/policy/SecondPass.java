@@ -1,13 +1,13 @@
 package io.vantage.apps.policy;
 
 import io.vantage.model.Action;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class SecondPass {
   private static final int SKIP = RuleList.TOP + 1;
   private static final int ABOVE_SKIP = 10_001;
 
-  /** Actions that begin it, on a switch that {@linkplain Device#canResubmit can}. */
+  /** Actions that begin it, on a switch that {@linkplain SwitchInfo#canResubmit can}. */
   public static final List<Action> BEGIN =
       List.of(
           new Action.SetField(Field.METADATA.is(BIT, -1)), new Action.Output(PortNumbers.TABLE));
@@ -33,13 +33,13 @@ public final class SecondPass {
   private SecondPass() {}
 
   /** Returns the rules that a switch needs before the first packet takes a second pass. */
-  public static List<FlowRule> rules(Device device, String owner) {
-    return List.of(skip(device, Stage.LIMITS, owner), skip(device, Stage.MIRRORS, owner));
+  public static List<FlowRule> rules(SwitchInfo sw, String owner) {
+    return List.of(skip(sw, Stage.LIMITS, owner), skip(sw, Stage.MIRRORS, owner));
   }
 
-  private static FlowRule skip(Device device, Stage stage, String owner) {
-    return DesiredRules.rule(device, stage, SKIP, Match.of(MARKED), owner)
-        .gotoTable(device.tableAfter(stage))
+  private static FlowRule skip(SwitchInfo sw, Stage stage, String owner) {
+    return DesiredRules.rule(sw, stage, SKIP, Match.of(MARKED), owner)
+        .gotoTable(sw.tableAfter(stage))
         .build();
   }
 
@@ -60,12 +60,12 @@ public final class SecondPass {
    *
    * @param rules the highest priority first
    */
-  static List<FlowRule> beside(List<FlowRule> rules, NetworkView view, Device device, Stage stage) {
-    if (view.flow(skip(device, stage, "").key()).isEmpty()) {
+  static List<FlowRule> beside(List<FlowRule> rules, NetworkView view, SwitchInfo sw, Stage stage) {
+    if (view.flow(skip(sw, stage, "").key()).isEmpty()) {
       return List.of();
     }
     List<Match> services =
-        DesiredRules.rulesOn(view, device.id(), SecondPass::isService)
+        DesiredRules.rulesOn(view, sw.id(), SecondPass::isService)
             .map(rule -> Match.of(MatchField.IPV4, rule.match().get(Field.IP_DST).orElseThrow()))
             .toList();
     List<FlowRule> again = new ArrayList<>();
@@ -84,9 +84,9 @@ public final class SecondPass {
       } else { // it has applied already, and hides the lines that follow
 
         again.add(
-            DesiredRules.rule(device, stage, priority, match.and(MARKED), rule.owner())
+            DesiredRules.rule(sw, stage, priority, match.and(MARKED), rule.owner())
                 .cookie(rule.cookie())
-                .gotoTable(device.tableAfter(stage))
+                .gotoTable(sw.tableAfter(stage))
                 .build());
       }
     }

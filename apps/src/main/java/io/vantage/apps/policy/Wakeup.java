@@ -39,7 +39,7 @@ public final class Wakeup {
 
   /** Returns whether switches, ports, links or hosts may have changed. */
   public static boolean isOfTopology(NetworkEvent event) {
-    return event instanceof NetworkEvent.DeviceChanged
+    return event instanceof NetworkEvent.SwitchChanged
         || event instanceof NetworkEvent.PortChanged
         || event instanceof NetworkEvent.LinkChanged
         || event instanceof NetworkEvent.HostChanged

@@ -121,7 +121,7 @@ record Membership(
   }
 
   private static String text(ConnectPoint port) {
-    return "0x" + Long.toHexString(port.device().value()) + "/" + port.port();
+    return "0x" + Long.toHexString(port.dpid().value()) + "/" + port.port();
   }
 
   /** Reads the result of {@link #text}. */

@@ -87,10 +87,10 @@ record Segment(
 
   /** Checks the segment against the network. */
   void check(Findings findings) {
-    Set<DatapathId> devices = new HashSet<>();
+    Set<DatapathId> switches = new HashSet<>();
     for (ConnectPoint port :
         new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
-      devices.add(port.device());
+      switches.add(port.dpid());
       findings.hasPort(port);
       findings
           .linkOf(port)
@@ -106,7 +106,7 @@ record Segment(
     SortedSet<MacAddress> unknown = new TreeSet<>(hosts);
     for (Host host : findings.topology().hosts()) {
       if (unknown.remove(host.mac())) {
-        devices.add(host.location().device());
+        switches.add(host.location().dpid());
       }
     }
     unknown.forEach(
@@ -114,7 +114,7 @@ record Segment(
             findings.warn(
                 "host " + host + " is not known; it gets no frames until it has sent one"));
     findings.checkSwitches(
-        device -> !device.canResubmit() && devices.contains(device.id()),
+        sw -> !sw.canResubmit() && switches.contains(sw.id()),
         "the segment's ports and hosts there are cut off");
   }
 }

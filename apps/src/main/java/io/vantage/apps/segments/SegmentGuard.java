@@ -4,11 +4,11 @@ import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Topology;
@@ -76,14 +76,14 @@ final class SegmentGuard implements PacketInterceptor {
 
   private void meet(Host host, Phase now, Switch at) {
     Topology topology = context.network().topology();
-    Device device = topology.devices().get(at.id());
+    SwitchInfo sw = topology.switches().get(at.id());
     List<Host> known = topology.hostsAt(host.location());
     boolean isNew = known.stream().noneMatch(each -> each.mac().equals(host.mac()));
     boolean differs =
         now.isMember(host.mac()) || known.stream().anyMatch(each -> now.isMember(each.mac()));
-    if (isNew && differs && device != null && device.canResubmit()) {
+    if (isNew && differs && sw != null && sw.canResubmit()) {
       at.installEphemeral(
-          new SegmentRules(device, now).firstTo(host).hardTimeoutSeconds(FIRST_SECONDS).build());
+          new SegmentRules(sw, now).firstTo(host).hardTimeoutSeconds(FIRST_SECONDS).build());
     }
     context.learn(host);
   }
@@ -93,7 +93,7 @@ final class SegmentGuard implements PacketInterceptor {
    * only.
    */
   @Override
-  public List<Action> leaving(DatapathId device, byte[] frame, List<Action> actions) {
+  public List<Action> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
     Phase now = phase;
     boolean isResubmitted = actions.contains(new Action.Output(PortNumbers.TABLE));
     if (now.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {
@@ -111,7 +111,7 @@ final class SegmentGuard implements PacketInterceptor {
             action ->
                 !(action instanceof Action.Output output
                     && PortNumbers.mayHaveHost(output.port())
-                    && isClosed.test(new ConnectPoint(device, output.port()))))
+                    && isClosed.test(new ConnectPoint(dpid, output.port()))))
         .toList();
   }
 

@@ -3,7 +3,6 @@ package io.vantage.apps.segments;
 import io.vantage.apps.policy.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -15,6 +14,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
@@ -57,12 +57,12 @@ final class SegmentRules {
 
   private static final int TAG = 0x8100;
 
-  private final Device device;
+  private final SwitchInfo sw;
   private final Phase phase;
   private final Set<FlowRule> rules = new LinkedHashSet<>();
 
-  SegmentRules(Device device, Phase phase) {
-    this.device = device;
+  SegmentRules(SwitchInfo sw, Phase phase) {
+    this.sw = sw;
     this.phase = phase;
   }
 
@@ -72,10 +72,9 @@ final class SegmentRules {
    * then, members are cut off.
    */
   DesiredRules all(NetworkView view, Topology topology, Paths paths) {
-    List<ConnectPoint> ports =
-        topology.portsOf(device.id()).stream().map(Port::connectPoint).toList();
+    List<ConnectPoint> ports = topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
     phase.reserved().forEach(vlan -> add(sorting(FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
-    if (Egress.of(view, device.id()).ports().isEmpty()) {
+    if (Egress.of(view, sw.id()).ports().isEmpty()) {
       cutOff(paths);
     } else {
       ports.stream()
@@ -83,7 +82,7 @@ final class SegmentRules {
           .forEach(link -> goOn(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
       sort();
     }
-    if (!device.canResubmit()) {
+    if (!sw.canResubmit()) {
       return DesiredRules.of(List.copyOf(rules));
     }
     enterEgress();
@@ -95,13 +94,13 @@ final class SegmentRules {
       }
     }
     boolean isEntered =
-        view.flow(Egress.entry(device.id()))
+        view.flow(Egress.entry(sw.id()))
             .filter(rule -> rule.state() == FlowState.ADDED)
             .isPresent();
     List<Group> groups =
         ports.stream()
             .filter(any -> isEntered)
-            .map(port -> Egress.group(device.id(), port.port(), Segments.NAME))
+            .map(port -> Egress.group(sw.id(), port.port(), Segments.NAME))
             .toList();
     return new DesiredRules(List.copyOf(rules), List.of(), groups);
   }
@@ -150,9 +149,9 @@ final class SegmentRules {
    * have sent it out before. If it has a tag by now, that must be one that its sender may have.
    */
   private void enterEgress() {
-    int table = Egress.tableOf(device);
-    int top = Egress.entry(device.id()).priority();
-    add(rule(Stage.ACCESS, top, Egress.LEAVING).gotoTable(device.table(Stage.SEGMENTS)));
+    int table = Egress.tableOf(sw);
+    int top = Egress.entry(sw.id()).priority();
+    add(rule(Stage.ACCESS, top, Egress.LEAVING).gotoTable(sw.table(Stage.SEGMENTS)));
     for (Membership members : List.of(phase.sending(), phase.other())) {
       members.hosts().forEach((host, vlan) -> mayLeave(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
       members.ports().forEach(this::mayLeave);
@@ -218,28 +217,27 @@ final class SegmentRules {
   }
 
   private boolean isHere(ConnectPoint place) {
-    return place.device().equals(device.id());
+    return place.dpid().equals(sw.id());
   }
 
   private void goOn(int priority, List<Action> actions, MatchField... match) {
-    add(sorting(priority, match).actions(actions).gotoTable(device.tableAfter(Stage.SEGMENTS)));
+    add(sorting(priority, match).actions(actions).gotoTable(sw.tableAfter(Stage.SEGMENTS)));
   }
 
   private FlowRule.Builder sorting(int priority, MatchField... match) {
-    return rule(
-        Stage.SEGMENTS, (device.hasStages() ? BASE : BASE_IN_SINGLE_TABLE) + priority, match);
+    return rule(Stage.SEGMENTS, (sw.hasStages() ? BASE : BASE_IN_SINGLE_TABLE) + priority, match);
   }
 
   private FlowRule.Builder egress(int priority, ConnectPoint port, MatchField... more) {
-    return FlowRule.on(device.id())
-        .table(Egress.tableOf(device))
+    return FlowRule.on(sw.id())
+        .table(Egress.tableOf(sw))
         .priority(priority)
         .match(Match.of(Egress.leavingBy(port.port())).and(more))
         .owner(Segments.NAME);
   }
 
   private FlowRule.Builder rule(Stage stage, int priority, MatchField... match) {
-    return DesiredRules.rule(device, stage, priority, Match.of(match), Segments.NAME);
+    return DesiredRules.rule(sw, stage, priority, Match.of(match), Segments.NAME);
   }
 
   private void add(FlowRule.Builder rule) {

@@ -6,8 +6,8 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.Wakeup;
 import io.vantage.apps.segments.RolloutStore.Progress;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
@@ -67,7 +67,7 @@ public final class Segments implements App {
       }
       Findings findings = new Findings(network, "segments");
       findings.eachLine(segments, Segment::parse, segment -> segment.check(findings));
-      findings.checkSwitches(device -> !device.canResubmit(), "segments do not pass there");
+      findings.checkSwitches(sw -> !sw.canResubmit(), "segments do not pass there");
       return findings.andRefusalsOf(NAME);
     }
   }
@@ -130,7 +130,7 @@ public final class Segments implements App {
           stored.filter(last -> !last.isDone() || !settled.equals(Membership.NONE)).isPresent();
       guard.enter(now);
       reconciler.want(
-          (device, topology) -> desired(device, topology, now, isOn),
+          (sw, topology) -> desired(sw, topology, now, isOn),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
     }
     Phase phase = guard.phase();
@@ -152,8 +152,8 @@ public final class Segments implements App {
 
   private boolean hasRules() {
     Topology topology = context.network().topology();
-    return topology.devices().values().stream()
-        .anyMatch(device -> !reconciler.present(device, topology).rules().isEmpty());
+    return topology.switches().values().stream()
+        .anyMatch(sw -> !reconciler.present(sw, topology).rules().isEmpty());
   }
 
   /** Rules that an older release has left are replaced in one step. */
@@ -169,13 +169,13 @@ public final class Segments implements App {
   }
 
   /** Egress groups go before the rules that they lead to. */
-  private DesiredRules desired(Device device, Topology topology, Phase now, boolean isOn) {
+  private DesiredRules desired(SwitchInfo sw, Topology topology, Phase now, boolean isOn) {
     NetworkView view = context.network();
     if (isOn) {
-      return new SegmentRules(device, now).all(view, topology, context.paths());
+      return new SegmentRules(sw, now).all(view, topology, context.paths());
     }
-    return view.groups(device.id()).stream().anyMatch(entry -> entry.group().owner().equals(NAME))
-        ? DesiredRules.of(reconciler.present(device, topology).rules())
+    return view.groups(sw.id()).stream().anyMatch(entry -> entry.group().owner().equals(NAME))
+        ? DesiredRules.of(reconciler.present(sw, topology).rules())
         : DesiredRules.NOTHING;
   }
 
@@ -185,7 +185,7 @@ public final class Segments implements App {
    */
   private void transfer(Host host, Phase phase, Topology topology) {
     Set<Integer> vlans = phase.vlansOf(host.mac(), host.location());
-    boolean canTag = topology.devices().get(host.location().device()).canResubmit();
+    boolean canTag = topology.switches().get(host.location().dpid()).canResubmit();
     boolean isTransferred = true;
     for (int vlan : vlans) {
       Optional<Host> known = topology.host(host.mac(), vlan);

@@ -22,7 +22,7 @@ public record Alarm(long sinceMillis, String what) {
 
   /** Returns the key of an alarm, such as {@code 0000000000000001/3/errors}. */
   static String key(ConnectPoint port, Kind kind) {
-    return port.device()
+    return port.dpid()
         + "/"
         + Integer.toUnsignedString(port.port())
         + "/"

@@ -70,11 +70,11 @@ public final class Statistics implements App {
     }
   }
 
-  private void look(DatapathId device, Map<Port, Optional<PortRates>> ports) {
+  private void look(DatapathId dpid, Map<Port, Optional<PortRates>> ports) {
     ports.forEach((port, rates) -> look(port.connectPoint(), port.speedKbps(), rates));
     for (String key : alarms.all().keySet()) {
       ConnectPoint port = Alarm.portOf(key);
-      if (port.device().equals(device)
+      if (port.dpid().equals(dpid)
           && ports.keySet().stream().noneMatch(each -> each.connectPoint().equals(port))) {
         alarms.remove(key);
       }
@@ -115,9 +115,9 @@ public final class Statistics implements App {
   /** Clears the alarms of switches that have been removed. */
   private void forgetAlarmsOfNobody() {
     if (context.leadsCluster()) {
-      Set<DatapathId> devices = context.network().topology().devices().keySet();
+      Set<DatapathId> switches = context.network().topology().switches().keySet();
       alarms.all().keySet().stream()
-          .filter(key -> !devices.contains(Alarm.portOf(key).device()))
+          .filter(key -> !switches.contains(Alarm.portOf(key).dpid()))
           .forEach(alarms::remove);
     }
   }

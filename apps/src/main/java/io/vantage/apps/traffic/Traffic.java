@@ -96,9 +96,9 @@ public final class Traffic implements App {
     given.every(Duration.ofSeconds(1), this::relieve);
   }
 
-  private void measure(DatapathId device, Map<Port, Optional<PortRates>> rates) {
+  private void measure(DatapathId dpid, Map<Port, Optional<PortRates>> rates) {
     if (rates.values().stream().allMatch(Optional::isEmpty)) {
-      samples.remove(device); // The previous leader has counted what came since.
+      samples.remove(dpid); // The previous leader has counted what came since.
       return; // What it reported still holds.
     }
     Map<Integer, Long> sent = new TreeMap<>();
@@ -113,19 +113,18 @@ public final class Traffic implements App {
       }
     }
     if (crowded) {
-      context.flowCounters(device).thenAccept(rules -> measureRules(device, sent, rules));
+      context.flowCounters(dpid).thenAccept(rules -> measureRules(dpid, sent, rules));
     } else {
-      samples.remove(device);
-      tell(device, new LinkLoad(sent, List.of()));
+      samples.remove(dpid);
+      tell(dpid, new LinkLoad(sent, List.of()));
     }
   }
 
-  private void measureRules(
-      DatapathId device, Map<Integer, Long> sent, List<FlowCounters> counters) {
+  private void measureRules(DatapathId dpid, Map<Integer, Long> sent, List<FlowCounters> counters) {
     Map<FlowKey, Long> bytes = new HashMap<>();
     counters.forEach(each -> bytes.put(each.rule().key(), each.bytes()));
     Sample now = new Sample(bytes, context.nanoTime());
-    Sample before = samples.put(device, now);
+    Sample before = samples.put(dpid, now);
     if (before == null) {
       return; // Momentary congestion is ignored.
     }
@@ -145,7 +144,7 @@ public final class Traffic implements App {
           .ifPresent(shares::add);
     }
     shares.sort(Comparator.comparingLong(Share::kbps).reversed());
-    tell(device, new LinkLoad(sent, shares.stream().limit(MAX_SHARES).toList()));
+    tell(dpid, new LinkLoad(sent, shares.stream().limit(MAX_SHARES).toList()));
   }
 
   private static Optional<Share> share(FlowRule rule, long kbps) {
@@ -153,9 +152,9 @@ public final class Traffic implements App {
         .flatMap(pair -> Pair.output(rule).map(out -> new Share(out.port(), pair, kbps)));
   }
 
-  private void tell(DatapathId device, LinkLoad load) {
-    if (!load.equals(loads.get(device.toString()).orElse(LinkLoad.NONE))) {
-      loads.put(device.toString(), load);
+  private void tell(DatapathId dpid, LinkLoad load) {
+    if (!load.equals(loads.get(dpid.toString()).orElse(LinkLoad.NONE))) {
+      loads.put(dpid.toString(), load);
     }
   }
 
@@ -203,9 +202,9 @@ public final class Traffic implements App {
     Selection(Topology topology) {
       this.topology = topology;
       for (Map.Entry<String, LinkLoad> each : loads.all().entrySet()) {
-        DatapathId device = DatapathId.parse(each.getKey());
-        if (topology.connected().contains(device)) {
-          known.put(device, each.getValue());
+        DatapathId dpid = DatapathId.parse(each.getKey());
+        if (topology.connected().contains(dpid)) {
+          known.put(dpid, each.getValue());
         } else {
           loads.remove(each.getKey());
         }
@@ -222,7 +221,7 @@ public final class Traffic implements App {
           .sorted(Comparator.comparingDouble(port -> -percent(port, 0)))
           .flatMap(
               port ->
-                  known.get(port.device()).shares().stream()
+                  known.get(port.dpid()).shares().stream()
                       .filter(share -> share.port() == port.port())
                       .flatMap(share -> move(share, port).stream()))
           .findFirst();
@@ -249,7 +248,7 @@ public final class Traffic implements App {
 
     /** Returns the utilisation of a link with additional traffic, by the port where it starts. */
     double percent(ConnectPoint start, long moreKbps) {
-      LinkLoad load = known.getOrDefault(start.device(), LinkLoad.NONE);
+      LinkLoad load = known.getOrDefault(start.dpid(), LinkLoad.NONE);
       long speed = Optional.ofNullable(topology.ports().get(start)).map(Port::speedKbps).orElse(0L);
       return settings.percent(load.ports().getOrDefault(start.port(), 0L) + moreKbps, speed);
     }
@@ -258,8 +257,8 @@ public final class Traffic implements App {
   /** Returns the ports by which switches send the packets of a pair. */
   private Set<ConnectPoint> outputs(Pair pair) {
     Map<String, Set<ConnectPoint>> byOwner = new HashMap<>();
-    for (DatapathId device : context.network().topology().devices().keySet()) {
-      for (FlowEntry entry : context.network().flows(device)) {
+    for (DatapathId dpid : context.network().topology().switches().keySet()) {
+      for (FlowEntry entry : context.network().flows(dpid)) {
         FlowRule rule = entry.rule();
         if (Pair.of(rule).filter(pair::equals).isPresent()) {
           Set<ConnectPoint> outputs = byOwner.computeIfAbsent(rule.owner(), o -> new HashSet<>());

@@ -78,9 +78,7 @@ public final class PacketTracer {
   /** Uses the desired rules, without those with a timeout, which come and go with traffic. */
   public static PacketTracer ofPolicies(NetworkView view) {
     return new PacketTracer(
-        view,
-        true,
-        (device, egress) -> desired(view, device, egress).filter(rule -> !rule.isTimed()));
+        view, true, (dpid, egress) -> desired(view, dpid, egress).filter(rule -> !rule.isTimed()));
   }
 
   /**
@@ -89,24 +87,24 @@ public final class PacketTracer {
    * @param forwards whether an app forwards what reaches the controller
    */
   public static PacketTracer ofDesiredRules(NetworkView view, boolean forwards) {
-    return new PacketTracer(view, forwards, (device, egress) -> desired(view, device, egress));
+    return new PacketTracer(view, forwards, (dpid, egress) -> desired(view, dpid, egress));
   }
 
   /** Uses the rules that were found on the switches, and the desired groups. */
   public static PacketTracer ofSwitches(
       NetworkView view, boolean forwards, Function<DatapathId, Stream<FlowRule>> found) {
-    return new PacketTracer(view, forwards, (device, egress) -> found.apply(device));
+    return new PacketTracer(view, forwards, (dpid, egress) -> found.apply(dpid));
   }
 
-  private static Stream<FlowRule> desired(NetworkView view, DatapathId device, Egress egress) {
-    return view.flows(device).stream()
+  private static Stream<FlowRule> desired(NetworkView view, DatapathId dpid, Egress egress) {
+    return view.flows(dpid).stream()
         .filter(entry -> entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD)
         .map(entry -> egress.apply(entry.rule()));
   }
 
-  private RuleTables at(DatapathId device) {
+  private RuleTables at(DatapathId dpid) {
     return switches.computeIfAbsent(
-        device, id -> new RuleTables(view, id, egress -> rules.apply(id, egress)));
+        dpid, id -> new RuleTables(view, id, egress -> rules.apply(id, egress)));
   }
 
   /**
@@ -136,8 +134,8 @@ public final class PacketTracer {
     int port = host.location().port();
     PacketFields packet = new PacketFields(port, 0, untagged);
     byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan()));
-    RuleTables first = at(host.location().device());
-    int table = topology.table(host.location().device(), Stage.SEGMENTS);
+    RuleTables first = at(host.location().dpid());
+    int table = topology.table(host.location().dpid(), Stage.SEGMENTS);
     boolean getsTag =
         first
             .matching(table, packet)
@@ -227,8 +225,8 @@ public final class PacketTracer {
 
     void enter(ConnectPoint place, byte[] frame) {
       hops.add(place);
-      if (at(place.device()).isEmpty()) {
-        end(Outcome.UNKNOWN, "no rules of switch " + place.device() + " are known");
+      if (at(place.dpid()).isEmpty()) {
+        end(Outcome.UNKNOWN, "no rules of switch " + place.dpid() + " are known");
       } else if (entered.size() < MAX_CROSSINGS
           && entered.add(List.of(place, ByteBuffer.wrap(frame)))) {
         underWay.add(new Pipeline(new Hop(this, place), place.port(), frame)::run);
@@ -251,7 +249,7 @@ public final class PacketTracer {
     Hop(Journey journey, ConnectPoint in) {
       this.journey = journey;
       this.in = in;
-      this.id = in.device();
+      this.id = in.dpid();
       this.tables = at(id);
     }
 
@@ -261,7 +259,7 @@ public final class PacketTracer {
       if (met.isEmpty()) {
         journey.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
         return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build())
-            .filter(miss -> topology.devices().get(id).version() == OpenFlowVersion.OF_1_0);
+            .filter(miss -> topology.switches().get(id).version() == OpenFlowVersion.OF_1_0);
       }
       FlowRule rule = met.get();
       tables.step(in, rule, packet).ifPresent(journey.steps::add);
@@ -360,11 +358,11 @@ public final class PacketTracer {
       Optional<Path> path = paths.toHost(in, to);
       if (path.isEmpty()) {
         String why =
-            Stream.of(id, to.device())
-                .filter(device -> !topology.connected().contains(device))
+            Stream.of(id, to.dpid())
+                .filter(dpid -> !topology.connected().contains(dpid))
                 .findFirst()
-                .map(device -> "switch " + device + " is not connected to the controller")
-                .orElse("no links lead from switch " + id + " to switch " + to.device());
+                .map(dpid -> "switch " + dpid + " is not connected to the controller")
+                .orElse("no links lead from switch " + id + " to switch " + to.dpid());
         journey.end(Outcome.UNKNOWN, why);
         return;
       }

@@ -37,15 +37,15 @@ final class RuleTables {
   /**
    * @param rules as the switch has them
    */
-  RuleTables(NetworkView view, DatapathId device, Function<Egress, Stream<FlowRule>> rules) {
+  RuleTables(NetworkView view, DatapathId dpid, Function<Egress, Stream<FlowRule>> rules) {
     this.view = view;
-    this.egress = Egress.of(view, device);
+    this.egress = Egress.of(view, dpid);
     this.tables =
         rules
             .apply(egress)
             .sorted(Comparator.comparingInt(FlowRule::priority).reversed())
             .collect(Collectors.groupingBy(FlowRule::table));
-    this.refused = view.flows(device, entry -> entry.state() == FlowState.FAILED);
+    this.refused = view.flows(dpid, entry -> entry.state() == FlowState.FAILED);
   }
 
   boolean isEmpty() {
@@ -132,7 +132,7 @@ final class RuleTables {
     return "a rule of %s on switch %s (table %d, priority %d, %s)"
         .formatted(
             rule.owner().isEmpty() ? "an unknown owner" : rule.owner(),
-            rule.device(),
+            rule.dpid(),
             rule.table(),
             rule.priority(),
             match.isEmpty() ? "any packet" : match);

@@ -55,8 +55,8 @@ class AclTest {
   }
 
   /** Without those that drop frames with two tags. */
-  private List<FlowRule> rules(long device) {
-    return fabric.rules(device).stream().filter(rule -> rule.priority() != 30_002).toList();
+  private List<FlowRule> rules(long dpid) {
+    return fabric.rules(dpid).stream().filter(rule -> rule.priority() != 30_002).toList();
   }
 
   @Test
@@ -76,8 +76,8 @@ class AclTest {
     assertThat(fabric.misses()).isZero();
   }
 
-  private void awaitRules(long device, int number) {
-    fabric.until(number + " rules", () -> rules(device).size() == number);
+  private void awaitRules(long dpid, int number) {
+    fabric.until(number + " rules", () -> rules(dpid).size() == number);
   }
 
   /** How many of two packets, to ports 80 and 53, the first stage of switch 1 lets pass. */
@@ -273,7 +273,7 @@ class AclTest {
     record Older() {}
     fabric.addSwitch(1, 1);
     fabric.configure(acl, new Older());
-    FlowRule rule = FlowRule.on(at(1, 1).device()).priority(7).owner(acl.name()).build();
+    FlowRule rule = FlowRule.on(at(1, 1).dpid()).priority(7).owner(acl.name()).build();
     NetworkCommands.addFlows(List.of(rule)).forEach(fabric.network()::apply);
 
     fabric.advance(Duration.ofMinutes(1));

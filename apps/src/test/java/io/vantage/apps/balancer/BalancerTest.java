@@ -57,8 +57,8 @@ class BalancerTest {
   }
 
   private void build() {
-    for (int device = 1; device <= 3; device++) {
-      fabric.addSwitch(device, 4);
+    for (int dpid = 1; dpid <= 3; dpid++) {
+      fabric.addSwitch(dpid, 4);
     }
     fabric.connect(at(1, 3), at(2, 4));
     fabric.connect(at(2, 3), at(3, 4));
@@ -72,8 +72,8 @@ class BalancerTest {
   }
 
   /** Backends, by their MAC addresses, that the group of a switch spreads connections over. */
-  private long spreadOver(long device) {
-    return fabric.groups(device).stream()
+  private long spreadOver(long dpid) {
+    return fabric.groups(dpid).stream()
         .flatMap(group -> group.buckets().stream())
         .map(bucket -> bucket.actions().get(0))
         .distinct()
@@ -165,8 +165,8 @@ class BalancerTest {
     fabric.until("its rule to follow", () -> answering(3).isEmpty() && answering(1).size() == 1);
   }
 
-  private List<FlowRule> answering(long device) {
-    return fabric.rules(device).stream()
+  private List<FlowRule> answering(long dpid) {
+    return fabric.rules(dpid).stream()
         .filter(rule -> rule.table() == Stage.SERVICES.ordinal() && rule.gotoTable().isPresent())
         .toList();
   }
@@ -183,7 +183,7 @@ class BalancerTest {
     fabric.unplug(at(3, 1));
     fabric.until("one to serve", () -> spreadOver(1) == 1);
     fabric.advance(Duration.ofMillis(200));
-    var port = TestNetwork.port(at(3, 1).device(), 1, true);
+    var port = TestNetwork.port(at(3, 1).dpid(), 1, true);
     fabric.network().apply(new NetworkCommand.UpdatePort(port));
     fabric.advance(Duration.ofSeconds(2));
     assertThat(spreadOver(1)).isOne();
@@ -288,7 +288,7 @@ class BalancerTest {
     configure("dst=10.0.0.100 to=10.0.0.2");
     fabric.until("it to serve", () -> spreadOver(1) == 1);
 
-    fabric.network().apply(new NetworkCommand.DisconnectDevice(at(1, 1).device()));
+    fabric.network().apply(new NetworkCommand.DisconnectSwitch(at(1, 1).dpid()));
     configure("dst=10.0.0.100 to=10.0.0.2", "dst=10.0.0.101 to=10.0.0.3");
 
     fabric.until("the others to follow", () -> spreadOver(3) == 2);
@@ -317,7 +317,7 @@ class BalancerTest {
     configure("dst=10.0.0.100 to=10.0.0.2");
     fabric.advance(Duration.ofSeconds(3));
 
-    assertThat(fabric.network().view().flows(at(1, 1).device())).isEmpty();
+    assertThat(fabric.network().view().flows(at(1, 1).dpid())).isEmpty();
   }
 
   @ParameterizedTest

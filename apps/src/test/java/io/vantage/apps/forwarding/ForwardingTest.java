@@ -131,7 +131,7 @@ class ForwardingTest {
     List<FakeHost> hosts = fabric.linear(3);
     fabric.refuse(2, true);
     fabric.introduce(hosts.get(0), hosts.get(2));
-    List<FlowEntry> before = fabric.network().view().flows(at(1, 1).device());
+    List<FlowEntry> before = fabric.network().view().flows(at(1, 1).dpid());
 
     for (int second = 0; second < 5; second++) {
       fabric.advance(Duration.ofSeconds(1));
@@ -142,7 +142,7 @@ class ForwardingTest {
 
     assertThat(hosts.get(2).heard("more")).isEqualTo(5);
     assertThat(before).hasSize(2);
-    assertThat(fabric.network().view().flows(at(1, 1).device())).isEqualTo(before);
+    assertThat(fabric.network().view().flows(at(1, 1).dpid())).isEqualTo(before);
   }
 
   @Test
@@ -282,7 +282,7 @@ class ForwardingTest {
   void shouldNotTakeALinkOfALostSwitchForAnEdge() {
     List<FakeHost> hosts = fabric.linear(2);
     fabric.introduce(hosts.get(0), hosts.get(1));
-    fabric.network().apply(new NetworkCommand.DisconnectDevice(at(1, 1).device()));
+    fabric.network().apply(new NetworkCommand.DisconnectSwitch(at(1, 1).dpid()));
 
     long misses = fabric.misses();
     fabric.inject(
@@ -404,8 +404,8 @@ class ForwardingTest {
     List<FakeHost> hosts = fabric.linear(3);
     FakeHost sender = hosts.get(0);
     FlowRule drop =
-        FlowRule.on(at(2, 1).device()).priority(200).match(Field.ETH_SRC.is(sender.mac())).build();
-    fabric.network().apply(new NetworkCommand.AddFlows(drop.device(), List.of(drop)));
+        FlowRule.on(at(2, 1).dpid()).priority(200).match(Field.ETH_SRC.is(sender.mac())).build();
+    fabric.network().apply(new NetworkCommand.AddFlows(drop.dpid(), List.of(drop)));
     fabric.rest();
 
     sender.tell(hosts.get(2), "hello");

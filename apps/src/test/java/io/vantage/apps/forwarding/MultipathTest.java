@@ -128,7 +128,7 @@ class MultipathTest {
         .toList();
   }
 
-  private long received(int device) {
-    return fabric.counters(device).stream().mapToLong(PortCounters::receivedBytes).sum();
+  private long received(int dpid) {
+    return fabric.counters(dpid).stream().mapToLong(PortCounters::receivedBytes).sum();
   }
 }

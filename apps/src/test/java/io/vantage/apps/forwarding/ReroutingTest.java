@@ -146,7 +146,7 @@ class ReroutingTest {
 
   /** A rule of the first two hosts, in the name of the app, for packets from a port of switch 1. */
   private static FlowRule strange(List<FakeHost> hosts, int inPort, Action... actions) {
-    return FlowRule.on(at(1, 2).device())
+    return FlowRule.on(at(1, 2).dpid())
         .match(
             Field.IN_PORT.is(inPort),
             Field.ETH_SRC.is(hosts.get(0).mac()),
@@ -234,7 +234,7 @@ class ReroutingTest {
   }
 
   private static FlowRule inTableZero(FlowRule rule) {
-    return FlowRule.on(rule.device())
+    return FlowRule.on(rule.dpid())
         .priority(rule.priority())
         .match(rule.match())
         .actions(rule.actions())
@@ -301,7 +301,7 @@ class ReroutingTest {
     List<FakeHost> hosts = fabric.linear(2);
     fabric.introduce(hosts.get(0), hosts.get(1));
 
-    fabric.network().apply(new NetworkCommand.DisconnectDevice(at(2, 1).device()));
+    fabric.network().apply(new NetworkCommand.DisconnectSwitch(at(2, 1).dpid()));
     fabric.rest();
 
     assertThat(fabric.rules(1)).hasSize(2);
@@ -318,7 +318,7 @@ class ReroutingTest {
     fabric.network().cluster().comeBack(false);
     fabric
         .network()
-        .apply(new NetworkCommand.RemoveHost(at(2, 1).device(), there.mac(), 0, Long.MAX_VALUE));
+        .apply(new NetworkCommand.RemoveHost(at(2, 1).dpid(), there.mac(), 0, Long.MAX_VALUE));
     fabric.advance(Duration.ofSeconds(6));
     assertThat(fabric.rules(1)).hasSize(2);
 
@@ -336,7 +336,7 @@ class ReroutingTest {
             .findFirst()
             .orElseThrow();
     FlowRule wrong =
-        FlowRule.on(right.device())
+        FlowRule.on(right.dpid())
             .table(right.table())
             .priority(right.priority())
             .match(right.match().fields().toArray(MatchField[]::new))

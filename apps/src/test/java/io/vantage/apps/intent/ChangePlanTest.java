@@ -218,7 +218,7 @@ class ChangePlanTest {
     from.rules().forEach(rule -> keys.add(rule.key()));
     return to.rules().stream()
         .filter(rule -> keys.contains(rule.key()) && !from.rules().contains(rule))
-        .allMatch(rule -> rule.device().value() == 1);
+        .allMatch(rule -> rule.dpid().value() == 1);
   }
 
   @Test
@@ -235,9 +235,9 @@ class ChangePlanTest {
     assertThat(stages).allMatch(stage -> stage.stale().equals(DesiredRules.NOTHING));
     DesiredRules first = stages.get(0).missing();
     assertThat(first.groups()).isEqualTo(found.groups());
-    assertThat(first.rules()).extracting(rule -> rule.device().value()).doesNotContain(1L);
+    assertThat(first.rules()).extracting(rule -> rule.dpid().value()).doesNotContain(1L);
     DesiredRules second = stages.get(1).missing();
-    assertThat(second.rules()).extracting(rule -> rule.device().value()).containsExactly(1L);
+    assertThat(second.rules()).extracting(rule -> rule.dpid().value()).containsExactly(1L);
     assertThat(ChangePlan.between(found.desired(), Installed.NOTHING))
         .containsExactly(new Changes(DesiredRules.NOTHING, found.desired()));
   }
@@ -296,7 +296,7 @@ class ChangePlanTest {
     for (Changes stage : ChangePlan.between(before.desired(), after)) {
       if (!stage.missing().rules().isEmpty()) {
         changed.add(
-            stage.missing().rules().stream().map(rule -> rule.device().value()).sorted().toList());
+            stage.missing().rules().stream().map(rule -> rule.dpid().value()).sorted().toList());
       }
     }
 

@@ -60,8 +60,8 @@ class InstallationTest {
   }
 
   /** The rules from the first switch to the third that do not take another one. */
-  private Installed avoiding(long device) {
-    Constraints constraints = TestConstraints.avoiding(Constraints.NONE, new DatapathId(device));
+  private Installed avoiding(long dpid) {
+    Constraints constraints = TestConstraints.avoiding(Constraints.NONE, new DatapathId(dpid));
     int port = Fabric.HOST_PORT;
     return installed(
         new Intent.PointToPoint(id(1), at(1, port), at(3, port), SELECTOR, constraints, false),
@@ -74,9 +74,9 @@ class InstallationTest {
     return progress;
   }
 
-  private void confirm(long... devices) {
-    for (long device : devices) {
-      DatapathId id = new DatapathId(device);
+  private void confirm(long... switches) {
+    for (long dpid : switches) {
+      DatapathId id = new DatapathId(dpid);
       for (FlowEntry entry : fabric.network().view().flows(id)) {
         if (entry.state() == FlowState.PENDING_ADD) {
           fabric
@@ -123,8 +123,8 @@ class InstallationTest {
   @Test
   void shouldWaitAgainForRulesThatSomebodyHasDeleted() {
     installOverSwitch2();
-    for (long device = 1; device <= 3; device++) {
-      context.get().removeFlows(fabric.rules(device).stream().map(FlowRule::key).toList());
+    for (long dpid = 1; dpid <= 3; dpid++) {
+      context.get().removeFlows(fabric.rules(dpid).stream().map(FlowRule::key).toList());
     }
     fabric.rest();
 

@@ -195,7 +195,7 @@ class IntentCompilerTest {
     assertThat(walk.send(host(1), PACKET).exits()).isEmpty();
     assertThat(change.missing().rules())
         .as("only the ingress has to change")
-        .extracting(rule -> rule.device().value())
+        .extracting(rule -> rule.dpid().value())
         .containsExactly(1L);
     walk.steps(change).forEach(Runnable::run);
     assertThat(walk.send(host(1), PACKET)).isEqualTo(Outcome.leftBy(host(4)));
@@ -270,7 +270,7 @@ class IntentCompilerTest {
     assertThat(back.path()).isEqualTo(there.path().reversed());
     assertThat(back.backup()).isEqualTo(there.backup().map(Path::reversed)).isPresent();
     assertThat(found.groups())
-        .extracting(group -> group.device().value())
+        .extracting(group -> group.dpid().value())
         .containsExactly((long) Abilene.SEATTLE, 9L);
     assertThat(walk.send(host(1), packet(1, 2))).isEqualTo(Outcome.leftBy(host(9)));
     assertThat(walk.send(host(9), packet(2, 1))).isEqualTo(Outcome.leftBy(host(1)));
@@ -296,7 +296,7 @@ class IntentCompilerTest {
             .toList();
     assertThat(untagging).hasSize(1);
     FlowRule rule = untagging.get(0);
-    assertThat(rule.device()).isEqualTo(link.from().device());
+    assertThat(rule.dpid()).isEqualTo(link.from().dpid());
     assertThat(rule.match().fields()).contains(Field.IN_PORT.is(host(1).port()));
     assertThat(rule.actions())
         .containsExactly(new Action.PopVlan(), new Action.Output(link.from().port()));
@@ -312,7 +312,7 @@ class IntentCompilerTest {
     Installed found = installed(hostToHost(2, 1, Constraints.NONE, false), topology);
 
     RuleWalk walk = new RuleWalk(topology).install(found);
-    assertThat(found.rules()).extracting(FlowRule::device).containsOnly(across.to().device());
+    assertThat(found.rules()).extracting(FlowRule::dpid).containsOnly(across.to().dpid());
     assertThat(walk.send(across.to(), packet(1, 2))).isEqualTo(Outcome.leftBy(host(2)));
   }
 

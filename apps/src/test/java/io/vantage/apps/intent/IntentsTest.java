@@ -18,7 +18,7 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Match;
 import io.vantage.network.NetworkCommand.AddFlows;
-import io.vantage.network.NetworkCommand.DisconnectDevice;
+import io.vantage.network.NetworkCommand.DisconnectSwitch;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkCommand.RemoveFlows;
 import io.vantage.network.NetworkCommand.RemoveLink;
@@ -153,7 +153,7 @@ class IntentsTest {
   /** The switches on the way from the first host to the second. */
   private List<Long> way(String key) {
     return status(key).orElseThrow().ways().get(0).path().links().stream()
-        .map(link -> link.to().device().value())
+        .map(link -> link.to().dpid().value())
         .toList();
   }
 
@@ -265,7 +265,7 @@ class IntentsTest {
     fabric.unplug(third);
     fabric.cut(at(4, 2), at(5, 1));
     fabric.cut(at(5, 2), at(6, 1));
-    fabric.network().apply(new DisconnectDevice(new DatapathId(5)));
+    fabric.network().apply(new DisconnectSwitch(new DatapathId(5)));
     awaitState("a", State.FAILED);
     assertThat(hearing("a switch is dead")).containsExactly(4);
 
@@ -273,7 +273,7 @@ class IntentsTest {
     fabric.mend(at(4, 2), at(5, 1));
     assertThat(hearing("it is back")).containsExactly(4, 5);
 
-    fabric.network().apply(new UpdatePort(TestNetwork.port(third.device(), third.port(), true)));
+    fabric.network().apply(new UpdatePort(TestNetwork.port(third.dpid(), third.port(), true)));
     awaitState("a", State.INSTALLED);
     assertThat(hearing("all are back")).containsExactly(3, 4, 5);
   }
@@ -284,7 +284,7 @@ class IntentsTest {
     Set<ConnectPoint> to = Set.of(at(3, Fabric.HOST_PORT), at(4, Fabric.HOST_PORT));
     installed(
         "a", new Intent.MultiPoint(new IntentId(1), Set.of(from), to, Match.ANY, Constraints.NONE));
-    fabric.network().apply(new DisconnectDevice(new DatapathId(4)));
+    fabric.network().apply(new DisconnectSwitch(new DatapathId(4)));
     awaitState("a", State.FAILED);
 
     lead(OTHER);
@@ -427,8 +427,8 @@ class IntentsTest {
     fabric
         .network()
         .apply(
-            new RemoveFlows(mine.device(), List.of(mine.key())),
-            new AddFlows(stray.device(), List.of(stray)));
+            new RemoveFlows(mine.dpid(), List.of(mine.key())),
+            new AddFlows(stray.dpid(), List.of(stray)));
     fabric.rest(); // so that the switches have heard of it
 
     fabric.until("the rule to be back", () -> fabric.rules(2).size() == 2);

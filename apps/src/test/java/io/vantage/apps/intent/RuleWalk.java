@@ -75,14 +75,14 @@ final class RuleWalk {
   void put(FlowRule rule) {
     for (Action action : rule.actions()) {
       if (action instanceof Action.ToGroup to) {
-        group(rule.device(), to.group());
+        group(rule.dpid(), to.group());
       }
     }
     rules.put(rule.key(), rule);
   }
 
   void put(Group group) {
-    groups.computeIfAbsent(group.device(), d -> new HashMap<>()).put(group.id(), group);
+    groups.computeIfAbsent(group.dpid(), d -> new HashMap<>()).put(group.id(), group);
   }
 
   void remove(FlowKey key) {
@@ -92,7 +92,7 @@ final class RuleWalk {
   }
 
   void remove(Group group) {
-    groups.get(group.device()).remove(group.id());
+    groups.get(group.dpid()).remove(group.id());
   }
 
   /** The single steps of a stage, in the stage's order. */
@@ -150,7 +150,7 @@ final class RuleWalk {
   private FlowRule match(ConnectPoint in, Set<MatchField> packet) {
     List<FlowRule> matching =
         rules.values().stream()
-            .filter(rule -> rule.device().equals(in.device()))
+            .filter(rule -> rule.dpid().equals(in.dpid()))
             .filter(rule -> matches(rule, in.port(), packet))
             .sorted((a, b) -> b.priority() - a.priority())
             .toList();
@@ -171,9 +171,9 @@ final class RuleWalk {
     List<ConnectPoint> outputs = new ArrayList<>();
     for (Action action : rule.actions()) {
       if (action instanceof Action.Output output) {
-        outputs.add(new ConnectPoint(rule.device(), output.port()));
+        outputs.add(new ConnectPoint(rule.dpid(), output.port()));
       } else if (action instanceof Action.ToGroup to) {
-        List<ConnectPoint> chosen = chosen(group(rule.device(), to.group()));
+        List<ConnectPoint> chosen = chosen(group(rule.dpid(), to.group()));
         outputs.addAll(chosen);
         if (chosen.isEmpty()) {
           lost.add(in);
@@ -194,19 +194,19 @@ final class RuleWalk {
       throw new AssertionError("unexpected " + group);
     }
     for (Group.Bucket bucket : group.buckets()) {
-      if (!dead.contains(new ConnectPoint(group.device(), bucket.watchPort()))) {
+      if (!dead.contains(new ConnectPoint(group.dpid(), bucket.watchPort()))) {
         return bucket.actions().stream()
-            .map(action -> new ConnectPoint(group.device(), ((Action.Output) action).port()))
+            .map(action -> new ConnectPoint(group.dpid(), ((Action.Output) action).port()))
             .toList();
       }
     }
     return List.of();
   }
 
-  private Group group(DatapathId device, int id) {
-    Group group = groups.getOrDefault(device, Map.of()).get(id);
+  private Group group(DatapathId dpid, int id) {
+    Group group = groups.getOrDefault(dpid, Map.of()).get(id);
     if (group == null) {
-      throw new AssertionError("switch " + device + " has no group " + id);
+      throw new AssertionError("switch " + dpid + " has no group " + id);
     }
     return group;
   }

@@ -120,7 +120,7 @@ class LearningSwitchTest {
     List<FakeHost> hosts = oneSwitch(3);
     hosts.get(1).askFor(hosts.get(0));
     fabric.until("an answer", () -> hosts.get(1).heardArp(Arp.REPLY) == 1);
-    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).device()).orElseThrow();
+    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).dpid()).orElseThrow();
 
     fabric.network().cluster().lead(partition, Optional.of(new ReplicaId("r2")));
     hosts.get(2).tell(hosts.get(1), "to nobody");
@@ -138,7 +138,7 @@ class LearningSwitchTest {
   void shouldFollowAHostThatMovedDuringAChangeOfLeader() {
     List<FakeHost> hosts = oneSwitch(3);
     fabric.introduce(hosts.get(0), hosts.get(1));
-    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).device()).orElseThrow();
+    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).dpid()).orElseThrow();
 
     fabric.network().cluster().lead(partition, Optional.of(new ReplicaId("r2")));
     fabric.move(hosts.get(1), at(1, 4));
@@ -157,7 +157,7 @@ class LearningSwitchTest {
     List<FakeHost> hosts = oneSwitch(3);
     fabric.introduce(hosts.get(0), hosts.get(1));
     assertThat(fabric.rules(1)).isNotEmpty();
-    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).device()).orElseThrow();
+    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).dpid()).orElseThrow();
     StateMachine state = fabric.network().view().stateMachine(partition);
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     state.snapshot(snapshot);

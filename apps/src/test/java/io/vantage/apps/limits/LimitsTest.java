@@ -40,19 +40,19 @@ class LimitsTest {
     fabric.configure(limits, new Limits.Settings(List.of(lines)));
   }
 
-  private void awaitRules(long device, int number) {
-    fabric.until(number + " rules", () -> rules(device).size() == number);
+  private void awaitRules(long dpid, int number) {
+    fabric.until(number + " rules", () -> rules(dpid).size() == number);
   }
 
   /** Without those for fragments, and for frames with two tags. */
-  private List<FlowRule> rules(long device) {
-    return fabric.rules(device).stream()
+  private List<FlowRule> rules(long dpid) {
+    return fabric.rules(dpid).stream()
         .filter(rule -> rule.match().get(Field.METADATA).isEmpty() && rule.meter().isPresent())
         .toList();
   }
 
-  private List<Meter> meters(long device) {
-    return fabric.network().view().meters(at(device, 1).device()).stream()
+  private List<Meter> meters(long dpid) {
+    return fabric.network().view().meters(at(dpid, 1).dpid()).stream()
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
         .map(MeterEntry::meter)
         .toList();
@@ -109,9 +109,9 @@ class LimitsTest {
     awaitRules(2, 6);
   }
 
-  private static Meter meter(long device, int index, long kbps, long burst) {
+  private static Meter meter(long dpid, int index, long kbps, long burst) {
     int id = Limits.FIRST_METER + index;
-    return new Meter(at(device, 1).device(), id, Meter.Unit.KBPS, kbps, burst, "limits");
+    return new Meter(at(dpid, 1).dpid(), id, Meter.Unit.KBPS, kbps, burst, "limits");
   }
 
   @Test
@@ -185,7 +185,7 @@ class LimitsTest {
     configure("dst=10.0.0.1 kbps=100");
     fabric.advance(Duration.ofSeconds(1));
 
-    assertThat(fabric.network().view().flows(at(1, 1).device())).isEmpty();
+    assertThat(fabric.network().view().flows(at(1, 1).dpid())).isEmpty();
   }
 
   @ParameterizedTest

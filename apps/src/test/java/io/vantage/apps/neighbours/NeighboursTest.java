@@ -164,7 +164,7 @@ class NeighboursTest {
     }
 
     @Override
-    public List<Action> leaving(DatapathId device, byte[] frame, List<Action> actions) {
+    public List<Action> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
       throw new IllegalStateException("a test");
     }
   }
@@ -210,9 +210,9 @@ class NeighboursTest {
   @Test
   void shouldKeepTheAddressOfAHostWhosePortIsAwayForAMoment() {
     fabric.introduce(one, two);
-    var port = TestNetwork.port(at(2, HOST_PORT).device(), HOST_PORT, true);
+    var port = TestNetwork.port(at(2, HOST_PORT).dpid(), HOST_PORT, true);
 
-    fabric.network().apply(new NetworkCommand.RemovePort(port.device(), HOST_PORT));
+    fabric.network().apply(new NetworkCommand.RemovePort(port.dpid(), HOST_PORT));
     fabric.advance(Duration.ofSeconds(20));
     fabric.network().apply(new NetworkCommand.UpdatePort(port));
     fabric.advance(MINUTE);
@@ -223,7 +223,7 @@ class NeighboursTest {
   @Test
   void shouldTellWhoSendsToAHostOfYesterdayWhoHasItsAddressNow() {
     fabric.introduce(one, two);
-    fabric.network().apply(new NetworkCommand.RemovePort(at(2, HOST_PORT).device(), HOST_PORT));
+    fabric.network().apply(new NetworkCommand.RemovePort(at(2, HOST_PORT).dpid(), HOST_PORT));
     three.take(two.address());
     fabric.rest();
 

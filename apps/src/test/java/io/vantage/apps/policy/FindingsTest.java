@@ -100,8 +100,8 @@ class FindingsTest {
 
   @Test
   void shouldWarnOfRulesThatForwardBeforeAPolicyApplies() {
-    FlowRule rule = FlowRule.on(at(1, 1).device()).output(2).owner("cli").build();
-    fabric.network().apply(new NetworkCommand.AddFlows(rule.device(), List.of(rule)));
+    FlowRule rule = FlowRule.on(at(1, 1).dpid()).output(2).owner("cli").build();
+    fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
 
     assertThat(check("limits", "proto=udp kbps=1")).contains("rules of cli on switch 1 forward");
     assertThat(check("acl", "deny")).as("its rules come first").isEqualTo("[]");

@@ -52,8 +52,8 @@ class SegmentsTest {
   /** Three switches in a row with four ports for hosts each, from port 1 on. */
   private void run(App... apps) {
     fabric = new Fabric(apps);
-    for (int device = 1; device <= 3; device++) {
-      fabric.addSwitch(device, 6);
+    for (int dpid = 1; dpid <= 3; dpid++) {
+      fabric.addSwitch(dpid, 6);
     }
     fabric.connect(at(1, 6), at(2, 5));
     fabric.connect(at(2, 6), at(3, 5));
@@ -72,8 +72,8 @@ class SegmentsTest {
     fabric.advance(Duration.ofSeconds(1));
   }
 
-  private List<FlowRule> rulesOn(long device) {
-    return fabric.rules(device).stream().filter(rule -> rule.owner().equals("segments")).toList();
+  private List<FlowRule> rulesOn(long dpid) {
+    return fabric.rules(dpid).stream().filter(rule -> rule.owner().equals("segments")).toList();
   }
 
   /** The hosts find each other, and then hear each other. */
@@ -318,7 +318,7 @@ class SegmentsTest {
     FakeHost colleague = fabric.addHost(2, at(1, 2));
     FakeHost outsider = fabric.addHost(3, at(1, 3));
     FakeHost stranger = fabric.addHost(4, at(1, 4));
-    DatapathId device = at(1, 1).device();
+    DatapathId dpid = at(1, 1).dpid();
     List<Group.Bucket> buckets =
         Stream.of(2, 3)
             .map(port -> new Group.Bucket(0, PortNumbers.ANY, List.of(new Action.Output(port))))
@@ -329,11 +329,11 @@ class SegmentsTest {
                 .network()
                 .apply(
                     new NetworkCommand.PutGroup(
-                        new Group(device, 7, Group.Type.ALL, buckets, "user")),
+                        new Group(dpid, 7, Group.Type.ALL, buckets, "user")),
                     new NetworkCommand.AddFlows(
-                        device,
+                        dpid,
                         List.of(
-                            FlowRule.on(device)
+                            FlowRule.on(dpid)
                                 .table(table)
                                 .match(Field.ETH_TYPE.is(0x88b5))
                                 .actions(actions)

@@ -68,7 +68,7 @@ class StatisticsTest {
     for (int i = 0; i < 4; i++) {
       fabric
           .network()
-          .apply(new NetworkCommand.UpdatePort(TestNetwork.port(at(1, 2).device(), 2, i % 2 == 1)));
+          .apply(new NetworkCommand.UpdatePort(TestNetwork.port(at(1, 2).dpid(), 2, i % 2 == 1)));
     }
 
     fabric.advance(POLL);
@@ -80,8 +80,8 @@ class StatisticsTest {
     fabric
         .network()
         .apply(
-            new NetworkCommand.DisconnectDevice(at(1, 2).device()),
-            new NetworkCommand.RemoveDevice(at(1, 2).device()));
+            new NetworkCommand.DisconnectSwitch(at(1, 2).dpid()),
+            new NetworkCommand.RemoveSwitch(at(1, 2).dpid()));
     fabric.advance(Duration.ofSeconds(10));
     assertThat(alarms()).isEmpty();
   }
@@ -94,7 +94,7 @@ class StatisticsTest {
     for (int i = 0; i < 8; i++) {
       fabric
           .network()
-          .apply(new NetworkCommand.UpdatePort(TestNetwork.port(at(1, 2).device(), 2, i % 2 == 1)));
+          .apply(new NetworkCommand.UpdatePort(TestNetwork.port(at(1, 2).dpid(), 2, i % 2 == 1)));
     }
     fabric.network().cluster().comeBack(true);
 
@@ -126,7 +126,7 @@ class StatisticsTest {
   void shouldCountChangesWithinTheWindowOnly() {
     Flaps flaps = new Flaps();
     for (int i = 0; i < 300; i++) {
-      flaps.see(TestNetwork.port(at(1, 1).device(), 1, i % 2 == 0), i);
+      flaps.see(TestNetwork.port(at(1, 1).dpid(), 1, i % 2 == 0), i);
     }
 
     assertThat(flaps.since(at(1, 1), 290)).isEqualTo(10);

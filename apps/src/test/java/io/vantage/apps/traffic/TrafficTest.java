@@ -85,17 +85,17 @@ class TrafficTest {
   }
 
   /** Rules of this app on a switch. */
-  private List<FlowRule> moved(long device) {
-    return fabric.rules(device).stream().filter(rule -> rule.owner().equals("traffic")).toList();
+  private List<FlowRule> moved(long dpid) {
+    return fabric.rules(dpid).stream().filter(rule -> rule.owner().equals("traffic")).toList();
   }
 
   @Test
   void shouldPutPairsThatShareACrowdedLinkOnPathsOfTheirOwn() {
     talk(SOON, 7, 6);
 
-    for (long device : new long[] {1, 4, 3, 2}) {
-      assertThat(moved(device)).as("the heavier pair, by switch %d", device).hasSize(1);
-      assertThat(Pair.of(moved(device).get(0)))
+    for (long dpid : new long[] {1, 4, 3, 2}) {
+      assertThat(moved(dpid)).as("the heavier pair, by switch %d", dpid).hasSize(1);
+      assertThat(Pair.of(moved(dpid).get(0)))
           .contains(new Pair(senders.get(0).mac(), receivers.get(0).mac(), 0));
     }
     List<FlowRule> rules = moved(1);
@@ -151,7 +151,7 @@ class TrafficTest {
 
   @Test
   void shouldNotCountAgainWhatPassedWhileAnotherReplicaLedTheSwitch() {
-    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).device()).orElseThrow();
+    PartitionId partition = fabric.network().view().partitionOf(at(1, 1).dpid()).orElseThrow();
     lead(new ReplicaId("r2"));
     talk(SOON, 3, 7);
     fabric.network().cluster().lead(partition, Optional.of(new ReplicaId("r2")));
@@ -173,7 +173,7 @@ class TrafficTest {
             .network()
             .view()
             .states("traffic", StateKey.ofMap("loads"))
-            .get(at(1, 1).device().toString())
+            .get(at(1, 1).dpid().toString())
             .value();
     return LinkLoad.parse(text).shares().get(0).pair().src();
   }

@@ -44,13 +44,13 @@ class PacketTracerTest {
     fabric.close();
   }
 
-  private static FlowRule.Builder on(long device) {
-    return FlowRule.on(new DatapathId(device)).match(MatchField.IPV4).owner("user");
+  private static FlowRule.Builder on(long dpid) {
+    return FlowRule.on(new DatapathId(dpid)).match(MatchField.IPV4).owner("user");
   }
 
   private void add(FlowRule.Builder builder) {
     FlowRule rule = builder.build();
-    fabric.network().apply(new NetworkCommand.AddFlows(rule.device(), List.of(rule)));
+    fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
     fabric.rest();
   }
 
@@ -129,7 +129,7 @@ class PacketTracerTest {
 
   @Test
   void shouldFindALoop() {
-    Stream.of(1, 2, 3).forEach(device -> add(on(device).output(2)));
+    Stream.of(1, 2, 3).forEach(dpid -> add(on(dpid).output(2)));
 
     assertThat(reason()).contains("in a loop, back to 2/1");
   }
@@ -143,7 +143,7 @@ class PacketTracerTest {
     fabric.cut(at(3, 2), at(1, 1));
     assertThat(reason()).contains("no links lead from switch 1 to switch 2");
 
-    fabric.network().apply(new NetworkCommand.DisconnectDevice(new DatapathId(2)));
+    fabric.network().apply(new NetworkCommand.DisconnectSwitch(new DatapathId(2)));
     assertThat(reason()).contains("switch 2 is not connected");
 
     fabric.unplug(at(1, 9));
@@ -162,10 +162,10 @@ class PacketTracerTest {
         PacketTracer.ofSwitches(
             view,
             true,
-            device ->
+            dpid ->
                 Stream.concat(
-                    view.flows(device).stream().map(FlowEntry::rule),
-                    Stream.of(on(device.value()).build())));
+                    view.flows(dpid).stream().map(FlowEntry::rule),
+                    Stream.of(on(dpid.value()).build())));
 
     assertThat(trace(tracer).reason()).contains("a rule of an unknown owner", "drops it");
   }

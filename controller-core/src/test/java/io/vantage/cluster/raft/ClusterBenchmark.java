@@ -10,12 +10,12 @@ import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.LocalView;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkTypes;
@@ -47,7 +47,7 @@ public final class ClusterBenchmark {
   private static final PartitionId P1 = PartitionId.data(1);
 
   private static final AtomixCluster.Services BARE = (id, onStop) -> new BareService(onStop);
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
   private static final int HOSTS = 10_000;
 
   private ClusterBenchmark() {}
@@ -229,7 +229,7 @@ public final class ClusterBenchmark {
           cluster.services(bare ? BARE : network());
           cluster.start();
           if (!bare) {
-            connectDevice(cluster);
+            connectSwitch(cluster);
           }
           for (int window : new int[] {1, 64, 512}) {
             for (boolean leader : new boolean[] {true, false}) {
@@ -250,11 +250,11 @@ public final class ClusterBenchmark {
     return new LocalView(id.isSystem() ? List.of(id) : List.of(PartitionId.SYSTEM, id));
   }
 
-  private static void connectDevice(LocalCluster cluster) throws Exception {
-    Device device = new Device(DEVICE, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 1, true);
-    Port port = new Port(DEVICE, 1, "eth1", MacAddress.ZERO, true, 0);
-    byte[] command =
-        NetworkTypes.CODEC.encode(new NetworkCommand.ConnectDevice(device, List.of(port)));
+  private static void connectSwitch(LocalCluster cluster) throws Exception {
+    SwitchInfo sw =
+        new SwitchInfo(DPID, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 1, true);
+    Port port = new Port(DPID, 1, "eth1", MacAddress.ZERO, true, 0);
+    byte[] command = NetworkTypes.CODEC.encode(new NetworkCommand.ConnectSwitch(sw, List.of(port)));
     cluster.log(cluster.leader(P1), P1).propose(command).get(10, TimeUnit.SECONDS);
   }
 
@@ -266,7 +266,7 @@ public final class ClusterBenchmark {
                 new MacAddress(number % HOSTS + 1),
                 0,
                 Set.of(),
-                new ConnectPoint(DEVICE, 1),
+                new ConnectPoint(DPID, 1),
                 number)));
   }
 
@@ -311,7 +311,7 @@ public final class ClusterBenchmark {
         LocalCluster cluster = new LocalCluster(3, directory, network, settings -> settings)) {
       cluster.services(network());
       cluster.start();
-      connectDevice(cluster);
+      connectSwitch(cluster);
       ReplicaId at = cluster.follower(P1);
       Load load =
           new Load("s", () -> cluster.log(at, P1), ClusterBenchmark::hostUpdate, false)

@@ -22,7 +22,7 @@ final class ConnectedSwitches {
   private static final long ANSWER_SECONDS = 2;
   private static final long TWIN_CHECK_MILLIS = 100;
 
-  private final ConcurrentMap<DatapathId, Connection> byDevice = new ConcurrentHashMap<>();
+  private final ConcurrentMap<DatapathId, Connection> bySwitch = new ConcurrentHashMap<>();
 
   /**
    * Makes {@code next} the connection of its switch, unless it is borrowed and this replica has its
@@ -36,7 +36,7 @@ final class ConnectedSwitches {
     if (!next.channel.isActive()) {
       return; // it would never be released
     }
-    Connection present = byDevice.putIfAbsent(next.device(), next);
+    Connection present = bySwitch.putIfAbsent(next.dpid(), next);
     if (present == null) {
       activate.run();
     } else if (next.isBorrowed() && !present.isBorrowed()) {
@@ -88,7 +88,7 @@ final class ConnectedSwitches {
   }
 
   private void replace(Connection present, Connection next, Runnable activate) {
-    if (byDevice.get(next.device()) == present) {
+    if (bySwitch.get(next.dpid()) == present) {
       present.complain("closing {}: replaced by {}", next);
       present.close("replaced by a newer connection");
     }
@@ -112,7 +112,7 @@ final class ConnectedSwitches {
               if (!twin.channel.isActive()) {
                 return;
               }
-              if (byDevice.get(twin.device()) != present) {
+              if (bySwitch.get(twin.dpid()) != present) {
                 claim(twin, activate);
               } else if (checksLeft == 0) {
                 twin.close("another switch has its datapath id");
@@ -124,15 +124,15 @@ final class ConnectedSwitches {
             TimeUnit.MILLISECONDS);
   }
 
-  Optional<Connection> of(DatapathId device) {
-    return Optional.ofNullable(byDevice.get(device));
+  Optional<Connection> of(DatapathId dpid) {
+    return Optional.ofNullable(bySwitch.get(dpid));
   }
 
   void close(String reason) {
-    byDevice.values().forEach(connection -> connection.close(reason));
+    bySwitch.values().forEach(connection -> connection.close(reason));
   }
 
-  void release(DatapathId device, Connection ended) {
-    byDevice.remove(device, ended);
+  void release(DatapathId dpid, Connection ended) {
+    bySwitch.remove(dpid, ended);
   }
 }

@@ -77,7 +77,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private OpenFlowVersion version = OpenFlowVersion.OF_1_3;
 
   /** The switch that this connection turned out to belong to. */
-  private Optional<DatapathId> device = Optional.empty();
+  private Optional<DatapathId> dpid = Optional.empty();
 
   /** As far as they still hold since the handshake. */
   volatile Traits traits = Traits.of(SwitchDescription.UNKNOWN, List.of());
@@ -108,7 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   void ownedBy(DatapathId owner, Traits shown) {
     traits = shown;
-    device = Optional.of(owner);
+    dpid = Optional.of(owner);
   }
 
   void announce(SwitchDescription description, int tables, List<Port> ports) {
@@ -185,7 +185,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       LOG.info("{} disconnected: {}", this, reason);
       tell(listener -> listener.disconnected(this, reason));
     }
-    device.ifPresent(id -> server.switches.release(id, this));
+    dpid.ifPresent(id -> server.switches.release(id, this));
     gone.complete(null);
   }
 
@@ -209,7 +209,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
         liveness.answered();
       }
       if (type == MessageType.PACKET_IN) {
-        packetIn(Events.packetIn(frame, device()));
+        packetIn(Events.packetIn(frame, dpid()));
       } else if (type == MessageType.ECHO_REQUEST) {
         queue.send(frame.copy().setByte(1, MessageType.ECHO_REPLY));
       } else if (type == MessageType.ERROR) {
@@ -217,7 +217,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       } else if (type == MessageType.FLOW_REMOVED) {
         flowRemoved(frame);
       } else if (type == MessageType.PORT_STATUS) {
-        portStatus(Setup.portStatus(frame, device()));
+        portStatus(Setup.portStatus(frame, dpid()));
       } else {
         transactions.reply(frame);
       }
@@ -242,9 +242,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       return;
     }
     Optional<PacketOut> refused =
-        error.isOneOf("OFPBRC_IS_SLAVE")
-            ? Errors.quotedPacketOut(frame, device())
-            : Optional.empty();
+        error.isOneOf("OFPBRC_IS_SLAVE") ? Errors.quotedPacketOut(frame, dpid()) : Optional.empty();
     if (refused.isPresent()) {
       tell(listener -> listener.packetOutRefused(this, refused.get()));
     } else {
@@ -255,7 +253,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private void flowRemoved(ByteBuf frame) {
     SwitchListener.FlowRemoved removed;
     try {
-      removed = Events.flowRemoved(frame, device());
+      removed = Events.flowRemoved(frame, dpid());
     } catch (InexpressibleException | IllegalArgumentException e) {
       return; // another controller's rule
     }
@@ -313,8 +311,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   // ---- what the switch is sent
 
   @Override
-  public DatapathId device() {
-    return device.orElseThrow();
+  public DatapathId dpid() {
+    return dpid.orElseThrow();
   }
 
   @Override
@@ -391,12 +389,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public CompletableFuture<List<FlowCounters>> flowStatistics() {
-    return statistics(MultipartType.FLOWS, device());
+    return statistics(MultipartType.FLOWS, dpid());
   }
 
   @Override
   public CompletableFuture<List<PortCounters>> portStatistics() {
-    return statistics(MultipartType.PORT_COUNTERS, device())
+    return statistics(MultipartType.PORT_COUNTERS, dpid())
         .thenApply(
             all -> all.stream().filter(each -> PortNumbers.isOrdinary(each.port())).toList());
   }
@@ -413,12 +411,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public CompletableFuture<List<EntryCounters>> groupStatistics() {
-    return statistics(MultipartType.GROUPS, device());
+    return statistics(MultipartType.GROUPS, dpid());
   }
 
   @Override
   public CompletableFuture<List<EntryCounters>> meterStatistics() {
-    return statistics(MultipartType.METERS, device());
+    return statistics(MultipartType.METERS, dpid());
   }
 
   @Override
@@ -448,6 +446,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public String toString() {
-    return device.map(id -> "switch " + id + " at ").orElse("peer ") + channel.remoteAddress();
+    return dpid.map(id -> "switch " + id + " at ").orElse("peer ") + channel.remoteAddress();
   }
 }

@@ -71,7 +71,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private final Queue<ByteBuf> early = new ArrayDeque<>();
   private int earlyBytes;
   private Optional<OpenFlowVersion> version;
-  private Optional<DatapathId> device = Optional.empty();
+  private Optional<DatapathId> dpid = Optional.empty();
 
   /**
    * @param spoken the version, if it has already been negotiated
@@ -103,7 +103,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void checkDeadline(long deadlineMillis) {
-    if (device.isEmpty() && connection.channel.isActive()) {
+    if (dpid.isEmpty() && connection.channel.isActive()) {
       connection.reject("did not complete the handshake within " + deadlineMillis + " ms");
     }
   }
@@ -126,8 +126,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (version.isEmpty()) {
       negotiate(frame, type);
     } else if (type == MessageType.PORT_STATUS) {
-      if (device.isPresent()) {
-        Setup.PortStatus status = Setup.portStatus(frame, device.get());
+      if (dpid.isPresent()) {
+        Setup.PortStatus status = Setup.portStatus(frame, dpid.get());
         int number = status.port().number();
         if (news.size() < SwitchChannel.MOST_PORTS || news.containsKey(number)) {
           news.put(number, status);
@@ -185,7 +185,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private CompletableFuture<Void> describe(Setup.Features features) {
-    device = Optional.of(features.device());
+    dpid = Optional.of(features.dpid());
     if (features.auxiliary() != 0) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("auxiliary connections are not supported"));
@@ -238,7 +238,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private <T> void ask(MultipartType<T> type, CompletableFuture<List<T>> result) {
     connection
-        .statistics(type, device.orElseThrow())
+        .statistics(type, dpid.orElseThrow())
         .whenComplete(
             (items, failure) -> {
               Throwable cause = failure == null ? null : Throwables.getRootCause(failure);
@@ -272,7 +272,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void complete(Setup.Features features, SwitchDescription description) {
     account();
-    connection.ownedBy(features.device(), Traits.of(description, ports.values()));
+    connection.ownedBy(features.dpid(), Traits.of(description, ports.values()));
     connection.server.switches.claim(connection, () -> activate(features.tables(), description));
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * @param number chosen by the borrower, and never reused
  */
 record Loan(
-    ClusterMessaging messaging, String subject, ReplicaId peer, DatapathId device, long number) {
+    ClusterMessaging messaging, String subject, ReplicaId peer, DatapathId dpid, long number) {
   static final int HEADER_BYTES = 2 * Long.BYTES;
 
   /** For data: it waits while the switch is slow to read. Lost connections are noticed sooner. */
@@ -38,7 +38,7 @@ record Loan(
   CompletableFuture<byte[]> request(String about, byte[] bytes, Duration deadline) {
     byte[] message =
         ByteBuffer.allocate(HEADER_BYTES + bytes.length)
-            .putLong(device.value())
+            .putLong(dpid.value())
             .putLong(number)
             .put(bytes)
             .array();

@@ -75,12 +75,12 @@ public final class Loans implements SwitchLoans {
   }
 
   @Override
-  public CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender) {
+  public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId lender) {
     if (lender.equals(local)) {
-      Optional.ofNullable(lent.get(device)).ifPresent(LentHandler::endSoon);
+      Optional.ofNullable(lent.get(dpid)).ifPresent(LentHandler::endSoon);
       return CompletableFuture.completedFuture(null);
     }
-    Loan loan = new Loan(messaging, TO_SWITCH, lender, device, lastNumber.incrementAndGet());
+    Loan loan = new Loan(messaging, TO_SWITCH, lender, dpid, lastNumber.incrementAndGet());
     BorrowedChannel channel = new BorrowedChannel(loan);
     borrowed.put(loan, channel);
     CompletableFuture<Void> over = new CompletableFuture<>();
@@ -105,8 +105,8 @@ public final class Loans implements SwitchLoans {
   }
 
   @Override
-  public Optional<String> lentAddress(DatapathId device) {
-    return Optional.ofNullable(lent.get(device)).map(loan -> Connection.address(loan.channel));
+  public Optional<String> lentAddress(DatapathId dpid) {
+    return Optional.ofNullable(lent.get(dpid)).map(loan -> Connection.address(loan.channel));
   }
 
   private static OpenFlowVersion version(byte[] answer) {
@@ -118,17 +118,17 @@ public final class Loans implements SwitchLoans {
 
   private CompletableFuture<byte[]> lend(ReplicaId to, byte[] message) {
     Loan loan = loan(FROM_SWITCH, to, message);
-    DatapathId device = loan.device();
-    if (!leads.test(to, device)) {
-      return refused(to + " does not lead the partition of switch " + device);
+    DatapathId dpid = loan.dpid();
+    if (!leads.test(to, dpid)) {
+      return refused(to + " does not lead the partition of switch " + dpid);
     }
-    LentHandler already = lent.get(device);
+    LentHandler already = lent.get(dpid);
     if (already != null) {
       return already.passTo(loan);
     }
-    Optional<Connection> own = server.ownConnection(device);
+    Optional<Connection> own = server.ownConnection(dpid);
     if (own.isEmpty()) {
-      return refused("switch " + device + " is not connected to " + local);
+      return refused("switch " + dpid + " is not connected to " + local);
     }
     return CompletableFuture.supplyAsync(() -> lend(own.get(), loan), own.get().eventLoop());
   }
@@ -139,31 +139,31 @@ public final class Loans implements SwitchLoans {
    * @throws CompletionException if it is busy; to the text of any other, the future adds its class
    */
   private byte[] lend(Connection connection, Loan loan) {
-    DatapathId device = loan.device();
+    DatapathId dpid = loan.dpid();
     LentHandler handler =
         new LentHandler(
             connection.channel,
             connection.version(),
             loan,
-            () -> server.ownConnection(device).isPresent(),
-            rtt -> reach.measured(device, rtt),
+            () -> server.ownConnection(dpid).isPresent(),
+            rtt -> reach.measured(dpid, rtt),
             this::ended);
-    reach.lent(device, true);
+    reach.lent(dpid, true);
     if (!server.handOver(connection, handler)) {
-      reach.lent(device, lent.containsKey(device)); // another request may have come first
-      throw new CompletionException("switch " + device + " is busy", null);
+      reach.lent(dpid, lent.containsKey(dpid)); // another request may have come first
+      throw new CompletionException("switch " + dpid + " is busy", null);
     }
-    LOG.info("Switch {} lent to {}, which leads its partition", device, loan.peer());
-    lent.put(device, handler);
+    LOG.info("Switch {} lent to {}, which leads its partition", dpid, loan.peer());
+    lent.put(dpid, handler);
     return handler.spoken();
   }
 
   private void ended(LentHandler handler, boolean connected) {
-    DatapathId device = handler.loan().device();
-    lent.remove(device, handler);
-    reach.lent(device, false);
-    if (server.ownConnection(device).isEmpty()) { // else the switch has connected again
-      reach.gone(device);
+    DatapathId dpid = handler.loan().dpid();
+    lent.remove(dpid, handler);
+    reach.lent(dpid, false);
+    if (server.ownConnection(dpid).isEmpty()) { // else the switch has connected again
+      reach.gone(dpid);
     }
     if (connected) {
       server.resume(handler);
@@ -172,7 +172,7 @@ public final class Loans implements SwitchLoans {
 
   private CompletableFuture<byte[]> toSwitch(ReplicaId from, byte[] message) {
     Loan loan = loan(FROM_SWITCH, from, message);
-    LentHandler handler = lent.get(loan.device());
+    LentHandler handler = lent.get(loan.dpid());
     return handler == null ? refused("the loan is over") : handler.write(loan, bytes(message));
   }
 

@@ -164,8 +164,8 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   /** Returns the switch's own connection to this replica, if its handshake is complete. */
-  Optional<Connection> ownConnection(DatapathId device) {
-    return switches.of(device).filter(connected -> !connected.isBorrowed());
+  Optional<Connection> ownConnection(DatapathId dpid) {
+    return switches.of(dpid).filter(connected -> !connected.isBorrowed());
   }
 
   /**

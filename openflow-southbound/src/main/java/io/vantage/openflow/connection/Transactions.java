@@ -183,8 +183,8 @@ final class Transactions {
   }
 
   <T> CompletableFuture<List<T>> multipart(
-      OpenFlowVersion version, MultipartType<T> type, DatapathId device) {
-    Parts<T> parts = new Parts<>(nextXid.getAndIncrement(), type, device);
+      OpenFlowVersion version, MultipartType<T> type, DatapathId dpid) {
+    Parts<T> parts = new Parts<>(nextXid.getAndIncrement(), type, dpid);
     return request(parts.xid, parts, (xid, out) -> type.writeRequest(version, xid, out));
   }
 
@@ -192,16 +192,16 @@ final class Transactions {
   private final class Parts<T> extends Pending<List<T>> {
     private final int xid;
     private final MultipartType<T> type;
-    private final DatapathId device;
+    private final DatapathId dpid;
     private final MemoryBudget.Share share = memory.share(this::giveUp);
     private final List<T> items = new ArrayList<>();
     private int bytes;
 
-    Parts(int xid, MultipartType<T> type, DatapathId device) {
+    Parts(int xid, MultipartType<T> type, DatapathId dpid) {
       super(MessageType.MULTIPART_REPLY);
       this.xid = xid;
       this.type = type;
-      this.device = device;
+      this.dpid = dpid;
       var unused =
           future.whenComplete(
               (all, error) -> {
@@ -219,7 +219,7 @@ final class Transactions {
     boolean accept(ByteBuf frame) {
       bytes += frame.readableBytes();
       checkState(bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
-      items.addAll(type.read(frame, device));
+      items.addAll(type.read(frame, dpid));
       checkState(items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
       if (MultipartType.hasMore(frame)) {
         share.set((long) INFLATION * bytes);

@@ -50,7 +50,7 @@ final class FlapDamping {
     losses.clear();
     damped.clear();
     for (DampedPort each : DampedPort.all(view, context.clock().millis())) {
-      if (each.port().device().equals(context.device())) {
+      if (each.port().dpid().equals(context.dpid())) {
         damped.put(each.port().port(), each.sinceMillis());
         losses.put(each.port().port(), new ArrayDeque<>(List.of(round)));
       }
@@ -90,7 +90,7 @@ final class FlapDamping {
     losses.values().removeIf(rounds -> round - rounds.getLast() > ROUNDS_REMEMBERED);
     damped.keySet().forEach(this::publish);
     DampedPort.stored(view)
-        .filter(each -> each.port().device().equals(context.device()))
+        .filter(each -> each.port().dpid().equals(context.dpid()))
         .filter(each -> !isDamped(each.port().port()))
         .forEach(each -> write(each.remove(view)));
   }
@@ -114,6 +114,6 @@ final class FlapDamping {
   }
 
   private ConnectPoint place(int port) {
-    return new ConnectPoint(context.device(), port);
+    return new ConnectPoint(context.dpid(), port);
   }
 }

@@ -92,9 +92,9 @@ public final class LinkDiscovery implements PortKnowledge {
 
   /** Follows the replicated network; called on the threads that apply it. */
   public void onEvent(NetworkEvent event) {
-    if (event instanceof NetworkEvent.DeviceChanged changed) {
+    if (event instanceof NetworkEvent.SwitchChanged changed) {
       boolean present = changed.change() == NetworkEvent.Change.PUT;
-      follow(connectedSince, changed.device().id(), present && changed.device().connected());
+      follow(connectedSince, changed.sw().id(), present && changed.sw().connected());
     } else if (event instanceof NetworkEvent.PortChanged changed) {
       boolean present = changed.change() == NetworkEvent.Change.PUT;
       follow(upSince, changed.port().connectPoint(), present && changed.port().up());
@@ -103,7 +103,7 @@ public final class LinkDiscovery implements PortKnowledge {
       connectedSince.clear();
       upSince.clear();
       Topology topology = network.view().topology();
-      topology.devices().forEach((id, device) -> follow(connectedSince, id, device.connected()));
+      topology.switches().forEach((id, sw) -> follow(connectedSince, id, sw.connected()));
       topology.ports().forEach((place, port) -> follow(upSince, place, port.up()));
     }
   }
@@ -121,7 +121,7 @@ public final class LinkDiscovery implements PortKnowledge {
    * that the switch's master would have found a link there.
    */
   boolean isLongKnown(ConnectPoint port) {
-    Long connected = connectedSince.get(port.device());
+    Long connected = connectedSince.get(port.dpid());
     Long up = upSince.get(port);
     return connected != null
         && up != null
@@ -155,7 +155,7 @@ public final class LinkDiscovery implements PortKnowledge {
    */
   Duration heartbeat() {
     Topology topology = network.view().topology();
-    long count = Math.max(topology.links().size(), topology.devices().size());
+    long count = Math.max(topology.links().size(), topology.switches().size());
     Duration affordable = Duration.ofMillis(interval.toMillis() * count / HEARTBEATS_PER_INTERVAL);
     return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
   }

@@ -111,7 +111,7 @@ final class LinkSightings {
       return;
     }
     seen.put(link, round);
-    if (context.network().view().partitionOf(link.from().device()).isPresent()
+    if (context.network().view().partitionOf(link.from().dpid()).isPresent()
         && !isKnown(link)
         && propose(new NetworkCommand.UpdateLink(link))) {
       LOG.info("Link {} -> {} is up", link.from(), link.to());
@@ -133,14 +133,14 @@ final class LinkSightings {
     for (int port : List.copyOf(direct.keySet())) {
       if (isOver(direct.get(port))) {
         direct.remove(port);
-        discovery.direct(new ConnectPoint(context.device(), port), false);
+        discovery.direct(new ConnectPoint(context.dpid(), port), false);
       }
     }
     indirect.values().removeIf(probes -> isOver(probes.lastRound()));
     Set<Link> ending = new HashSet<>();
-    for (Link link : topology().linksTo(context.device())) {
+    for (Link link : topology().linksTo(context.dpid())) {
       ending.add(link);
-      if (isSilent(link.from().device())) {
+      if (isSilent(link.from().dpid())) {
         seen.put(link, round);
       } else if (isLost(link) && propose(new NetworkCommand.RemoveLink(link))) {
         LOG.info("Link {} -> {} is no longer seen", link.from(), link.to());
@@ -202,7 +202,7 @@ final class LinkSightings {
     direct.remove(port.port());
     indirect.keySet().removeIf(link -> link.to().equals(port));
     for (Link link :
-        Iterables.concat(topology().linksFrom(port.device()), topology().linksTo(port.device()))) {
+        Iterables.concat(topology().linksFrom(port.dpid()), topology().linksTo(port.dpid()))) {
       if ((link.to().equals(port) || link.from().equals(port))
           && propose(new NetworkCommand.RemoveLink(link))
           && link.from().equals(port)) {
@@ -222,12 +222,12 @@ final class LinkSightings {
   }
 
   private boolean isSilent(DatapathId other) {
-    return topology().devices().containsKey(other) && !served.test(other);
+    return topology().switches().containsKey(other) && !served.test(other);
   }
 
   /** Returns whether other links end at the same port, as they do at an unmanaged switch. */
   boolean sharesPort(Link link) {
-    return topology().linksTo(context.device()).stream()
+    return topology().linksTo(context.dpid()).stream()
         .anyMatch(other -> other.to().equals(link.to()) && !other.equals(link));
   }
 

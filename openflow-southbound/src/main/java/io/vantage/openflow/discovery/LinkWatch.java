@@ -107,7 +107,7 @@ final class LinkWatch {
             back.completeExceptionally(new TimeoutException());
           }
         });
-    ConnectPoint self = new ConnectPoint(context.device(), PortNumbers.CONTROLLER);
+    ConnectPoint self = new ConnectPoint(context.dpid(), PortNumbers.CONTROLLER);
     Probe probe = new Probe(self, Probe.Kind.LLDP, time);
     discovery
         .codec()

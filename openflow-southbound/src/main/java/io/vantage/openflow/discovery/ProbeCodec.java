@@ -86,14 +86,14 @@ final class ProbeCodec {
     out.put(probe.kind().destination(port).toBytes());
     out.put(probe.kind().source(port).toBytes());
     out.putShort((short) probe.kind().etherType);
-    text(out, CHASSIS, "of:" + probe.from().device());
+    text(out, CHASSIS, "of:" + probe.from().dpid());
     text(out, PORT, PortNumbers.text(probe.from().port()));
     header(out, TTL, 2);
     out.putShort((short) TTL_SECONDS);
     header(out, SPECIFIC, SIGNED_BYTES + SIGNATURE_BYTES);
     int start = out.position();
     out.put(OURS).put(cluster);
-    out.putLong(probe.from().device().value());
+    out.putLong(probe.from().dpid().value());
     out.putInt(probe.from().port());
     out.putLong(probe.sentMillis());
     out.put(sign(out.array(), start, probe.kind()));

@@ -42,7 +42,7 @@ public final class ProbeRequests {
         (from, message) -> {
           ConnectPoint port = ProbeRequest.CODEC.decode(message, ProbeRequest.class).port();
           return local
-              .apply(port.device())
+              .apply(port.dpid())
               .map(discovery -> discovery.probeNow(port.port()))
               .orElseGet(() -> CompletableFuture.completedFuture(false))
               .thenApply(sent -> new byte[] {(byte) (sent ? 1 : 0)});
@@ -53,7 +53,7 @@ public final class ProbeRequests {
   CompletableFuture<Void> send(ConnectPoint port) {
     byte[] message = ProbeRequest.CODEC.encode(new ProbeRequest(port));
     return masters
-        .apply(port.device())
+        .apply(port.dpid())
         .map(master -> messaging.request(master, SUBJECT, message, DEADLINE))
         .orElseGet(() -> CompletableFuture.completedFuture(new byte[1]))
         .thenAccept(sent -> checkState(sent[0] == 1, "port %s was not probed", port));

@@ -83,7 +83,7 @@ public final class SwitchDiscovery {
     this.watch =
         new LinkWatch(context, discovery, requests, this::fellSilent, sightings::congested);
     this.damping = new FlapDamping(context);
-    context.every(context.device(), discovery.interval, this::round);
+    context.every(context.dpid(), discovery.interval, this::round);
   }
 
   /**
@@ -161,7 +161,7 @@ public final class SwitchDiscovery {
 
   private void judge(Probe probe, ConnectPoint to) {
     if (!PortNumbers.isOrdinary(probe.from().port())) {
-      if (probe.from().device().equals(context.device())) {
+      if (probe.from().dpid().equals(context.dpid())) {
         watch.loopbackReturned(probe);
       }
       return;
@@ -230,8 +230,8 @@ public final class SwitchDiscovery {
     }
     Set<Integer> linked = new HashSet<>();
     Topology topology = context.network().view().topology();
-    topology.linksTo(context.device()).forEach(watch::watch);
-    topology.linksFrom(context.device()).forEach(link -> linked.add(link.from().port()));
+    topology.linksTo(context.dpid()).forEach(watch::watch);
+    topology.linksFrom(context.dpid()).forEach(link -> linked.add(link.from().port()));
     linked.forEach(port -> beating.put(port, HEARTBEATS_WITHOUT_LINK));
     beating.replaceAll((port, left) -> left - 1);
     beating.values().removeIf(left -> left == 0);
@@ -265,8 +265,7 @@ public final class SwitchDiscovery {
   private void round() {
     if (context.isMaster() && discovery.codec().isPresent()) {
       // Switches take turns.
-      if (Math.floorMod(context.device().value() + intervals++, discovery.intervalsPerRound())
-          == 0) {
+      if (Math.floorMod(context.dpid().value() + intervals++, discovery.intervalsPerRound()) == 0) {
         if (due.isEmpty()) {
           due.addAll(ports.values());
           probe();

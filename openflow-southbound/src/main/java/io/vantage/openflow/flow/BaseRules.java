@@ -2,7 +2,6 @@ package io.vantage.openflow.flow;
 
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -10,6 +9,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import java.util.ArrayList;
@@ -29,25 +29,24 @@ public final class BaseRules {
   private BaseRules() {}
 
   /** Returns the rules for LLDP and BDDP, and the table-miss rules that only OpenFlow 1.3 needs. */
-  public static List<FlowRule> of(Device device) {
+  public static List<FlowRule> of(SwitchInfo sw) {
     List<FlowRule> rules = new ArrayList<>();
-    rules.add(probes(device.id(), MatchField.LLDP));
-    rules.add(probes(device.id(), Field.ETH_TYPE.is(BDDP)));
-    if (device.version() == OpenFlowVersion.OF_1_3) {
-      rules.add(
-          toController(device.id()).table(device.table(Stage.FORWARDING)).priority(0).build());
+    rules.add(probes(sw.id(), MatchField.LLDP));
+    rules.add(probes(sw.id(), Field.ETH_TYPE.is(BDDP)));
+    if (sw.version() == OpenFlowVersion.OF_1_3) {
+      rules.add(toController(sw.id()).table(sw.table(Stage.FORWARDING)).priority(0).build());
     }
-    if (device.hasStages()) {
+    if (sw.hasStages()) {
       // Such a tag names no VLAN, so all later rules may take the frame for untagged.
       rules.add(
-          goOn(device, Stage.SEGMENTS)
+          goOn(sw, Stage.SEGMENTS)
               .priority(1)
               .match(MatchField.PRIORITY_TAGGED)
               .actions(new Action.PopVlan())
               .build());
       for (Stage stage : Stage.values()) {
         if (stage != Stage.FORWARDING) {
-          rules.add(goOn(device, stage).priority(0).build());
+          rules.add(goOn(sw, stage).priority(0).build());
         }
       }
     }
@@ -65,18 +64,15 @@ public final class BaseRules {
     return missing;
   }
 
-  private static FlowRule probes(DatapathId device, MatchField type) {
-    return toController(device).priority(PROBE_PRIORITY).match(type).build();
+  private static FlowRule probes(DatapathId dpid, MatchField type) {
+    return toController(dpid).priority(PROBE_PRIORITY).match(type).build();
   }
 
-  private static FlowRule.Builder goOn(Device device, Stage stage) {
-    return FlowRule.on(device.id())
-        .table(device.table(stage))
-        .gotoTable(device.tableAfter(stage))
-        .owner(OWNER);
+  private static FlowRule.Builder goOn(SwitchInfo sw, Stage stage) {
+    return FlowRule.on(sw.id()).table(sw.table(stage)).gotoTable(sw.tableAfter(stage)).owner(OWNER);
   }
 
-  private static FlowRule.Builder toController(DatapathId device) {
-    return FlowRule.on(device).output(PortNumbers.CONTROLLER).owner(OWNER);
+  private static FlowRule.Builder toController(DatapathId dpid) {
+    return FlowRule.on(dpid).output(PortNumbers.CONTROLLER).owner(OWNER);
   }
 }

@@ -47,7 +47,7 @@ final class FlowLedger {
   /** In place of the revision of what is there, with whatever content. */
   static final long PRESENT = 0;
 
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final NetworkView view;
   private final BooleanSupplier rulesToCome;
   private final Clock clock;
@@ -104,9 +104,9 @@ final class FlowLedger {
   /**
    * @param rulesToCome whether rules have changed that will be touched soon
    */
-  FlowLedger(DatapathId device, NetworkView view, Clock clock, BooleanSupplier rulesToCome) {
+  FlowLedger(DatapathId dpid, NetworkView view, Clock clock, BooleanSupplier rulesToCome) {
     this.clock = clock;
-    this.device = device;
+    this.dpid = dpid;
     this.view = view;
     this.rulesToCome = rulesToCome;
   }
@@ -133,7 +133,7 @@ final class FlowLedger {
 
   /** Returns the desired groups and meters as the switch gets them. */
   List<Resource> desiredResources() {
-    return Resource.on(device, view, egress);
+    return Resource.on(dpid, view, egress);
   }
 
   boolean hasEgress() {
@@ -143,15 +143,15 @@ final class FlowLedger {
   /** Marks the rules and groups as pending that the egress, as it is desired now, changes. */
   void followEgress() {
     Egress before = egress;
-    egress = Egress.of(view, device);
+    egress = Egress.of(view, dpid);
     if (egress.equals(before)) {
       return;
     }
-    view.flows(device).stream()
+    view.flows(dpid).stream()
         .map(FlowEntry::rule)
         .filter(rule -> !egress.apply(rule).equals(before.apply(rule)))
         .forEach(rule -> rewrite(rule.key()));
-    view.groups(device).stream()
+    view.groups(dpid).stream()
         .map(GroupEntry::group)
         .filter(group -> !egress.apply(group).equals(before.apply(group)))
         .forEach(group -> rewrite(new Resource.Key(true, group.id())));
@@ -274,7 +274,7 @@ final class FlowLedger {
 
   private static Change deletion(FlowKey key, Optional<FlowEntry> reason) {
     FlowRule rule =
-        FlowRule.on(key.device())
+        FlowRule.on(key.dpid())
             .table(key.table())
             .priority(key.priority())
             .match(key.match())
@@ -390,6 +390,6 @@ final class FlowLedger {
     inFlight.clear();
     settled.clear();
     outdated.clear();
-    egress = Egress.of(view, device);
+    egress = Egress.of(view, dpid);
   }
 }

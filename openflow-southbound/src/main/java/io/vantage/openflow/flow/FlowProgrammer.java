@@ -50,7 +50,7 @@ public final class FlowProgrammer {
   final Brake brake;
   final Barriers barriers;
   private final SwitchContext context;
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final NetworkView view;
   private final Runnable refusedAsSlave;
   private final ReportOutbox outbox;
@@ -71,12 +71,12 @@ public final class FlowProgrammer {
    */
   public FlowProgrammer(SwitchContext context, Runnable refusedAsSlave) {
     this.context = context;
-    this.device = context.device();
+    this.dpid = context.dpid();
     this.view = context.network().view();
     this.refusedAsSlave = refusedAsSlave;
     this.outbox = new ReportOutbox(context);
     this.window = new FlowWindow(context.clock());
-    this.ledger = new FlowLedger(device, view, context.clock(), () -> !changed.isEmpty());
+    this.ledger = new FlowLedger(dpid, view, context.clock(), () -> !changed.isEmpty());
     this.brake = new Brake(context.clock());
     this.barriers = new Barriers(context);
   }
@@ -90,8 +90,8 @@ public final class FlowProgrammer {
     brake.clear();
     ledger.desiredResources().forEach(each -> ledger.touch(each.key()));
     // A switch deletes the rules of a group with it, and the last master may have left such rules.
-    boolean rewrites = Egress.isShrinking(view, device);
-    view.flows(device, entry -> entry.state() != FlowState.ADDED || rewrites).stream()
+    boolean rewrites = Egress.isShrinking(view, dpid);
+    view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewrites).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
         .forEach(entry -> ledger.touch(entry.rule().key()));
     if (rewrites) {
@@ -112,7 +112,7 @@ public final class FlowProgrammer {
     if (!context.isMaster()) {
       return;
     }
-    if (Egress.changedBy(event).filter(device::equals).isPresent()) {
+    if (Egress.changedBy(event).filter(dpid::equals).isPresent()) {
       egressChanged.set(true);
       wake();
     }
@@ -123,7 +123,7 @@ public final class FlowProgrammer {
     } else if (event instanceof NetworkEvent.MeterChanged meter) {
       follow(new Resource.Key(false, meter.entry().meter().id()), meter.change(), meter.entry());
     } else if (event instanceof NetworkEvent.PartitionRestored restored
-        && view.partitionOf(device).equals(Optional.of(restored.partition()))) {
+        && view.partitionOf(dpid).equals(Optional.of(restored.partition()))) {
       context.run(this::start);
     }
   }
@@ -207,7 +207,7 @@ public final class FlowProgrammer {
     if (!wrong.isEmpty() || !unwanted.isEmpty()) {
       LOG.info(
           "Switch {}: {} missing or changed rules written, {} unwanted ones removed",
-          device,
+          dpid,
           wrong.size(),
           unwanted.size());
     }
@@ -243,7 +243,7 @@ public final class FlowProgrammer {
         error -> {
           window.lost(size);
           if (context.isMaster() && !(error instanceof SwitchGoneException)) {
-            LOG.debug("Changes of switch {} not confirmed: {}", device, error.toString());
+            LOG.debug("Changes of switch {} not confirmed: {}", dpid, error.toString());
             changes.forEach(change -> ledger.notSent(change.key()));
             pause();
           }
@@ -316,7 +316,7 @@ public final class FlowProgrammer {
    * which the refusal is not committed yet.
    */
   private void retryRefused() {
-    for (FlowEntry entry : view.flows(device)) {
+    for (FlowEntry entry : view.flows(dpid)) {
       FlowKey key = entry.rule().key();
       if (needsOthers(ledger.onSwitch(entry.rule()))
           && (entry.state() != FlowState.ADDED || outbox.contains(key))) {

@@ -63,7 +63,7 @@ public final class FlowReconciler {
   private static final String UNLISTED = "it confirms it, but does not list it";
 
   private final SwitchContext context;
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final NetworkView view;
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
@@ -93,12 +93,12 @@ public final class FlowReconciler {
   public FlowReconciler(SwitchContext context, FlowProgrammer programmer, MemoryBudget memory) {
     this.foundMemory = memory.share(() -> found = Optional.empty());
     this.context = context;
-    this.device = context.device();
+    this.dpid = context.dpid();
     this.view = context.network().view();
     this.programmer = programmer;
     this.ledger = programmer.ledger;
     this.brake = programmer.brake;
-    context.every(device, INTERVAL, this::regularly);
+    context.every(dpid, INTERVAL, this::regularly);
   }
 
   /** Makes the switches take turns if this replica has last found so many rules on all of them. */
@@ -113,7 +113,7 @@ public final class FlowReconciler {
     } else if (restIntervals > 0) {
       restIntervals--;
     } else if (Math.floorMod(
-            Hashing.murmur3_32_fixed().hashLong(device.value()).asInt() + intervals++, turns)
+            Hashing.murmur3_32_fixed().hashLong(dpid.value()).asInt() + intervals++, turns)
         == 0) {
       reconcile();
     }
@@ -141,9 +141,9 @@ public final class FlowReconciler {
   private boolean isEntrance(FlowKey key) {
     return key.match()
         .get(Field.IN_PORT)
-        .map(in -> new ConnectPoint(device, in.number()))
+        .map(in -> new ConnectPoint(dpid, in.number()))
         .filter(
-            in -> view.topology().linksTo(device).stream().noneMatch(link -> link.to().equals(in)))
+            in -> view.topology().linksTo(dpid).stream().noneMatch(link -> link.to().equals(in)))
         .isPresent();
   }
 
@@ -262,7 +262,7 @@ public final class FlowReconciler {
   /** A switch without groups or meters may refuse to list them; its rules are compared anyway. */
   private void compareIds(boolean groups, long since, Runnable then) {
     SwitchChannel channel = context.channel();
-    boolean hasNone = (groups ? view.groups(device) : view.meters(device)).isEmpty();
+    boolean hasNone = (groups ? view.groups(dpid) : view.meters(dpid)).isEmpty();
     if (hasNone || channel.version() == OpenFlowVersion.OF_1_0) {
       then.run();
     } else {
@@ -333,7 +333,7 @@ public final class FlowReconciler {
     List<FlowEntry> missing = new ArrayList<>();
     List<FlowKey> wrong = new ArrayList<>();
     List<FlowKey> unwanted = new ArrayList<>();
-    for (FlowEntry entry : view.flows(device)) {
+    for (FlowEntry entry : view.flows(dpid)) {
       FlowKey key = entry.rule().key();
       FlowRule there = onSwitch.remove(key);
       if (ledger.isQuietSince(key, since)) {
@@ -427,7 +427,7 @@ public final class FlowReconciler {
         },
         error -> {
           if (started == epoch) {
-            LOG.debug("Statistics of switch {} not read: {}", device, error.toString());
+            LOG.debug("Statistics of switch {} not read: {}", dpid, error.toString());
             then.run();
           }
         });

@@ -7,7 +7,7 @@ import io.vantage.network.CommandRejectedException;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommands;
-import io.vantage.network.UnknownDeviceException;
+import io.vantage.network.UnknownSwitchException;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
@@ -106,10 +106,10 @@ final class ReportOutbox {
     }
     List<NetworkCommand> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
     if (!groups.isEmpty()) {
-      commands.add(new NetworkCommand.ReportGroups(context.device(), groups));
+      commands.add(new NetworkCommand.ReportGroups(context.dpid(), groups));
     }
     if (!meters.isEmpty()) {
-      commands.add(new NetworkCommand.ReportMeters(context.device(), meters));
+      commands.add(new NetworkCommand.ReportMeters(context.dpid(), meters));
     }
     return commands;
   }
@@ -135,7 +135,7 @@ final class ReportOutbox {
   }
 
   private void notCommitted(List<Report<DesiredKey>> batch, Throwable error) {
-    if (error instanceof CommandRejectedException || error instanceof UnknownDeviceException) {
+    if (error instanceof CommandRejectedException || error instanceof UnknownSwitchException) {
       LOG.warn("Reports of a switch were refused: {}", error.getMessage());
       committed(batch);
       return;

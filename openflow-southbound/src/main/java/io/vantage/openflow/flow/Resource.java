@@ -55,10 +55,10 @@ record Resource(
   }
 
   /** Returns all that are desired on a switch. */
-  static List<Resource> on(DatapathId device, NetworkView view, Egress egress) {
+  static List<Resource> on(DatapathId dpid, NetworkView view, Egress egress) {
     List<Resource> all = new ArrayList<>();
-    view.groups(device).forEach(entry -> all.add(of(entry, egress)));
-    view.meters(device).forEach(entry -> all.add(of(entry)));
+    view.groups(dpid).forEach(entry -> all.add(of(entry, egress)));
+    view.meters(dpid).forEach(entry -> all.add(of(entry)));
     return all;
   }
 

@@ -93,18 +93,18 @@ public final class Commands {
    * @throws InexpressibleException if Vantage does not send such messages
    * @throws RuntimeException if it is malformed
    */
-  public static SwitchMessage read(ByteBuf frame, DatapathId device) {
+  public static SwitchMessage read(ByteBuf frame, DatapathId dpid) {
     ByteBuf in = MessageType.body(frame);
     boolean old = MessageType.isOld(frame);
     int type = MessageType.of(frame);
     if (type == MessageType.FLOW_MOD) {
-      return readFlowMod(in, old, device);
+      return readFlowMod(in, old, dpid);
     } else if (type == MessageType.PACKET_OUT) {
       return readPacketOut(in, old);
     } else if (type == MessageType.GROUP_MOD && !old) {
-      return readGroupMod(in, device);
+      return readGroupMod(in, dpid);
     } else if (type == MessageType.METER_MOD && !old) {
-      return readMeterMod(in, device);
+      return readMeterMod(in, dpid);
     }
     throw new InexpressibleException("message " + type);
   }
@@ -155,7 +155,7 @@ public final class Commands {
     }
   }
 
-  private static SwitchMessage readFlowMod(ByteBuf in, boolean old, DatapathId device) {
+  private static SwitchMessage readFlowMod(ByteBuf in, boolean old, DatapathId dpid) {
     Match match = old ? Match10.read(in) : Match.ANY;
     long cookie = in.readLong();
     long mask = old ? 0 : in.readLong();
@@ -174,7 +174,7 @@ public final class Commands {
     } else if (command != ADD && command != DELETE_STRICT) {
       throw new InexpressibleException("flow-mod command " + command);
     }
-    FlowRule.Builder rule = FlowRule.on(device).table(table).priority(priority).cookie(cookie);
+    FlowRule.Builder rule = FlowRule.on(dpid).table(table).priority(priority).cookie(cookie);
     rule.match(match).idleTimeoutSeconds(idleTimeout).hardTimeoutSeconds(hardTimeout);
     Actions.readInstructions(in, old, match, rule, STRICT);
     FlowMod.Command change = command == ADD ? FlowMod.Command.ADD : FlowMod.Command.DELETE;
@@ -225,7 +225,7 @@ public final class Commands {
     }
   }
 
-  private static GroupMod readGroupMod(ByteBuf in, DatapathId device) {
+  private static GroupMod readGroupMod(ByteBuf in, DatapathId dpid) {
     Command command = Command.values()[in.readUnsignedShort()];
     Group.Type type = Group.Type.values()[in.readUnsignedByte()];
     int id = in.skipBytes(1).readInt();
@@ -237,7 +237,7 @@ public final class Commands {
       List<Action> actions = Actions.read(bucket.skipBytes(8), false, false, STRICT);
       buckets.add(new Group.Bucket(weight, watchPort, actions));
     }
-    return new GroupMod(command, new Group(device, id, type, buckets, ""));
+    return new GroupMod(command, new Group(dpid, id, type, buckets, ""));
   }
 
   // ---- port-mod (OpenFlow 1.3, section A.3.4.3; 1.0, section 5.3.3)
@@ -267,7 +267,7 @@ public final class Commands {
     }
   }
 
-  private static MeterMod readMeterMod(ByteBuf in, DatapathId device) {
+  private static MeterMod readMeterMod(ByteBuf in, DatapathId dpid) {
     Command command = Command.values()[in.readUnsignedShort()];
     boolean kbps = (in.readUnsignedShort() & KBPS) != 0;
     int id = in.readInt();
@@ -275,6 +275,6 @@ public final class Commands {
     long rate = band ? in.skipBytes(4).readUnsignedInt() : 0;
     long burst = band ? in.readUnsignedInt() : 0;
     Meter.Unit unit = kbps ? Meter.Unit.KBPS : Meter.Unit.PACKETS_PER_SECOND;
-    return new MeterMod(command, new Meter(device, id, unit, rate, burst, ""));
+    return new MeterMod(command, new Meter(dpid, id, unit, rate, burst, ""));
   }
 }

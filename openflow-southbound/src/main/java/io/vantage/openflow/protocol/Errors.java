@@ -137,13 +137,13 @@ public final class Errors {
    * Returns the packet-out that an error quotes in full, as Open vSwitch does. Empty if it quotes
    * another message, or only the beginning of one.
    */
-  public static Optional<PacketOut> quotedPacketOut(ByteBuf error, DatapathId device) {
+  public static Optional<PacketOut> quotedPacketOut(ByteBuf error, DatapathId dpid) {
     ByteBuf quote = error.slice().skipBytes(QUOTE_OFFSET).slice();
     boolean complete =
         quote.readableBytes() >= MessageType.HEADER_BYTES
             && quote.getUnsignedShort(2) == quote.readableBytes();
     return complete && MessageType.of(quote) == MessageType.PACKET_OUT
-        ? Optional.of((PacketOut) Commands.read(quote, device))
+        ? Optional.of((PacketOut) Commands.read(quote, dpid))
         : Optional.empty();
   }
 }

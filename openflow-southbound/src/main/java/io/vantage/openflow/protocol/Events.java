@@ -36,19 +36,19 @@ public final class Events {
   }
 
   /** Reads a packet-in; allocates nothing but the result, because there may be very many. */
-  public static PacketIn packetIn(ByteBuf frame, DatapathId device) {
+  public static PacketIn packetIn(ByteBuf frame, DatapathId dpid) {
     int start = frame.readerIndex();
     if (MessageType.isOld(frame)) {
       int inPort = PortNumbers10.fromWire(frame.getUnsignedShort(start + 14));
       int reason = frame.getUnsignedByte(start + 16);
       byte[] data = data(frame, start + DATA_10);
-      return new PacketIn(device, inPort, frame.getInt(start + 8), reason, 0, -1, data);
+      return new PacketIn(dpid, inPort, frame.getInt(start + 8), reason, 0, -1, data);
     }
     int match = start + MATCH_13;
     int length = Oxm.length(frame, match);
     byte[] data = data(frame, match + (length + 7 & ~7) + 2);
     return new PacketIn(
-        device,
+        dpid,
         Oxm.inPort(frame, match + 4, match + length),
         frame.getInt(start + 8),
         frame.getUnsignedByte(start + 14),
@@ -89,7 +89,7 @@ public final class Events {
    * @throws InexpressibleException if {@link Match} cannot express the rule's match
    * @throws IllegalArgumentException likewise
    */
-  public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId device) {
+  public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId dpid) {
     ByteBuf in = MessageType.body(frame);
     boolean old = MessageType.isOld(frame);
     Match match = old ? Match10.read(in) : Match.ANY;
@@ -100,7 +100,7 @@ public final class Events {
     FlowRemoved.Reason reason = code < known.length ? known[code] : FlowRemoved.Reason.DELETE;
     int table = in.readUnsignedByte();
     in.skipBytes(28);
-    FlowKey key = new FlowKey(device, old ? 0 : table, priority, old ? match : Oxm.readMatch(in));
+    FlowKey key = new FlowKey(dpid, old ? 0 : table, priority, old ? match : Oxm.readMatch(in));
     return new FlowRemoved(key, cookie, reason);
   }
 }

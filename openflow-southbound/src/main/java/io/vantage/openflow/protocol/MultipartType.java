@@ -65,12 +65,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Reads all items of a reply. */
   interface Reader<T> {
-    List<T> read(ByteBuf frame, DatapathId device);
+    List<T> read(ByteBuf frame, DatapathId dpid);
   }
 
   /** Reads an item. */
   private interface ItemReader<T> {
-    T read(ByteBuf in, boolean old, DatapathId device);
+    T read(ByteBuf in, boolean old, DatapathId dpid);
   }
 
   /** Appends an item. */
@@ -120,21 +120,21 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
    * Reads one part of a reply. Rules with extensions of other controllers are not {@linkplain
    * FlowCounters#isComplete complete}; items that make no sense at all are omitted.
    */
-  public List<T> read(ByteBuf frame, DatapathId device) {
+  public List<T> read(ByteBuf frame, DatapathId dpid) {
     if (of(frame) != number) {
       throw new MalformedMessageException("multipart type " + of(frame) + ", not " + number);
     }
-    return reader.read(frame, device);
+    return reader.read(frame, dpid);
   }
 
   private static <T> Reader<T> each(ItemReader<T> reader) {
-    return (frame, device) -> {
+    return (frame, dpid) -> {
       boolean old = MessageType.isOld(frame);
       ByteBuf in = MessageType.body(frame).skipBytes(old ? 4 : 8);
       List<T> items = new ArrayList<>();
       while (in.readableBytes() >= LEAST_ITEM_BYTES) {
         try {
-          items.add(reader.read(in, old, device));
+          items.add(reader.read(in, old, dpid));
         } catch (InexpressibleException | IllegalArgumentException e) {
           continue;
         }
@@ -175,7 +175,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return type.cast(Library.read(frame, MultipartReplyMessage.class).getMultipartReplyBody());
   }
 
-  private static List<SwitchDescription> descriptions(ByteBuf frame, DatapathId device) {
+  private static List<SwitchDescription> descriptions(ByteBuf frame, DatapathId dpid) {
     MultipartReplyDesc desc = body(frame, MultipartReplyDescCase.class).getMultipartReplyDesc();
     return List.of(
         new SwitchDescription(
@@ -186,12 +186,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
             desc.getDpDesc()));
   }
 
-  private static List<Port> ports(ByteBuf frame, DatapathId device) {
+  private static List<Port> ports(ByteBuf frame, DatapathId dpid) {
     // Some switches append properties, as in later versions, which the library cannot read.
     int ports = (frame.readableBytes() - HEADER_BYTES) / PORT_BYTES;
     ByteBuf known = frame.slice(frame.readerIndex(), HEADER_BYTES + ports * PORT_BYTES);
     var reply = body(known, MultipartReplyPortDescCase.class).getMultipartReplyPortDesc();
-    return Setup.ports(reply.nonnullPorts(), false, device);
+    return Setup.ports(reply.nonnullPorts(), false, dpid);
   }
 
   private static void write(FlowCounters flow, boolean old, ByteBuf out) {
@@ -212,7 +212,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     out.setShort(start, out.writerIndex() - start);
   }
 
-  private static FlowCounters flow(ByteBuf all, boolean old, DatapathId device) {
+  private static FlowCounters flow(ByteBuf all, boolean old, DatapathId dpid) {
     int length = all.readUnsignedShort();
     if (length < 2) {
       throw new MalformedMessageException("flow statistics of " + length + " bytes");
@@ -220,7 +220,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     ByteBuf in = all.readSlice(length - 2);
     int table = in.readUnsignedByte();
     Match match = old ? Match10.read(in.skipBytes(1)) : Match.ANY;
-    FlowRule.Builder rule = FlowRule.on(device).table(old ? 0 : table);
+    FlowRule.Builder rule = FlowRule.on(dpid).table(old ? 0 : table);
     long durationMillis =
         in.skipBytes(old ? 0 : 1).readUnsignedInt() * 1000 + in.readUnsignedInt() / 1_000_000;
     rule.priority(in.readUnsignedShort());
@@ -255,7 +255,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     out.writeLong(port.receivedErrors()).writeLong(port.sentErrors()).writeZero(old ? 32 : 40);
   }
 
-  private static PortCounters counters(ByteBuf in, boolean old, DatapathId device) {
+  private static PortCounters counters(ByteBuf in, boolean old, DatapathId dpid) {
     int port = old ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
     in.skipBytes(old ? 6 : 4);
     PortCounters counters =
@@ -278,7 +278,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     writeCounts(group, out);
   }
 
-  private static EntryCounters group(ByteBuf all, boolean old, DatapathId device) {
+  private static EntryCounters group(ByteBuf all, boolean old, DatapathId dpid) {
     int length = all.readUnsignedShort();
     return counts(all.skipBytes(2).readInt(), all.readSlice(length - 8).skipBytes(8));
   }
@@ -287,7 +287,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     writeCounts(meter, out.writeInt(meter.id()).writeShort(length(meter)).writeZero(10));
   }
 
-  private static EntryCounters meter(ByteBuf all, boolean old, DatapathId device) {
+  private static EntryCounters meter(ByteBuf all, boolean old, DatapathId dpid) {
     return counts(all.readInt(), all.readSlice(all.readUnsignedShort() - 6).skipBytes(10));
   }
 

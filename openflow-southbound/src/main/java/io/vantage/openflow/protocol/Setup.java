@@ -38,7 +38,7 @@ public final class Setup {
    * @param auxiliary 0 for the main connection (OpenFlow 1.3)
    * @param ports in OpenFlow 1.0; empty in 1.3
    */
-  public record Features(DatapathId device, int tables, int auxiliary, List<Port> ports) {}
+  public record Features(DatapathId dpid, int tables, int auxiliary, List<Port> ports) {}
 
   /** An OFPT_PORT_STATUS message. */
   public record PortStatus(boolean removed, Port port) {}
@@ -66,7 +66,7 @@ public final class Setup {
 
   public static void write(OpenFlowVersion version, Features features, int xid, ByteBuf out) {
     int start = MessageType.begin(version, MessageType.FEATURES_REPLY, xid, out);
-    out.writeLong(features.device().value()).writeInt(0).writeByte(features.tables());
+    out.writeLong(features.dpid().value()).writeInt(0).writeByte(features.tables());
     out.writeByte(features.auxiliary()).writeZero(10);
     features.ports().forEach(port -> write(port, true, out));
     MessageType.finish(start, out);
@@ -74,10 +74,10 @@ public final class Setup {
 
   public static Features features(ByteBuf frame) {
     GetFeaturesOutput reply = Library.read(frame, GetFeaturesOutput.class);
-    DatapathId device = new DatapathId(reply.getDatapathId().longValue());
+    DatapathId dpid = new DatapathId(reply.getDatapathId().longValue());
     int auxiliary = reply.getAuxiliaryId() == null ? 0 : reply.getAuxiliaryId().intValue();
-    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isOld(frame), device);
-    return new Features(device, reply.getTables().intValue(), auxiliary, ports);
+    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isOld(frame), dpid);
+    return new Features(dpid, reply.getTables().intValue(), auxiliary, ports);
   }
 
   // ---- roles (OpenFlow 1.3, section A.3.9)
@@ -106,10 +106,10 @@ public final class Setup {
     MessageType.finish(start, out);
   }
 
-  public static PortStatus portStatus(ByteBuf frame, DatapathId device) {
+  public static PortStatus portStatus(ByteBuf frame, DatapathId dpid) {
     PortStatusMessage message = Library.read(frame, PortStatusMessage.class);
     boolean removed = message.getReason() == PortReason.OFPPRDELETE;
-    return new PortStatus(removed, port(message, MessageType.isOld(frame), device));
+    return new PortStatus(removed, port(message, MessageType.isOld(frame), dpid));
   }
 
   /** Appends an ofp_port, or an ofp_phy_port of OpenFlow 1.0. */
@@ -127,18 +127,18 @@ public final class Setup {
     }
   }
 
-  static List<Port> ports(List<? extends PortGrouping> all, boolean old, DatapathId device) {
-    return all.stream().map(port -> port(port, old, device)).toList();
+  static List<Port> ports(List<? extends PortGrouping> all, boolean old, DatapathId dpid) {
+    return all.stream().map(port -> port(port, old, dpid)).toList();
   }
 
-  private static Port port(PortGrouping port, boolean old, DatapathId device) {
+  private static Port port(PortGrouping port, boolean old, DatapathId dpid) {
     int number = port.getPortNo().intValue();
     boolean down =
         old
             ? port.getConfigV10().getPortDown() || port.getStateV10().getLinkDown()
             : port.getConfig().getPortDown() || port.getState().getLinkDown();
     return new Port(
-        device,
+        dpid,
         old ? PortNumbers10.fromWire(number) : number,
         port.getName() == null ? "" : port.getName(),
         MacAddress.parse(port.getHwAddr().getValue()),

@@ -120,43 +120,43 @@ public final class Reach {
   }
 
   /** Records that a switch has connected to this replica. */
-  public void connected(DatapathId device) {
-    if (own.putIfAbsent(device, new Way(UNMEASURED, false)) == null) {
-      change(device);
+  public void connected(DatapathId dpid) {
+    if (own.putIfAbsent(dpid, new Way(UNMEASURED, false)) == null) {
+      change(dpid);
     }
   }
 
   /** Takes a round trip from this replica, perhaps over a borrowed connection. */
-  public void measured(DatapathId device, Duration rtt) {
-    listeners.forEach(listener -> listener.measured().accept(device, rtt));
-    Way before = own.get(device);
+  public void measured(DatapathId dpid, Duration rtt) {
+    listeners.forEach(listener -> listener.measured().accept(dpid, rtt));
+    Way before = own.get(dpid);
     if (before != null
-        && own.replace(device, before, new Way(rtt.toNanos(), before.lent()))
+        && own.replace(dpid, before, new Way(rtt.toNanos(), before.lent()))
         && !before.isMeasured()) {
-      change(device);
+      change(dpid);
     }
   }
 
   /** Records whether a switch's connection to this replica is lent to another one from now on. */
-  public void lent(DatapathId device, boolean lent) {
-    own.computeIfPresent(device, (id, way) -> new Way(way.nanos(), lent));
-    change(device);
+  public void lent(DatapathId dpid, boolean lent) {
+    own.computeIfPresent(dpid, (id, way) -> new Way(way.nanos(), lent));
+    change(dpid);
   }
 
   /** Records that this replica no longer serves a switch, which stays while it is lent. */
-  public void gone(DatapathId device) {
-    listeners.forEach(listener -> listener.gone().accept(device));
-    Way way = own.get(device);
-    if (way != null && !way.lent() && own.remove(device, way)) {
-      change(device);
+  public void gone(DatapathId dpid) {
+    listeners.forEach(listener -> listener.gone().accept(dpid));
+    Way way = own.get(dpid);
+    if (way != null && !way.lent() && own.remove(dpid, way)) {
+      change(dpid);
     }
   }
 
-  private SortedMap<ReplicaId, Way> ways(DatapathId device) {
+  private SortedMap<ReplicaId, Way> ways(DatapathId dpid) {
     SortedMap<ReplicaId, Way> ways = new TreeMap<>();
     known.forEach(
         (replica, switches) ->
-            Optional.ofNullable(switches.get(device)).ifPresent(way -> ways.put(replica, way)));
+            Optional.ofNullable(switches.get(dpid)).ifPresent(way -> ways.put(replica, way)));
     return ways;
   }
 
@@ -164,30 +164,30 @@ public final class Reach {
    * Returns the replicas that a switch is connected to, in order; of dead ones, the last report
    * counts.
    */
-  public Set<ReplicaId> of(DatapathId device) {
-    return ways(device).keySet();
+  public Set<ReplicaId> of(DatapathId dpid) {
+    return ways(dpid).keySet();
   }
 
   /** Returns the live replicas that a switch is connected to, in order. */
-  public List<ReplicaId> live(DatapathId device) {
-    return of(device).stream().filter(id -> !isSilent(id)).toList();
+  public List<ReplicaId> live(DatapathId dpid) {
+    return of(dpid).stream().filter(id -> !isSilent(id)).toList();
   }
 
   /** Returns the dead replicas that a switch was connected to, in order. */
-  public List<ReplicaId> lost(DatapathId device) {
-    return of(device).stream().filter(this::isSilent).toList();
+  public List<ReplicaId> lost(DatapathId dpid) {
+    return of(dpid).stream().filter(this::isSilent).toList();
   }
 
   /** Returns the replica through whose connection another one serves the switch, if any. */
-  public Optional<ReplicaId> lender(DatapathId device) {
-    Set<ReplicaId> lenders = Maps.filterValues(ways(device), Way::lent).keySet();
+  public Optional<ReplicaId> lender(DatapathId dpid) {
+    Set<ReplicaId> lenders = Maps.filterValues(ways(dpid), Way::lent).keySet();
     return lenders.stream().filter(id -> !isSilent(id)).findFirst();
   }
 
   /** Returns the round trips from the replicas that a switch is connected to, where known. */
-  public Map<ReplicaId, Duration> roundTrips(DatapathId device) {
+  public Map<ReplicaId, Duration> roundTrips(DatapathId dpid) {
     return Maps.transformValues(
-        Maps.filterValues(ways(device), Way::isMeasured), way -> Duration.ofNanos(way.nanos()));
+        Maps.filterValues(ways(dpid), Way::isMeasured), way -> Duration.ofNanos(way.nanos()));
   }
 
   /** Returns whether a replica did not answer the last report. */
@@ -223,9 +223,9 @@ public final class Reach {
     }
   }
 
-  private void change(DatapathId device) {
+  private void change(DatapathId dpid) {
     timers.run(this::tellSoon);
-    news.accept(device);
+    news.accept(dpid);
   }
 
   private void tellSoon() {
@@ -249,12 +249,12 @@ public final class Reach {
     Map<DatapathId, Way> before = Optional.ofNullable(known.put(from, now)).orElse(Map.of());
     heard(from, true);
     Sets.union(now.keySet(), before.keySet()).stream()
-        .filter(device -> !news(before, device).equals(news(now, device)))
+        .filter(dpid -> !news(before, dpid).equals(news(now, dpid)))
         .forEach(news);
     Sets.difference(now.keySet(), before.keySet()).forEach(elsewhere);
   }
 
-  private static Optional<Way> news(Map<DatapathId, Way> switches, DatapathId device) {
-    return Optional.ofNullable(switches.get(device)).map(Way::news);
+  private static Optional<Way> news(Map<DatapathId, Way> switches, DatapathId dpid) {
+    return Optional.ofNullable(switches.get(dpid)).map(Way::news);
   }
 }

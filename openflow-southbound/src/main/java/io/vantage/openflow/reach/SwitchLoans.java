@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 public interface SwitchLoans {
   /** No connection can be borrowed. */
   SwitchLoans NONE =
-      (device, lender) ->
+      (dpid, lender) ->
           CompletableFuture.failedFuture(new UnsupportedOperationException("no loans"));
 
   /**
@@ -22,7 +22,7 @@ public interface SwitchLoans {
    *
    * @return completes when the loan is over; fails if there is no such connection
    */
-  CompletableFuture<Void> borrow(DatapathId device, ReplicaId lender);
+  CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId lender);
 
   /** Returns whether switches are in their handshake with this replica. */
   default boolean hasHandshakes() {
@@ -30,7 +30,7 @@ public interface SwitchLoans {
   }
 
   /** Returns the address of the switch whose connection to this replica is lent, if one is. */
-  default Optional<String> lentAddress(DatapathId device) {
+  default Optional<String> lentAddress(DatapathId dpid) {
     return Optional.empty();
   }
 }

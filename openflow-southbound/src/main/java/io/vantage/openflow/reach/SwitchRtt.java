@@ -45,8 +45,8 @@ public final class SwitchRtt {
   }
 
   /** Starts to measure a connected switch, until its loop ends. */
-  public void watch(SwitchContext device) {
-    new Path(device).after(0.5);
+  public void watch(SwitchContext sw) {
+    new Path(sw).after(0.5);
   }
 
   /** The path to one switch; confined to its event loop. */
@@ -69,7 +69,7 @@ public final class SwitchRtt {
     }
 
     private void answered(Duration rtt) {
-      reach.measured(context.device(), rtt);
+      reach.measured(context.dpid(), rtt);
       if (toConfirm > 0) {
         toConfirm--;
       } else if (differs(rtt.toNanos())) {

@@ -44,7 +44,7 @@ public final class Twins {
    */
   public record Look(String address, Traits traits, Optional<Boolean> hasRules) {}
 
-  private record About(DatapathId device, String text) {}
+  private record About(DatapathId dpid, String text) {}
 
   /** Not loaded at the start. */
   private static final class Messages {
@@ -84,10 +84,10 @@ public final class Twins {
     this.reach = reach;
     this.clock = clock;
     this.lent = lent;
-    handle(LOOK, about -> served.apply(about.device()));
+    handle(LOOK, about -> served.apply(about.dpid()));
     handle(
         ADDRESS,
-        about -> completedFuture(new About(about.device(), lent.apply(about.device()).orElse(""))));
+        about -> completedFuture(new About(about.dpid(), lent.apply(about.dpid()).orElse(""))));
     handle(
         ALARM,
         about -> {
@@ -121,55 +121,55 @@ public final class Twins {
   }
 
   /** Asks the master of a switch how it looks. */
-  public CompletableFuture<Look> lookAt(DatapathId device, ReplicaId master) {
-    return ask(master, LOOK, new About(device, ""), Look.class);
+  public CompletableFuture<Look> lookAt(DatapathId dpid, ReplicaId master) {
+    return ask(master, LOOK, new About(dpid, ""), Look.class);
   }
 
   /** Returns the address of the switch whose connection to this replica is lent, if one is. */
-  public Optional<String> lentAddress(DatapathId device) {
-    return lent.apply(device);
+  public Optional<String> lentAddress(DatapathId dpid) {
+    return lent.apply(dpid);
   }
 
   /** Returns the address of a switch, which for a borrowed connection only the lender knows. */
   public CompletableFuture<String> address(SwitchChannel channel) {
-    Optional<ReplicaId> lender = reach.lender(channel.device());
+    Optional<ReplicaId> lender = reach.lender(channel.dpid());
     return !channel.isBorrowed() || lender.isEmpty()
         ? completedFuture(channel.address())
-        : ask(lender.get(), ADDRESS, new About(channel.device(), ""), About.class)
+        : ask(lender.get(), ADDRESS, new About(channel.dpid(), ""), About.class)
             .handle(
                 (it, error) -> it == null || it.text().isEmpty() ? channel.address() : it.text());
   }
 
   /** Returns how long to keep the next second switch waiting. */
-  public Duration nextHold(DatapathId device) {
-    Backoff backoff = renewed(device).backoff;
+  public Duration nextHold(DatapathId dpid) {
+    Backoff backoff = renewed(dpid).backoff;
     synchronized (backoff) {
       return backoff.next();
     }
   }
 
   /** Raises the alarm at all replicas, until a while after the second switch is gone. */
-  public void raise(DatapathId device, String served, String other, CompletableFuture<?> gone) {
+  public void raise(DatapathId dpid, String served, String other, CompletableFuture<?> gone) {
     String text =
         "two switches have this datapath ID: the one at %s is controlled, the one at %s is not"
             .formatted(served, other);
-    warnings.warn("Switch {}: {}", device, text);
-    Alarm alarm = note(new About(device, text));
+    warnings.warn("Switch {}: {}", dpid, text);
+    Alarm alarm = note(new About(dpid, text));
     if (alarm.held.getAndIncrement() == 0) {
-      spread(device, alarm);
+      spread(dpid, alarm);
     }
     var unused = gone.whenComplete((done, error) -> alarm.held.decrementAndGet());
   }
 
   private Alarm note(About about) {
-    Alarm alarm = renewed(about.device());
+    Alarm alarm = renewed(about.dpid());
     alarm.text = about.text();
     return alarm;
   }
 
-  private Alarm renewed(DatapathId device) {
+  private Alarm renewed(DatapathId dpid) {
     return alarms.compute(
-        device,
+        dpid,
         (id, known) -> {
           Alarm alarm = known == null ? new Alarm() : known;
           alarm.untilMillis = clock.millis() + LINGER.toMillis();
@@ -179,22 +179,22 @@ public final class Twins {
 
   private void repeat() {
     alarms.forEach(
-        (device, alarm) -> {
+        (dpid, alarm) -> {
           if (alarm.held.get() > 0) {
-            spread(device, renewed(device));
+            spread(dpid, renewed(dpid));
           }
         });
     alarms.values().removeIf(alarm -> alarm.untilMillis < clock.millis());
   }
 
-  private void spread(DatapathId device, Alarm alarm) {
+  private void spread(DatapathId dpid, Alarm alarm) {
     for (ReplicaId id : cluster.others()) {
-      var unused = ask(id, ALARM, new About(device, alarm.text), About.class);
+      var unused = ask(id, ALARM, new About(dpid, alarm.text), About.class);
     }
   }
 
   /** Returns the alarm about a switch, with both addresses, if there is one. */
-  public Optional<String> alarm(DatapathId device) {
-    return Optional.ofNullable(alarms.get(device)).map(it -> it.text).filter(it -> !it.isEmpty());
+  public Optional<String> alarm(DatapathId dpid) {
+    return Optional.ofNullable(alarms.get(dpid)).map(it -> it.text).filter(it -> !it.isEmpty());
   }
 }

@@ -161,7 +161,7 @@ public final class ConnectionKeeper {
           "Switch {} is not connected to any replica{}",
           id,
           lost.isEmpty() ? "" : "; all that it knows are down: " + lost);
-      submit(new NetworkCommand.DisconnectDevice(id));
+      submit(new NetworkCommand.DisconnectSwitch(id));
     }
   }
 

@@ -19,42 +19,42 @@ import java.util.Optional;
  */
 public record Mastership(Cluster cluster, NetworkView view, Assignment assignment, Reach reach) {
   /** Returns the leadership of the switch's partition; empty if the switch has none. */
-  public Optional<Leadership> leadership(DatapathId device) {
-    return view.partitionOf(device).map(partition -> cluster.partition(partition).leadership());
+  public Optional<Leadership> leadership(DatapathId dpid) {
+    return view.partitionOf(dpid).map(partition -> cluster.partition(partition).leadership());
   }
 
   /**
    * Returns that leadership if this replica is the settled leader, and so has to be the master. A
    * switch that the partition has released is served by the leader of the next one.
    */
-  Optional<Leadership> own(DatapathId device) {
-    return leadership(device)
-        .filter(now -> now.isLedBy(cluster.local()) && !view.isReleased(device))
+  Optional<Leadership> own(DatapathId dpid) {
+    return leadership(dpid)
+        .filter(now -> now.isLedBy(cluster.local()) && !view.isReleased(dpid))
         .filter(now -> cluster.partition(now.partition()).leadsIn(now.term()));
   }
 
   /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */
-  PartitionId choose(DatapathId device) {
+  PartitionId choose(DatapathId dpid) {
 
     Optional<PartitionId> near =
-        reach.of(device).containsAll(cluster.ids()) ? Optional.empty() : near(device);
-    return near.orElseGet(() -> choose(device, cluster.ids(), view.dataPartitions()));
+        reach.of(dpid).containsAll(cluster.ids()) ? Optional.empty() : near(dpid);
+    return near.orElseGet(() -> choose(dpid, cluster.ids(), view.dataPartitions()));
   }
 
   /** Returns the best partition whose leader reaches the switch; empty if statically assigned. */
-  Optional<PartitionId> near(DatapathId device) {
+  Optional<PartitionId> near(DatapathId dpid) {
     Map<PartitionId, ReplicaId> near = new LinkedHashMap<>();
     for (PartitionId id : view.dataPartitions()) {
       Optional<ReplicaId> leader = cluster.partition(id).leadership().leader();
-      leader.filter(reach.of(device)::contains).ifPresent(nearby -> near.put(id, nearby));
+      leader.filter(reach.of(dpid)::contains).ifPresent(nearby -> near.put(id, nearby));
     }
-    return near.isEmpty() || !assignment.isRegional(device)
+    return near.isEmpty() || !assignment.isRegional(dpid)
         ? Optional.empty()
-        : Optional.of(choose(device, List.copyOf(near.values()), List.copyOf(near.keySet())));
+        : Optional.of(choose(dpid, List.copyOf(near.values()), List.copyOf(near.keySet())));
   }
 
   private PartitionId choose(
-      DatapathId device, List<ReplicaId> members, List<PartitionId> partitions) {
-    return assignment.choose(device, members, partitions, reach.roundTrips(device));
+      DatapathId dpid, List<ReplicaId> members, List<PartitionId> partitions) {
+    return assignment.choose(dpid, members, partitions, reach.roundTrips(dpid));
   }
 }

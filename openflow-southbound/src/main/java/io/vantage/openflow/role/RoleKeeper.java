@@ -58,7 +58,7 @@ public final class RoleKeeper {
   private static final int CALM_VERIFICATIONS = 24;
 
   private final SwitchContext context;
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final Mastership mastership;
   private final SwitchAssigner assigner;
   private final Consumer<Leadership> mastered;
@@ -96,7 +96,7 @@ public final class RoleKeeper {
       Consumer<Leadership> mastered,
       Runnable unmastered) {
     this.context = context;
-    this.device = context.device();
+    this.dpid = context.dpid();
     this.mastership = mastership;
     this.assigner = new SwitchAssigner(context, mastership);
     this.mastered = mastered;
@@ -107,7 +107,7 @@ public final class RoleKeeper {
 
   /** Updates the role; call it on connection and whenever leadership or assignment has changed. */
   public void reconsider() {
-    Optional<Leadership> now = mastership.own(device);
+    Optional<Leadership> now = mastership.own(dpid);
     if (!now.equals(master)) {
       end();
     }
@@ -120,7 +120,7 @@ public final class RoleKeeper {
       raises = 0;
       backoff.reset();
     }
-    if (context.network().view().partitionOf(device).isEmpty()) {
+    if (context.network().view().partitionOf(dpid).isEmpty()) {
       assigner.assign();
     } else if (now.isEmpty()) {
       seekSlave();
@@ -138,7 +138,7 @@ public final class RoleKeeper {
       held = Role.EQUAL;
       end();
       Duration pause = disputes.next();
-      LOG.info("Switch {} has another master; requesting the role in {}", device, pause);
+      LOG.info("Switch {} has another master; requesting the role in {}", dpid, pause);
       pause(pause);
     }
   }
@@ -155,7 +155,7 @@ public final class RoleKeeper {
               disputes.reset();
             }
           },
-          error -> LOG.debug("Role of switch {} not verified: {}", device, error.toString()));
+          error -> LOG.debug("Role of switch {} not verified: {}", dpid, error.toString()));
     }
   }
 
@@ -206,7 +206,7 @@ public final class RoleKeeper {
   }
 
   private void doWithoutRoles() {
-    LOG.info("Switch {} has no roles; the leader alone will talk to it", device);
+    LOG.info("Switch {} has no roles; the leader alone will talk to it", dpid);
     roleless = true;
     done();
   }
@@ -252,9 +252,9 @@ public final class RoleKeeper {
       failed(new IllegalStateException("generation id " + id));
       return;
     }
-    LOG.info("Switch {} has seen generation id {}; raising ours", device, id);
+    LOG.info("Switch {} has seen generation id {}; raising ours", dpid, id);
     context.whenDone(
-        context.commit(new NetworkCommand.RaiseGeneration(device, shown)),
+        context.commit(new NetworkCommand.RaiseGeneration(dpid, shown)),
         applied -> done(),
         this::failed);
   }
@@ -273,7 +273,7 @@ public final class RoleKeeper {
 
   private void demote() {
     demoting = false;
-    if (held == Role.MASTER && !busy && mastership.own(device).isEmpty()) {
+    if (held == Role.MASTER && !busy && mastership.own(dpid).isEmpty()) {
       askSlave();
     }
   }
@@ -283,8 +283,8 @@ public final class RoleKeeper {
   }
 
   private void stepDown(long shown) {
-    Optional<Leadership> leadership = mastership.leadership(device);
-    if (leadership.isEmpty() || mastership.own(device).isPresent()) {
+    Optional<Leadership> leadership = mastership.leadership(dpid);
+    if (leadership.isEmpty() || mastership.own(dpid).isPresent()) {
       done();
       return;
     }
@@ -300,7 +300,7 @@ public final class RoleKeeper {
   }
 
   private void becomeMaster(Leadership own) {
-    LOG.info("Master of switch {} ({}, term {})", device, own.partition(), own.term());
+    LOG.info("Master of switch {} ({}, term {})", dpid, own.partition(), own.term());
     master = Optional.of(own);
     confirmations = 0;
     raises = 0;
@@ -310,11 +310,11 @@ public final class RoleKeeper {
 
   /** Grows with the term; the base lifts it above what the switch has seen. */
   private long generation(Leadership leadership) {
-    return context.network().view().generationBase(device) + leadership.term();
+    return context.network().view().generationBase(dpid) + leadership.term();
   }
 
   private boolean isCurrent(Leadership own) {
-    return mastership.own(device).equals(Optional.of(own));
+    return mastership.own(dpid).equals(Optional.of(own));
   }
 
   private void done() {
@@ -338,7 +338,7 @@ public final class RoleKeeper {
     } else if (backoff.failures() > MAX_FAILURES) {
       context.channel().close("no role after " + MAX_FAILURES + " attempts: " + error.getMessage());
     } else {
-      LOG.debug("Role of switch {} not settled: {}", device, error.toString());
+      LOG.debug("Role of switch {} not settled: {}", dpid, error.toString());
       pause(pause);
     }
   }

@@ -36,7 +36,7 @@ final class SwitchAssigner {
   private static final int ECHOES = 5;
 
   private final SwitchContext context;
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final Mastership mastership;
   private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
@@ -48,7 +48,7 @@ final class SwitchAssigner {
 
   SwitchAssigner(SwitchContext context, Mastership mastership) {
     this.context = context;
-    this.device = context.device();
+    this.dpid = context.dpid();
     this.mastership = mastership;
   }
 
@@ -57,20 +57,20 @@ final class SwitchAssigner {
    * periodically, which repeats a proposal that has failed, less and less often.
    */
   void assign() {
-    if (proposed || context.network().view().partitionOf(device).isPresent()) {
+    if (proposed || context.network().view().partitionOf(dpid).isPresent()) {
       return;
     }
-    if (mastership.assignment().isRegional(device) && !isMeasured()) {
+    if (mastership.assignment().isRegional(dpid) && !isMeasured()) {
       measure();
       return;
     }
     proposed = true;
-    NetworkCommand choice = new NetworkCommand.AssignSwitch(device, mastership.choose(device));
+    NetworkCommand choice = new NetworkCommand.AssignSwitch(dpid, mastership.choose(dpid));
     context.whenDone(
         context.network().submit(choice),
         receipt -> proposed = false, // the assignment shows here at once, or a little later
         error -> {
-          LOG.warn("Switch {} could not be assigned: {}", device, error.toString());
+          LOG.warn("Switch {} could not be assigned: {}", dpid, error.toString());
           context.after(backoff.next(), () -> proposed = false);
         });
   }
@@ -78,7 +78,7 @@ final class SwitchAssigner {
   /** Returns whether every replica has measured the switch or is no longer waited for. */
   private boolean isMeasured() {
     Reach reach = mastership.reach();
-    Set<ReplicaId> measured = reach.roundTrips(device).keySet();
+    Set<ReplicaId> measured = reach.roundTrips(dpid).keySet();
     return mastership.cluster().ids().stream()
         .filter(awaited)
         .allMatch(id -> measured.contains(id) || reach.isSilent(id));
@@ -98,13 +98,13 @@ final class SwitchAssigner {
       context.whenDone(
           context.channel().echo(),
           rtt -> echo(left - 1, Collections.min(List.of(rtt, shortest))),
-          failed -> LOG.debug("Switch {} gave no echo: {}", device, failed.toString()));
+          failed -> LOG.debug("Switch {} gave no echo: {}", dpid, failed.toString()));
       return;
     }
     context.after(
         Collections.max(List.of(shortest.multipliedBy(ROUND_TRIPS), LEAST_PATIENCE)),
-        () -> await(id -> mastership.reach().of(device).contains(id)));
-    mastership.reach().measured(device, shortest);
+        () -> await(id -> mastership.reach().of(dpid).contains(id)));
+    mastership.reach().measured(dpid, shortest);
   }
 
   /** Goes on waiting only for those that are left. */

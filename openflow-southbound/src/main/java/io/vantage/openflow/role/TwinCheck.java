@@ -78,7 +78,7 @@ public final class TwinCheck {
    * leader cannot tell while it is taking the lent one over.
    */
   private void refuseIfLentOneAnswers(int attempts) {
-    Optional<String> lent = twins.lentAddress(channel.device());
+    Optional<String> lent = twins.lentAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
     if (attempts == 0 || lent.isEmpty() || leader.isEmpty()) {
       return; // the regular looks decide
@@ -87,7 +87,7 @@ public final class TwinCheck {
         () ->
             context.after(PAUSE.dividedBy(QUICK_LOOKS), () -> refuseIfLentOneAnswers(attempts - 1));
     context.whenDone(
-        twins.lookAt(channel.device(), leader.get()),
+        twins.lookAt(channel.dpid(), leader.get()),
         served -> {
           if (served.address().equals(lent.get()) && !lent.get().equals(channel.address())) {
             refuse(lent.get());
@@ -99,15 +99,14 @@ public final class TwinCheck {
   }
 
   private Optional<ReplicaId> leader() {
-    return mastership.leadership(channel.device()).flatMap(Leadership::leader);
+    return mastership.leadership(channel.dpid()).flatMap(Leadership::leader);
   }
 
   private void refuse(String served) {
-    DatapathId device = channel.device();
+    DatapathId dpid = channel.dpid();
     String address = channel.address();
-    Duration hold = twins.nextHold(device);
-    twins.raise(
-        device, served, address, channel.refuse("another switch has its datapath id", hold));
+    Duration hold = twins.nextHold(dpid);
+    twins.raise(dpid, served, address, channel.refuse("another switch has its datapath id", hold));
   }
 
   /** Must be called when the connection ends. */
@@ -129,7 +128,7 @@ public final class TwinCheck {
   }
 
   private void look() {
-    Optional<String> lent = twins.lentAddress(channel.device());
+    Optional<String> lent = twins.lentAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
     if (lent.isPresent()) {
       conclude(Verdict.OTHER, lent.get());
@@ -139,7 +138,7 @@ public final class TwinCheck {
       conclude(Verdict.UNKNOWN, "");
     } else {
       context.whenDone(
-          twins.lookAt(channel.device(), leader.get()),
+          twins.lookAt(channel.dpid(), leader.get()),
           this::compare,
           error -> conclude(Verdict.UNKNOWN, ""));
     }
@@ -148,7 +147,7 @@ public final class TwinCheck {
   private void compare(Look served) {
     if (traits.get().contradict(served.traits())) {
       conclude(Verdict.OTHER, served.address());
-    } else if (hasRules || mastership.view().flowCount(channel.device()) > MOST_RULES) {
+    } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MOST_RULES) {
       conclude(Verdict.SAME, "");
     } else if (!mastership.cluster().isUpToDate()) { // there may be too many, for all it knows
       context.after(PAUSE, this::look);
@@ -180,13 +179,13 @@ public final class TwinCheck {
     boolean differs = verdict == Verdict.SUSPECT || verdict == Verdict.OTHER;
     boolean twice = differs && suspected.equals(Optional.of(served));
     suspected = differs ? Optional.of(served) : Optional.empty();
-    DatapathId device = channel.device();
+    DatapathId dpid = channel.dpid();
     if (twice && verdict == Verdict.OTHER) {
       refuse(served);
       return;
     }
     if (twice && !alarmed) {
-      twins.raise(device, served, channel.address(), cleared);
+      twins.raise(dpid, served, channel.address(), cleared);
     } else if (!twice && alarmed) {
       end();
       cleared = new CompletableFuture<>();

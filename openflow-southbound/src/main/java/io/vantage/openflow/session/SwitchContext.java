@@ -21,7 +21,7 @@ public final class SwitchContext extends SwitchLoop {
   private volatile boolean master;
 
   public SwitchContext(SwitchChannel channel, Network network, Clock clock) {
-    super(channel.eventLoop(), "switch " + channel.device());
+    super(channel.eventLoop(), "switch " + channel.dpid());
     this.channel = channel;
     this.network = network;
     this.clock = clock;
@@ -31,8 +31,8 @@ public final class SwitchContext extends SwitchLoop {
     return channel;
   }
 
-  public DatapathId device() {
-    return channel.device();
+  public DatapathId dpid() {
+    return channel.dpid();
   }
 
   public Network network() {

@@ -51,8 +51,8 @@ public class SwitchLoop {
   }
 
   /** Does the same, but spreads the tasks of many switches over the interval. */
-  public void every(DatapathId device, Duration interval, Runnable task) {
-    long offset = Math.floorMod(device.value() * 0x9e3779b97f4a7c15L, interval.toMillis());
+  public void every(DatapathId dpid, Duration interval, Runnable task) {
+    long offset = Math.floorMod(dpid.value() * 0x9e3779b97f4a7c15L, interval.toMillis());
     after(Duration.ofMillis(offset), () -> repeat(interval, task));
   }
 

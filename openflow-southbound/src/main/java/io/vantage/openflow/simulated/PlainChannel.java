@@ -28,10 +28,10 @@ class PlainChannel implements SwitchChannel {
   final ScheduledExecutorService loop;
   boolean open = true;
   long oneWayNanos = 500_000;
-  private final PlainSwitch device;
+  private final PlainSwitch sw;
 
-  PlainChannel(PlainSwitch device, SwitchListener listener, ScheduledExecutorService loop) {
-    this.device = device;
+  PlainChannel(PlainSwitch sw, SwitchListener listener, ScheduledExecutorService loop) {
+    this.sw = sw;
     this.listener = listener;
     this.loop = loop;
   }
@@ -54,8 +54,7 @@ class PlainChannel implements SwitchChannel {
    */
   <T> CompletableFuture<T> ask(int changes, Supplier<T> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    device.time.schedule(
-        () -> device.inTurn(changes, () -> atSwitch(request, answer)), oneWayNanos, NANOS);
+    sw.time.schedule(() -> sw.inTurn(changes, () -> atSwitch(request, answer)), oneWayNanos, NANOS);
     return answer;
   }
 
@@ -73,8 +72,8 @@ class PlainChannel implements SwitchChannel {
   }
 
   @Override
-  public DatapathId device() {
-    return device.id();
+  public DatapathId dpid() {
+    return sw.id();
   }
 
   @Override
@@ -95,10 +94,8 @@ class PlainChannel implements SwitchChannel {
   @Override
   public boolean send(SwitchMessage message) {
     if (open) {
-      device.time.schedule(
-          () -> ifOpen(() -> device.execute(this, message).ifPresent(error -> {})),
-          oneWayNanos,
-          NANOS);
+      sw.time.schedule(
+          () -> ifOpen(() -> sw.execute(this, message).ifPresent(error -> {})), oneWayNanos, NANOS);
     }
     return open;
   }
@@ -112,34 +109,34 @@ class PlainChannel implements SwitchChannel {
     Map<Integer, SwitchError> errors = new HashMap<>();
     for (int i = 0; i < messages.size(); i++) {
       int place = i;
-      device.execute(this, messages.get(i)).ifPresent(error -> errors.put(place, error));
+      sw.execute(this, messages.get(i)).ifPresent(error -> errors.put(place, error));
     }
     return errors;
   }
 
   @Override
   public CompletableFuture<RoleReply> requestRole(Role wanted, long generation) {
-    return ask(0, () -> device.changeRole(this, new RoleReply(wanted, generation)));
+    return ask(0, () -> sw.changeRole(this, new RoleReply(wanted, generation)));
   }
 
   @Override
   public CompletableFuture<List<FlowCounters>> flowStatistics() {
-    return ask(0, device::statistics);
+    return ask(0, sw::statistics);
   }
 
   @Override
   public CompletableFuture<List<PortCounters>> portStatistics() {
-    return ask(0, device::portCounters);
+    return ask(0, sw::portCounters);
   }
 
   @Override
   public CompletableFuture<List<Integer>> groupIds() {
-    return ask(0, () -> device.listed(device.groups));
+    return ask(0, () -> sw.listed(sw.groups));
   }
 
   @Override
   public CompletableFuture<List<Integer>> meterIds() {
-    return ask(0, () -> device.listed(device.meters));
+    return ask(0, () -> sw.listed(sw.meters));
   }
 
   @Override
@@ -151,7 +148,7 @@ class PlainChannel implements SwitchChannel {
   public void close(String reason) {
     if (open) {
       open = false;
-      device.controllers.remove(this);
+      sw.controllers.remove(this);
       loop.execute(() -> listener.disconnected(this, reason));
     }
   }

@@ -24,7 +24,7 @@ class HandshakeTest extends ServerTest {
       peer.handshake13(0x2a);
       RecordingListener.Event event = listener.next();
       SwitchChannel channel = event.channel();
-      assertThat(channel.device()).isEqualTo(new DatapathId(0x2a));
+      assertThat(channel.dpid()).isEqualTo(new DatapathId(0x2a));
       assertThat(channel.version()).isEqualTo(OpenFlowVersion.OF_1_3);
       assertThat((List<?>) event.detail())
           .extracting(p -> ((Port) p).number())

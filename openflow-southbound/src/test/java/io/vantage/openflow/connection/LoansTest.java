@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Test;
 class LoansTest {
   private static final ReplicaId R1 = new ReplicaId("r1");
   private static final ReplicaId R2 = new ReplicaId("r2");
-  private static final DatapathId DEVICE = new DatapathId(7);
+  private static final DatapathId DPID = new DatapathId(7);
   private static final int ECHO_REQUEST = 2;
 
   private Side owner = new Side(R1, ServerTest.settings());
   private final Side borrower = new Side(R2, ServerTest.settings());
-  private RawSwitch device;
+  private RawSwitch sw;
 
   /** What deadlines are divided by. */
   private volatile int haste = 1;
@@ -85,20 +85,20 @@ class LoansTest {
   @BeforeEach
   void connect() throws Exception {
     InetSocketAddress address = owner.server.start();
-    device = new RawSwitch(address).handshake13(DEVICE.value());
+    sw = new RawSwitch(address).handshake13(DPID.value());
     owner.listener.connected();
   }
 
   @AfterEach
   void close() throws IOException {
-    device.close();
+    sw.close();
     owner.server.close();
     borrower.server.close();
   }
 
   private SwitchChannel borrow() throws Exception {
-    var unused = borrower.loans.borrow(DEVICE, R1);
-    device.handshake13(DEVICE.value());
+    var unused = borrower.loans.borrow(DPID, R1);
+    sw.handshake13(DPID.value());
     return borrower.listener.connected();
   }
 
@@ -109,11 +109,11 @@ class LoansTest {
     assertThat(owner.listener.next().detail()).asString().startsWith("r2 controls it");
     assertThat(channel.isBorrowed()).isTrue();
     CompletableFuture<Duration> echo = channel.echo();
-    RawSwitch.Frame request = device.read(ECHO_REQUEST);
+    RawSwitch.Frame request = sw.read(ECHO_REQUEST);
     while (request.xid() == -1) { // of r1, which goes on measuring
-      request = device.read(ECHO_REQUEST);
+      request = sw.read(ECHO_REQUEST);
     }
-    device.send(4, MessageType.ECHO_REPLY, request.xid(), "");
+    sw.send(4, MessageType.ECHO_REPLY, request.xid(), "");
     assertThat(resultOf(echo)).isPositive();
   }
 
@@ -121,11 +121,11 @@ class LoansTest {
   void shouldNotTearAMessageThatIsHalfReadWhenTheConnectionIsLent() throws Exception {
     byte[] packet =
         RawSwitch.message(4, MessageType.PACKET_IN, 0, RawSwitch.packetIn13("", "00".repeat(60)));
-    device.raw(Arrays.copyOf(packet, 20));
-    var unused = borrower.loans.borrow(DEVICE, R1);
+    sw.raw(Arrays.copyOf(packet, 20));
+    var unused = borrower.loans.borrow(DPID, R1);
     owner.listener.next();
-    device.raw(Arrays.copyOfRange(packet, 20, packet.length));
-    device.handshake13(DEVICE.value());
+    sw.raw(Arrays.copyOfRange(packet, 20, packet.length));
+    sw.handshake13(DPID.value());
 
     borrower.listener.connected();
 
@@ -138,7 +138,7 @@ class LoansTest {
     owner.listener.next();
 
     channel.close("given back");
-    device.handshake13(DEVICE.value());
+    sw.handshake13(DPID.value());
 
     assertThat(owner.listener.connected().isBorrowed()).isFalse();
     assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
@@ -146,7 +146,7 @@ class LoansTest {
 
   @Test
   void shouldLendAConnectionForLongerThanItsOwnSwitchesMayBeSilent() throws Exception {
-    device.close();
+    sw.close();
     owner.server.close();
     Duration patience = Duration.ofMillis(500);
     owner = new Side(R1, ServerTest.echoAfter(patience, patience));
@@ -159,7 +159,7 @@ class LoansTest {
   /** As the deadline of a switch whose datapath ID was in use does, if it comes late. */
   @Test
   void shouldNotCloseAConnectionThatItHasLent() throws Exception {
-    Connection own = owner.server.ownConnection(DEVICE).orElseThrow();
+    Connection own = owner.server.ownConnection(DPID).orElseThrow();
     borrow();
 
     own.close("another switch has its datapath id");
@@ -169,19 +169,18 @@ class LoansTest {
 
   @Test
   void shouldKnowASwitchThatConnectsAgainWhileItsOldConnectionIsLent() throws Exception {
-    owner.reach.connected(DEVICE);
+    owner.reach.connected(DPID);
     borrow();
     owner.listener.next();
 
-    try (RawSwitch again =
-        new RawSwitch((InetSocketAddress) device.socket.getRemoteSocketAddress())) {
-      again.handshake13(DEVICE.value());
+    try (RawSwitch again = new RawSwitch((InetSocketAddress) sw.socket.getRemoteSocketAddress())) {
+      again.handshake13(DPID.value());
       owner.listener.connected();
-      owner.reach.connected(DEVICE);
-      assertThat(device.isClosedByServer()).isTrue();
+      owner.reach.connected(DPID);
+      assertThat(sw.isClosedByServer()).isTrue();
       assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
 
-      assertThat(owner.reach.of(DEVICE)).containsExactly(R1);
+      assertThat(owner.reach.of(DPID)).containsExactly(R1);
     }
   }
 
@@ -192,7 +191,7 @@ class LoansTest {
     fill(channel);
     assertThat(borrower.listener.events.poll(1, TimeUnit.SECONDS)).isNull();
 
-    device.close();
+    sw.close();
 
     assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
   }
@@ -209,24 +208,24 @@ class LoansTest {
 
   @Test
   void shouldShowAConnectionAsLentThoughAnotherRequestForItCameTooLate() throws Exception {
-    owner.reach.connected(DEVICE);
+    owner.reach.connected(DPID);
     Runnable twoAtOnce =
         () -> {
-          var unused = borrower.loans.borrow(DEVICE, R1);
-          unused = borrower.loans.borrow(DEVICE, R1);
+          var unused = borrower.loans.borrow(DPID, R1);
+          unused = borrower.loans.borrow(DPID, R1);
         };
-    owner.server.ownConnection(DEVICE).orElseThrow().eventLoop().execute(twoAtOnce);
-    device.handshake13(DEVICE.value());
+    owner.server.ownConnection(DPID).orElseThrow().eventLoop().execute(twoAtOnce);
+    sw.handshake13(DPID.value());
     borrower.listener.connected();
 
-    assertThat(owner.reach.lender(DEVICE)).contains(R1);
+    assertThat(owner.reach.lender(DPID)).contains(R1);
   }
 
   @Test
   void shouldEndTheLoanWithTheConnection() throws Exception {
     borrow();
 
-    device.close();
+    sw.close();
 
     assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
   }

@@ -24,7 +24,7 @@ import java.util.List;
  * RuntimeException} of a reader is a refusal, as in {@link Connection}.
  */
 class OpenFlowFuzzTest extends FuzzTarget {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
   private static final List<MultipartType<?>> REPLIES =
       List.of(
           MultipartType.DESCRIPTION,
@@ -83,17 +83,17 @@ class OpenFlowFuzzTest extends FuzzTarget {
       case MessageType.HELLO -> Hello.negotiate(frame);
       case MessageType.ERROR -> Errors.read(frame, version);
       case MessageType.FEATURES_REPLY -> Setup.features(frame);
-      case MessageType.PACKET_IN -> Events.packetIn(frame, DEVICE);
-      case MessageType.FLOW_REMOVED -> Events.flowRemoved(frame, DEVICE);
-      case MessageType.PORT_STATUS -> Setup.portStatus(frame, DEVICE);
+      case MessageType.PACKET_IN -> Events.packetIn(frame, DPID);
+      case MessageType.FLOW_REMOVED -> Events.flowRemoved(frame, DPID);
+      case MessageType.PORT_STATUS -> Setup.portStatus(frame, DPID);
       case MessageType.ROLE_REPLY -> Setup.role(frame);
       case MessageType.MULTIPART_REPLY ->
           REPLIES.stream()
               .filter(type -> type.number() == MultipartType.of(frame))
               .findFirst()
               .orElseThrow()
-              .read(frame, DEVICE);
-      default -> Commands.read(frame, DEVICE); // what emulated switches read
+              .read(frame, DPID);
+      default -> Commands.read(frame, DPID); // what emulated switches read
     };
   }
 }

@@ -109,7 +109,7 @@ class OpenVSwitchTest {
       RecordingListener.Event connected = listener.next();
       channel = connected.channel();
       check("version", channel.version(), version);
-      check("device", channel.device(), new DatapathId(0xf7));
+      check("dpid", channel.dpid(), new DatapathId(0xf7));
       check(
           "ports",
           ((List<?>) connected.detail()).stream().map(p -> ((Port) p).name()).toList(),
@@ -148,7 +148,7 @@ class OpenVSwitchTest {
   private void groupAndMeter() throws Exception {
     Group group =
         new Group(
-            channel.device(),
+            channel.dpid(),
             1,
             Group.Type.SELECT,
             List.of(
@@ -156,7 +156,7 @@ class OpenVSwitchTest {
                 new Group.Bucket(
                     2, PortNumbers.ANY, List.of(new Action.PopVlan(), new Action.Output(2)))),
             "");
-    Meter meter = new Meter(channel.device(), 1, Meter.Unit.KBPS, 1000, 100, "");
+    Meter meter = new Meter(channel.dpid(), 1, Meter.Unit.KBPS, 1000, 100, "");
     confirm(
         new SwitchMessage.GroupMod(SwitchMessage.Command.ADD, group),
         new SwitchMessage.MeterMod(SwitchMessage.Command.ADD, meter));
@@ -175,8 +175,8 @@ class OpenVSwitchTest {
   private void rules() throws Exception {
     List<FlowRule> rules =
         version == OpenFlowVersion.OF_1_0
-            ? SampleRules.ofVersion10(channel.device())
-            : SampleRules.ofVersion13(channel.device()).stream()
+            ? SampleRules.ofVersion10(channel.dpid())
+            : SampleRules.ofVersion13(channel.dpid()).stream()
                 .filter(rule -> !SampleRules.hasLargePort(rule))
                 .toList();
     confirm(SwitchMessage.ClearCookies.ALL);
@@ -213,7 +213,7 @@ class OpenVSwitchTest {
       many.add(
           new FlowMod(
               FlowMod.Command.ADD,
-              FlowRule.on(channel.device()).priority(i).output(1).build(),
+              FlowRule.on(channel.dpid()).priority(i).output(1).build(),
               false));
     }
     confirm(many.toArray(SwitchMessage[]::new));
@@ -229,8 +229,8 @@ class OpenVSwitchTest {
   }
 
   private void errors() throws Exception {
-    FlowRule good = FlowRule.on(channel.device()).build();
-    FlowRule bad = FlowRule.on(channel.device()).priority(7).output(0xffffff05).build();
+    FlowRule good = FlowRule.on(channel.dpid()).build();
+    FlowRule bad = FlowRule.on(channel.dpid()).priority(7).output(0xffffff05).build();
     Map<Integer, SwitchError> errors =
         get(channel.sendAndConfirm(List.of(add(good, false), add(bad, false), add(good, false))));
     check("positions of errors", errors.keySet(), Set.of(1));
@@ -238,8 +238,7 @@ class OpenVSwitchTest {
   }
 
   private void packets() throws Exception {
-    FlowRule miss =
-        FlowRule.on(channel.device()).priority(0).output(PortNumbers.CONTROLLER).build();
+    FlowRule miss = FlowRule.on(channel.dpid()).priority(0).output(PortNumbers.CONTROLLER).build();
     confirm(SwitchMessage.ClearCookies.ALL, add(miss, false));
     byte[] frame = new byte[60];
     frame[12] = 0x12;
@@ -281,7 +280,7 @@ class OpenVSwitchTest {
   }
 
   private void removal() throws Exception {
-    FlowRule rule = FlowRule.on(channel.device()).priority(77).cookie(5).build();
+    FlowRule rule = FlowRule.on(channel.dpid()).priority(77).cookie(5).build();
     confirm(add(rule, true));
     ovs("ovs-ofctl", "-O", ofctl(), "del-flows", BRIDGE);
     RecordingListener.Event event;

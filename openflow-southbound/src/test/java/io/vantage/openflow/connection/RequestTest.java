@@ -30,10 +30,10 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class RequestTest extends ServerTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
 
   private static FlowMod add(int priority) {
-    return new FlowMod(FlowMod.Command.ADD, FlowRule.on(DEVICE).priority(priority).build(), false);
+    return new FlowMod(FlowMod.Command.ADD, FlowRule.on(DPID).priority(priority).build(), false);
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -119,7 +119,7 @@ class RequestTest extends ServerTest {
   void shouldSendTheRestOfABatchWhenOneMessageCannotBeExpressed() throws Exception {
     try (RawSwitch peer = new RawSwitch(address()).handshake10(1)) {
       SwitchChannel channel = listener.connected();
-      FlowRule group = FlowRule.on(DEVICE).actions(new Action.ToGroup(1)).build();
+      FlowRule group = FlowRule.on(DPID).actions(new Action.ToGroup(1)).build();
       CompletableFuture<Map<Integer, SwitchError>> batch =
           channel.sendAndConfirm(
               List.of(add(1), new FlowMod(FlowMod.Command.ADD, group, false), add(3)));
@@ -130,7 +130,7 @@ class RequestTest extends ServerTest {
       assertThat(barrier.type()).isEqualTo(18);
       assertThat(get(batch)).containsOnlyKeys(1);
       assertThat(get(batch).get(1).text()).contains("OpenFlow 1.0 has no action ToGroup");
-      Group missing = new Group(DEVICE, 1, Group.Type.ALL, List.of(), "");
+      Group missing = new Group(DPID, 1, Group.Type.ALL, List.of(), "");
       assertThatThrownBy(
               () -> channel.send(new SwitchMessage.GroupMod(SwitchMessage.Command.ADD, missing)))
           .isInstanceOf(UnsupportedOperationException.class);

@@ -12,15 +12,15 @@ class LinkDiscoveryTest {
   @Test
   void shouldNotKnowAfterASnapshotHowLongAPortHasBeenUp() {
     Scenario scenario = new Scenario(2, 1);
-    SimulatedSwitch device = scenario.settledSwitch(1, 2);
+    SimulatedSwitch sw = scenario.settledSwitch(1, 2);
     LinkDiscovery discovery = scenario.replica(2).discovery;
     scenario.pass(Duration.ofSeconds(2));
-    assertThat(discovery.isLongKnown(device.at(1))).isTrue();
+    assertThat(discovery.isLongKnown(sw.at(1))).isTrue();
 
-    discovery.onEvent(new NetworkEvent.PartitionRestored(scenario.partitionOf(device)));
+    discovery.onEvent(new NetworkEvent.PartitionRestored(scenario.partitionOf(sw)));
 
-    assertThat(discovery.isLongKnown(device.at(1))).isFalse();
+    assertThat(discovery.isLongKnown(sw.at(1))).isFalse();
     scenario.pass(Duration.ofSeconds(2));
-    assertThat(discovery.isLongKnown(device.at(1))).isTrue();
+    assertThat(discovery.isLongKnown(sw.at(1))).isTrue();
   }
 }

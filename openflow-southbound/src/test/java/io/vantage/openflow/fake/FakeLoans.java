@@ -20,48 +20,48 @@ final class FakeLoans {
     this.scenario = scenario;
   }
 
-  void add(SimulatedSwitch device) {
-    switches.put(device.id(), device);
+  void add(SimulatedSwitch sw) {
+    switches.put(sw.id(), sw);
   }
 
   SwitchLoans of(Southbound borrower, ReplicaId local) {
     return (id, lender) -> {
-      SimulatedSwitch device = switches.get(id);
+      SimulatedSwitch sw = switches.get(id);
       Southbound owner = scenario.replica(Integer.parseInt(lender.name().substring(1)));
       SimulatedChannel before = lent.remove(id);
       if (before != null) {
         before.close("lent to another one");
-      } else if (!device.isConnectedTo(owner)) {
+      } else if (!sw.isConnectedTo(owner)) {
         return CompletableFuture.failedFuture(new IllegalStateException("not connected"));
       }
       CompletableFuture<Void> over = new CompletableFuture<>();
       if (lender.equals(local)) {
         over.complete(null);
       } else {
-        lend(device, owner, borrower, over);
+        lend(sw, owner, borrower, over);
       }
       return over;
     };
   }
 
   private void lend(
-      SimulatedSwitch device, Southbound owner, Southbound borrower, CompletableFuture<Void> over) {
+      SimulatedSwitch sw, Southbound owner, Southbound borrower, CompletableFuture<Void> over) {
     scenario
         .time()
         .execute(
             () -> {
-              if (borrower.channel(device.id()).isPresent()) { // it has connected meanwhile
+              if (borrower.channel(sw.id()).isPresent()) { // it has connected meanwhile
                 over.complete(null);
                 return;
               }
-              owner.reach().lent(device.id(), true);
-              device.disconnect(owner);
-              SimulatedChannel channel = device.connect(borrower);
-              lent.put(device.id(), channel);
+              owner.reach().lent(sw.id(), true);
+              sw.disconnect(owner);
+              SimulatedChannel channel = sw.connect(borrower);
+              lent.put(sw.id(), channel);
               channel.borrow(
                   () -> {
-                    owner.reach().lent(device.id(), false);
-                    device.connect(owner);
+                    owner.reach().lent(sw.id(), false);
+                    sw.connect(owner);
                     over.complete(null);
                   });
             });

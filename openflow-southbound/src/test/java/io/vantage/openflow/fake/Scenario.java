@@ -61,8 +61,8 @@ public final class Scenario {
     loans = new FakeLoans(this);
     for (int n = 1; n <= replicas; n++) {
       cluster.member(n).drive(time);
-      Set<DatapathId> devices = new HashSet<>();
-      mastered.add(devices);
+      Set<DatapathId> switches = new HashSet<>();
+      mastered.add(switches);
       List<PacketIn> received = new ArrayList<>();
       packets.add(received);
       WrongClock clock = new WrongClock(time.clock());
@@ -76,9 +76,9 @@ public final class Scenario {
               new LinkDiscovery(network, clock, random, PROBE_INTERVAL),
               (channel, packet) -> received.add(packet),
               (channel, packet) -> {},
-              device -> {},
-              (channel, leadership) -> devices.add(channel.device()),
-              channel -> devices.remove(channel.device()),
+              dpid -> {},
+              (channel, leadership) -> switches.add(channel.dpid()),
+              channel -> switches.remove(channel.dpid()),
               time,
               clock,
               random,
@@ -140,36 +140,36 @@ public final class Scenario {
 
   /** A switch that is not connected yet. */
   public SimulatedSwitch newSwitch(long id, OpenFlowVersion version, int ports) {
-    SimulatedSwitch device = new SimulatedSwitch(time, id, version, ports);
-    loans.add(device);
-    return device;
+    SimulatedSwitch sw = new SimulatedSwitch(time, id, version, ports);
+    loans.add(sw);
+    return sw;
   }
 
   /** An OpenFlow 1.3 switch, connected to all replicas, with a master and its base rules. */
   public SimulatedSwitch settledSwitch(long id, int ports) {
-    SimulatedSwitch device = newSwitch(id, OpenFlowVersion.OF_1_3, ports);
-    connectToAll(device);
-    until(() -> masters(device).size() == 1 && allFlowsAdded(device, BASE_RULES));
-    return device;
+    SimulatedSwitch sw = newSwitch(id, OpenFlowVersion.OF_1_3, ports);
+    connectToAll(sw);
+    until(() -> masters(sw).size() == 1 && allFlowsAdded(sw, BASE_RULES));
+    return sw;
   }
 
-  public void connectToAll(SimulatedSwitch device) {
-    replicas.forEach(device::connect);
+  public void connectToAll(SimulatedSwitch sw) {
+    replicas.forEach(sw::connect);
   }
 
   /** Numbers of the replicas that believe to be master. */
-  public List<Integer> masters(SimulatedSwitch device) {
+  public List<Integer> masters(SimulatedSwitch sw) {
     List<Integer> masters = new ArrayList<>();
     for (int n = 1; n <= replicas.size(); n++) {
-      if (mastered.get(n - 1).contains(device.id())) {
+      if (mastered.get(n - 1).contains(sw.id())) {
         masters.add(n);
       }
     }
     return masters;
   }
 
-  public PartitionId partitionOf(SimulatedSwitch device) {
-    return view(1).partitionOf(device.id()).orElseThrow();
+  public PartitionId partitionOf(SimulatedSwitch sw) {
+    return view(1).partitionOf(sw.id()).orElseThrow();
   }
 
   public void submit(NetworkCommand command) {
@@ -179,23 +179,23 @@ public final class Scenario {
   }
 
   /** Desires rules and waits for their commit only. */
-  public void desire(SimulatedSwitch device, FlowRule... rules) {
+  public void desire(SimulatedSwitch sw, FlowRule... rules) {
     NetworkCommands.addFlows(List.of(rules)).forEach(this::submit);
   }
 
-  public void undesire(SimulatedSwitch device, FlowRule rule) {
-    submit(new NetworkCommand.RemoveFlows(device.id(), List.of(rule.key())));
+  public void undesire(SimulatedSwitch sw, FlowRule rule) {
+    submit(new NetworkCommand.RemoveFlows(sw.id(), List.of(rule.key())));
   }
 
   public Optional<FlowState> state(FlowKey key) {
     return view(1).flow(key).map(FlowEntry::state);
   }
 
-  public boolean allFlowsAdded(SimulatedSwitch device, int count) {
-    if (device.flows().size() < count) {
+  public boolean allFlowsAdded(SimulatedSwitch sw, int count) {
+    if (sw.flows().size() < count) {
       return false;
     }
-    List<FlowEntry> entries = view(1).flows(device.id());
+    List<FlowEntry> entries = view(1).flows(sw.id());
     return entries.size() == count
         && entries.stream().allMatch(entry -> entry.state() == FlowState.ADDED);
   }

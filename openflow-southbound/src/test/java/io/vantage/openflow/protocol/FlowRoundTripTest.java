@@ -38,14 +38,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class FlowRoundTripTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
 
   static List<FlowRule> rulesOfVersion13() {
-    return SampleRules.ofVersion13(DEVICE);
+    return SampleRules.ofVersion13(DPID);
   }
 
   static List<FlowRule> rulesOfVersion10() {
-    return SampleRules.ofVersion10(DEVICE);
+    return SampleRules.ofVersion10(DPID);
   }
 
   @ParameterizedTest
@@ -63,7 +63,7 @@ class FlowRoundTripTest {
     ByteBuf reply =
         Unpooled.buffer().writeInt(0x04130000).writeInt(1).writeInt(0x00010000).writeInt(0);
     reply.writeShort(entry.readableBytes() + 2).writeBytes(entry);
-    assertThat(MultipartType.FLOWS.read(reply, DEVICE))
+    assertThat(MultipartType.FLOWS.read(reply, DPID))
         .containsExactly(new FlowCounters(rule.withoutOwner(), 11, 22, 3_500));
   }
 
@@ -83,7 +83,7 @@ class FlowRoundTripTest {
         .writeBytes(sent, 72, sent.readableBytes() - 72);
     ByteBuf reply = Unpooled.buffer().writeInt(0x01110000).writeInt(1).writeInt(0x00010000);
     reply.writeShort(entry.readableBytes() + 2).writeBytes(entry);
-    assertThat(MultipartType.FLOWS.read(reply, DEVICE))
+    assertThat(MultipartType.FLOWS.read(reply, DPID))
         .containsExactly(new FlowCounters(rule.withoutOwner(), 11, 22, 3_500));
   }
 
@@ -108,7 +108,7 @@ class FlowRoundTripTest {
   @Test
   void shouldWriteAndReadThePoppingOfATag() {
     FlowRule rule =
-        FlowRule.on(DEVICE)
+        FlowRule.on(DPID)
             .owner("")
             .match(Field.VLAN_VID.is(5))
             .actions(new Action.PopVlan(), new Action.Output(1))
@@ -124,14 +124,14 @@ class FlowRoundTripTest {
     ByteBuf frame = Unpooled.buffer().writeInt(0x040b0000).writeInt(0).writeLong(rule.cookie());
     frame.writeShort(rule.priority()).writeByte(1).writeByte(rule.table()).writeZero(12);
     frame.writeLong(11).writeLong(22).writeBytes(sent, 48, sent.readableBytes() - 48);
-    assertThat(Events.flowRemoved(frame, DEVICE))
+    assertThat(Events.flowRemoved(frame, DPID))
         .isEqualTo(
             new FlowRemoved(
                 rule.withoutOwner().key(), rule.cookie(), FlowRemoved.Reason.HARD_TIMEOUT));
   }
 
   static Stream<FlowRule> rulesBeyondVersion10() {
-    FlowRule.Builder base = FlowRule.on(DEVICE);
+    FlowRule.Builder base = FlowRule.on(DPID);
     MacAddress mac = new MacAddress(1);
     Stream<FlowRule> matches =
         Stream.of(
@@ -143,7 +143,7 @@ class FlowRoundTripTest {
                 Match.of(MatchField.IPV6, Field.IP_DST.is(IpPrefix.parse("::1"))),
                 Match.of(MatchField.IPV6, Field.IP_PROTO.is(6)),
                 Match.of(MatchField.ARP, Field.ARP_SHA.is(mac)))
-            .map(match -> FlowRule.on(DEVICE).match(match).build());
+            .map(match -> FlowRule.on(DPID).match(match).build());
     Stream<FlowRule> actions =
         Stream.of(
                 new Action.Output(0xff01),
@@ -153,11 +153,11 @@ class FlowRoundTripTest {
                 new Action.DecrementTtl(),
                 new Action.SetField(Field.IP_SRC.is(IpPrefix.parse("::1"))),
                 new Action.SetField(Field.ARP_OP.is(1)))
-            .map(action -> FlowRule.on(DEVICE).actions(action).build());
+            .map(action -> FlowRule.on(DPID).actions(action).build());
     Stream<FlowRule> others =
         Stream.of(
-            FlowRule.on(DEVICE).table(1).build(),
-            FlowRule.on(DEVICE).meter(1).build(),
+            FlowRule.on(DPID).table(1).build(),
+            FlowRule.on(DPID).meter(1).build(),
             base.gotoTable(1).build());
     return Stream.of(matches, actions, others).flatMap(s -> s);
   }
@@ -187,7 +187,7 @@ class FlowRoundTripTest {
     ByteBuf reply =
         frame(
             "04 13 0000 00000001 0001 0000 00000000" + register + resubmit + plain + clearActions);
-    assertThat(MultipartType.FLOWS.read(reply, DEVICE))
+    assertThat(MultipartType.FLOWS.read(reply, DPID))
         .extracting(
             flow -> flow.rule().match(), FlowCounters::unknownFields, FlowCounters::unknownActions)
         .containsExactly(
@@ -244,7 +244,7 @@ class FlowRoundTripTest {
   void shouldReadWhatItWrites(OpenFlowVersion version) {
     for (SwitchMessage command : SampleMessages.commands(version)) {
       ByteBuf sent = write(out -> Commands.write(version, command, 1, out));
-      SwitchMessage read = Commands.read(sent, SampleMessages.DEVICE);
+      SwitchMessage read = Commands.read(sent, SampleMessages.DPID);
       assertThat(write(out -> Commands.write(version, read, 1, out)))
           .as("%s", read)
           .isEqualTo(sent);
@@ -252,10 +252,9 @@ class FlowRoundTripTest {
     RoleReply role = new RoleReply(Role.SLAVE, 77);
     assertThat(Setup.role(write(out -> Setup.write(MessageType.ROLE_REPLY, role, 1, out))))
         .isEqualTo(role);
-    assertThat(
-            Setup.portStatus(write(out -> Setup.writeChanged(version, PORT, out)), PORT.device()))
+    assertThat(Setup.portStatus(write(out -> Setup.writeChanged(version, PORT, out)), PORT.dpid()))
         .isEqualTo(new Setup.PortStatus(false, PORT));
-    assertThat(Events.flowRemoved(write(out -> Events.write(version, REMOVED, out)), PORT.device()))
+    assertThat(Events.flowRemoved(write(out -> Events.write(version, REMOVED, out)), PORT.dpid()))
         .isEqualTo(REMOVED);
     shouldReadWhatItWrites(version, MultipartType.DESCRIPTION, SampleMessages.DESCRIPTION);
     shouldReadWhatItWrites(version, MultipartType.FLOWS, SampleMessages.FLOW);
@@ -273,6 +272,6 @@ class FlowRoundTripTest {
     ByteBuf request = write(out -> type.writeRequest(version, 1, out));
     List<ByteBuf> parts = type.reply(request, items, UnpooledByteBufAllocator.DEFAULT);
     assertThat(parts).hasSize(1);
-    assertThat(type.read(parts.get(0), PORT.device())).isEqualTo(items);
+    assertThat(type.read(parts.get(0), PORT.dpid())).isEqualTo(items);
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What Open vSwitch reads in our bytes: an opinion of which nothing comes from this project. */
 class ForeignReaderTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
 
   @TempDir Path directory;
 
@@ -49,7 +49,7 @@ class ForeignReaderTest {
 
   @Test
   void shouldSayWhatItMeansInVersion10() throws Exception {
-    assertThat(readRules(OpenFlowVersion.OF_1_0, SampleRules.ofVersion10(DEVICE)))
+    assertThat(readRules(OpenFlowVersion.OF_1_0, SampleRules.ofVersion10(DPID)))
         .contains(
             "in_port=LOCAL actions=output:2",
             "dl_src=02:00:00:00:00:01,dl_dst=02:00:00:00:00:01 ",
@@ -68,7 +68,7 @@ class ForeignReaderTest {
 
   @Test
   void shouldSayWhatItMeansInVersion13() throws Exception {
-    assertThat(readRules(OpenFlowVersion.OF_1_3, SampleRules.ofVersion13(DEVICE)))
+    assertThat(readRules(OpenFlowVersion.OF_1_3, SampleRules.ofVersion13(DPID)))
         .contains(
             "metadata=0x123456789abcdef0 ",
             "metadata=0xff00/0xff00 ",

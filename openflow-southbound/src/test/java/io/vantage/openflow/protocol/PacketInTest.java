@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PacketInTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
 
   /**
    * Around the ingress port: a register, tunnel id, experimenter field, packet register, nothing.
@@ -36,7 +36,7 @@ class PacketInTest {
                 + packed
                 + "00".repeat(-length & 7)
                 + "0000 0a0b0c");
-    PacketIn packet = Events.packetIn(frame, DEVICE);
+    PacketIn packet = Events.packetIn(frame, DPID);
 
     assertThat(packet.inPort()).isEqualTo(7);
     assertThat(packet.bufferId()).isEqualTo(0x102);
@@ -49,7 +49,7 @@ class PacketInTest {
   @Test
   void shouldReadVersion10WithReservedPorts() {
     ByteBuf frame = FlowRoundTripTest.frame("01 0a 0015 00000001 ffffffff 0003 fffe 00 00 0a0b0c");
-    PacketIn packet = Events.packetIn(frame, DEVICE);
+    PacketIn packet = Events.packetIn(frame, DPID);
 
     assertThat(packet.inPort()).isEqualTo(PortNumbers.LOCAL);
     assertThat(packet.bufferId()).isEqualTo(PacketIn.NO_BUFFER);
@@ -66,6 +66,6 @@ class PacketInTest {
       })
   void shouldRefuseTruncatedOnes(String hex) {
     ByteBuf frame = FlowRoundTripTest.frame(hex);
-    assertThatThrownBy(() -> Events.packetIn(frame, DEVICE)).isInstanceOf(RuntimeException.class);
+    assertThatThrownBy(() -> Events.packetIn(frame, DPID)).isInstanceOf(RuntimeException.class);
   }
 }

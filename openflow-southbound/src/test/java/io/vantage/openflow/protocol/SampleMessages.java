@@ -35,13 +35,13 @@ import java.util.function.Consumer;
 
 /** One message of each kind, in both directions; no two numbers in a message are the same. */
 final class SampleMessages {
-  static final DatapathId DEVICE = new DatapathId(0x1234);
+  static final DatapathId DPID = new DatapathId(0x1234);
   static final Port PORT =
-      new Port(DEVICE, 7, "eth7", new MacAddress(0x0200_0000_0007L), false, 10_000_000);
+      new Port(DPID, 7, "eth7", new MacAddress(0x0200_0000_0007L), false, 10_000_000);
   static final PacketIn PACKET_IN =
-      new PacketIn(DEVICE, 7, 258, PacketIn.ACTION, 5, 170, new byte[] {1, 2, 3});
+      new PacketIn(DPID, 7, 258, PacketIn.ACTION, 5, 170, new byte[] {1, 2, 3});
   static final FlowRule RULE =
-      FlowRule.on(DEVICE)
+      FlowRule.on(DPID)
           .priority(100)
           .match(Field.IN_PORT.is(7), MatchField.IPV4, MatchField.TCP, Field.TCP_DST.is(80))
           .actions(new Action.SetField(Field.TCP_DST.is(8080)), new Action.Output(2))
@@ -71,8 +71,8 @@ final class SampleMessages {
                     258, PortNumbers.CONTROLLER, List.of(new Action.Output(2)), new byte[0])));
     if (version == OpenFlowVersion.OF_1_3) {
       Group.Bucket bucket = new Group.Bucket(0, 7, List.of(new Action.Output(7)));
-      Group group = new Group(DEVICE, 9, Group.Type.FAST_FAILOVER, List.of(bucket), "");
-      Meter meter = new Meter(DEVICE, 3, Meter.Unit.PACKETS_PER_SECOND, 1000, 50, "");
+      Group group = new Group(DPID, 9, Group.Type.FAST_FAILOVER, List.of(bucket), "");
+      Meter meter = new Meter(DPID, 3, Meter.Unit.PACKETS_PER_SECOND, 1000, 50, "");
       commands.add(new GroupMod(Command.MODIFY, group));
       commands.add(new MeterMod(Command.MODIFY, meter));
       commands.add(new SwitchMessage.ClearCookies(0x1200, 0xff00));
@@ -97,7 +97,7 @@ final class SampleMessages {
       all.add(write(out -> Setup.write(MessageType.ROLE_REQUEST, role, 1, out)));
       all.add(write(out -> Setup.write(MessageType.ROLE_REPLY, role, 1, out)));
     }
-    Setup.Features features = new Setup.Features(DEVICE, 8, 0, old ? List.of(PORT) : List.of());
+    Setup.Features features = new Setup.Features(DPID, 8, 0, old ? List.of(PORT) : List.of());
     all.add(write(out -> Setup.write(version, features, 1, out)));
     all.add(write(out -> Setup.writeChanged(version, PORT, out)));
     all.add(write(out -> Events.write(version, PACKET_IN, out)));

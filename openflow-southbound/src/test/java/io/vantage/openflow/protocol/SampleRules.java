@@ -33,45 +33,45 @@ public final class SampleRules {
   }
 
   /** All of OpenFlow 1.3, with distinct keys; groups 1 and meters 1 must exist on the switch. */
-  public static List<FlowRule> ofVersion13(DatapathId device) {
-    List<FlowRule> rules = new ArrayList<>(ofVersion10(device));
+  public static List<FlowRule> ofVersion13(DatapathId dpid) {
+    List<FlowRule> rules = new ArrayList<>(ofVersion10(dpid));
     int number = 1000;
     for (MatchField[] match : matchesOfVersion13()) {
-      rules.add(rule(device, number++).match(match).output(2).build());
+      rules.add(rule(dpid, number++).match(match).output(2).build());
     }
     for (List<Action> actions : actionsOfVersion13()) {
-      rules.add(rule(device, number++).match(IPV4, TCP).actions(actions).build());
+      rules.add(rule(dpid, number++).match(IPV4, TCP).actions(actions).build());
     }
     Action setV6 = new Action.SetField(Field.IP_SRC.is(IpPrefix.parse("2001:db8::1")));
-    rules.add(rule(device, number++).match(IPV6).actions(setV6, out(2)).build());
+    rules.add(rule(dpid, number++).match(IPV6).actions(setV6, out(2)).build());
     Action setArp = new Action.SetField(Field.ARP_TPA.is(IpPrefix.parse("10.0.0.9")));
-    rules.add(rule(device, number++).match(MatchField.ARP).actions(setArp, out(2)).build());
-    rules.add(rule(device, number++).table(1).gotoTable(3).output(2).build());
-    rules.add(rule(device, number++).gotoTable(200).build());
-    rules.add(rule(device, number++).meter(1).output(1).build());
-    rules.add(rule(device, number).table(0).priority(0).output(PortNumbers.CONTROLLER).build());
+    rules.add(rule(dpid, number++).match(MatchField.ARP).actions(setArp, out(2)).build());
+    rules.add(rule(dpid, number++).table(1).gotoTable(3).output(2).build());
+    rules.add(rule(dpid, number++).gotoTable(200).build());
+    rules.add(rule(dpid, number++).meter(1).output(1).build());
+    rules.add(rule(dpid, number).table(0).priority(0).output(PortNumbers.CONTROLLER).build());
     return rules;
   }
 
   /** What OpenFlow 1.0 has too. */
-  public static List<FlowRule> ofVersion10(DatapathId device) {
+  public static List<FlowRule> ofVersion10(DatapathId dpid) {
     List<FlowRule> rules = new ArrayList<>();
     int number = 100;
     for (MatchField[] match : matchesOfVersion10()) {
-      rules.add(rule(device, number++).match(match).output(2).build());
+      rules.add(rule(dpid, number++).match(match).output(2).build());
     }
     for (List<Action> actions : actionsOfVersion10()) {
-      rules.add(rule(device, number++).match(IPV4, TCP).actions(actions).build());
+      rules.add(rule(dpid, number++).match(IPV4, TCP).actions(actions).build());
     }
-    rules.add(rule(device, number++).build());
-    rules.add(rule(device, number++).idleTimeoutSeconds(300).hardTimeoutSeconds(65535).build());
-    rules.add(rule(device, number++).cookie(0xfedc_ba98_7654_3210L).output(1).build());
-    rules.add(rule(device, number).priority(65535).output(1).build());
+    rules.add(rule(dpid, number++).build());
+    rules.add(rule(dpid, number++).idleTimeoutSeconds(300).hardTimeoutSeconds(65535).build());
+    rules.add(rule(dpid, number++).cookie(0xfedc_ba98_7654_3210L).output(1).build());
+    rules.add(rule(dpid, number).priority(65535).output(1).build());
     return rules;
   }
 
-  private static FlowRule.Builder rule(DatapathId device, int number) {
-    return FlowRule.on(device).priority(number).cookie(0x5641_0000_0000_0000L | number).owner("");
+  private static FlowRule.Builder rule(DatapathId dpid, int number) {
+    return FlowRule.on(dpid).priority(number).cookie(0x5641_0000_0000_0000L | number).owner("");
   }
 
   private static Action.Output out(int port) {

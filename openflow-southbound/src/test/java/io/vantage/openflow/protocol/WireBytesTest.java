@@ -28,12 +28,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages byte by byte, worked out by hand from the specifications. */
 class WireBytesTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
   private static final OpenFlowVersion V10 = OpenFlowVersion.OF_1_0;
   private static final OpenFlowVersion V13 = OpenFlowVersion.OF_1_3;
 
   private static final FlowRule RULE =
-      FlowRule.on(DEVICE)
+      FlowRule.on(DPID)
           .priority(100)
           .match(Field.IN_PORT.is(1), Field.ETH_DST.is(new MacAddress(0x0200_0000_0005L)))
           .output(2)
@@ -128,7 +128,7 @@ class WireBytesTest {
     "PACKETS_PER_SECOND, 5, 000e"
   })
   void shouldSetTheRightFlagsOfAMeter(Meter.Unit unit, long burst, String flags) {
-    Meter meter = new Meter(DEVICE, 3, unit, 1000, burst, "");
+    Meter meter = new Meter(DPID, 3, unit, 1000, burst, "");
     SwitchMessage add = new SwitchMessage.MeterMod(SwitchMessage.Command.ADD, meter);
     assertThat(write(out -> Commands.write(V13, add, 7, out)))
         .isEqualTo(
@@ -140,7 +140,7 @@ class WireBytesTest {
 
   @Test
   void shouldRefuseAMeterRateOfMoreThan32Bits() {
-    Meter meter = new Meter(DEVICE, 3, Meter.Unit.KBPS, 1L << 32, 0, "");
+    Meter meter = new Meter(DPID, 3, Meter.Unit.KBPS, 1L << 32, 0, "");
     SwitchMessage add = new SwitchMessage.MeterMod(SwitchMessage.Command.ADD, meter);
     assertThatThrownBy(() -> Commands.write(V13, add, 1, Unpooled.buffer()))
         .isInstanceOf(UnsupportedOperationException.class);
@@ -150,7 +150,7 @@ class WireBytesTest {
   void shouldWriteAGroup() {
     Group group =
         new Group(
-            DEVICE,
+            DPID,
             9,
             Group.Type.SELECT,
             List.of(new Group.Bucket(3, PortNumbers.ANY, List.of(new Action.Output(1)))),

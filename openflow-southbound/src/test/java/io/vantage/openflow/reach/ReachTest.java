@@ -11,27 +11,26 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ReachTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
 
   private final VirtualTime time = new VirtualTime();
   private final FakeCluster cluster = new FakeCluster(time, 2, 1);
 
   private Reach started(int replica) {
-    return new Reach(
-        cluster.member(replica), new SwitchLoop(time, "all"), device -> {}, device -> {});
+    return new Reach(cluster.member(replica), new SwitchLoop(time, "all"), dpid -> {}, dpid -> {});
   }
 
   @Test
   void shouldLearnWhatTheOthersHaveAsSoonAsItHasStarted() {
     Reach first = started(1);
     started(2);
-    first.connected(DEVICE);
+    first.connected(DPID);
     time.advance(Duration.ofSeconds(10));
 
     Reach restarted = started(2);
-    restarted.connected(DEVICE);
+    restarted.connected(DPID);
     time.advance(Duration.ofMillis(100));
 
-    assertThat(restarted.live(DEVICE)).containsExactly(new ReplicaId("r1"), new ReplicaId("r2"));
+    assertThat(restarted.live(DPID)).containsExactly(new ReplicaId("r1"), new ReplicaId("r2"));
   }
 }

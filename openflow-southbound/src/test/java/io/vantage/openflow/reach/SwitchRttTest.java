@@ -23,21 +23,21 @@ class SwitchRttTest {
 
   @Test
   void shouldPassOnEverySampleUntilTheSwitchGoes() {
-    SimulatedSwitch device = scenario.settledSwitch(1, 1);
+    SimulatedSwitch sw = scenario.settledSwitch(1, 1);
     scenario.replica(1).reach().listen(samples::measured, samples.gone::add);
 
     scenario.time().advance(Duration.ofMillis(INTERVAL_MILLIS * 50));
-    device.disconnect(scenario.replica(1));
-    scenario.until(() -> samples.gone.contains(device.id()));
+    sw.disconnect(scenario.replica(1));
+    scenario.until(() -> samples.gone.contains(sw.id()));
 
-    assertThat(samples.measured).hasSizeBetween(40, 60).containsOnly(device.id());
-    assertThat(scenario.replica(1).reach().roundTrips(device.id())).isEmpty();
+    assertThat(samples.measured).hasSizeBetween(40, 60).containsOnly(sw.id());
+    assertThat(scenario.replica(1).reach().roundTrips(sw.id())).isEmpty();
   }
 
   @Test
   void shouldAskAgainAtOnceWhenAnAnswerTookAnotherTimeThanTheOneBefore() {
-    SimulatedSwitch device = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 1);
-    SimulatedChannel channel = device.connect(scenario.replica(1));
+    SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 1);
+    SimulatedChannel channel = sw.connect(scenario.replica(1));
     scenario.replica(1).reach().listen(samples::measured, samples.gone::add);
     scenario.time().advance(Duration.ofMillis(2 * INTERVAL_MILLIS));
     assertThat(samples.rtts).isNotEmpty();
@@ -68,8 +68,8 @@ class SwitchRttTest {
     private final List<Duration> rtts = new ArrayList<>();
     private final List<DatapathId> gone = new ArrayList<>();
 
-    void measured(DatapathId device, Duration rtt) {
-      measured.add(device);
+    void measured(DatapathId dpid, Duration rtt) {
+      measured.add(dpid);
       rtts.add(rtt);
     }
   }

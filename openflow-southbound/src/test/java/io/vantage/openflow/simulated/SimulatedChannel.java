@@ -21,7 +21,7 @@ public final class SimulatedChannel extends PlainChannel {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private final SimulatedSwitch device;
+  private final SimulatedSwitch sw;
   private int onTheWay;
   private int mostOnTheWay;
   private int unanswered;
@@ -34,9 +34,9 @@ public final class SimulatedChannel extends PlainChannel {
   private boolean borrowed;
   private Runnable whenClosed = () -> {};
 
-  SimulatedChannel(SimulatedSwitch device, SwitchListener listener, ScheduledExecutorService loop) {
-    super(device, listener, loop);
-    this.device = device;
+  SimulatedChannel(SimulatedSwitch sw, SwitchListener listener, ScheduledExecutorService loop) {
+    super(sw, listener, loop);
+    this.sw = sw;
   }
 
   public void comeFrom(String where) {
@@ -49,7 +49,7 @@ public final class SimulatedChannel extends PlainChannel {
   }
 
   public Role role() {
-    return device.controllers.roles.get(this);
+    return sw.controllers.roles.get(this);
   }
 
   public boolean isOpen() {
@@ -73,7 +73,7 @@ public final class SimulatedChannel extends PlainChannel {
 
   @Override
   public OpenFlowVersion version() {
-    return device.version();
+    return sw.version();
   }
 
   @Override

@@ -258,7 +258,7 @@ public final class Seer implements AutoCloseable {
 
   private Situation situation() {
     SetMultimap<PartitionId, DatapathId> switches = HashMultimap.create();
-    view.assignments().forEach((device, partition) -> switches.put(partition, device));
+    view.assignments().forEach((dpid, partition) -> switches.put(partition, dpid));
     List<ReplicaId> mayLead = Drain.mayLead(cluster, view);
     SortedMap<PartitionId, Situation.Led> led = new TreeMap<>();
     for (PartitionLog log : cluster.partitions().values()) {

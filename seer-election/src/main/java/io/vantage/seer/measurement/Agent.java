@@ -102,14 +102,14 @@ public final class Agent {
   }
 
   /** Records the round-trip time of an echo to a switch. Thread-safe. */
-  public void switchRtt(DatapathId device, Duration rtt) {
+  public void switchRtt(DatapathId dpid, Duration rtt) {
     double now = System.nanoTime() / 1e6;
-    samples.add(() -> measurements.switchRtt(device, now, rtt.toNanos() / 1e6));
+    samples.add(() -> measurements.switchRtt(dpid, now, rtt.toNanos() / 1e6));
   }
 
   /** Forgets a switch that has disconnected. Thread-safe. */
-  public void switchGone(DatapathId device) {
-    samples.add(() -> measurements.forget(device));
+  public void switchGone(DatapathId dpid) {
+    samples.add(() -> measurements.forget(dpid));
   }
 
   private void tick(Duration period) {

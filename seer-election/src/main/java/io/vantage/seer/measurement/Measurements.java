@@ -64,14 +64,14 @@ final class Measurements {
   }
 
   /** Records the round-trip time of an echo request to a switch. */
-  void switchRtt(DatapathId device, double nowMillis, double rttMillis) {
-    rtt(switchRtts, device, nowMillis).sample(nowMillis, rttMillis);
+  void switchRtt(DatapathId dpid, double nowMillis, double rttMillis) {
+    rtt(switchRtts, dpid, nowMillis).sample(nowMillis, rttMillis);
   }
 
   /** Forgets a switch that has disconnected. */
-  void forget(DatapathId device) {
-    switchRtts.remove(device);
-    requests.packetIns.forget(device);
+  void forget(DatapathId dpid) {
+    switchRtts.remove(dpid);
+    requests.packetIns.forget(dpid);
   }
 
   /** Forgets the round trips to all other replicas. */

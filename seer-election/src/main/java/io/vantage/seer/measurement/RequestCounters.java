@@ -122,8 +122,8 @@ public final class RequestCounters {
     }
 
     private Optional<PartitionId> partitionOf(NetworkCommand command) {
-      if (command instanceof NetworkCommand.ForDevice forDevice) {
-        return network.view().partitionOf(forDevice.device());
+      if (command instanceof NetworkCommand.ForSwitch forSwitch) {
+        return network.view().partitionOf(forSwitch.dpid());
       }
       return command instanceof NetworkCommand.ForPartition forPartition
           ? Optional.of(forPartition.partition())

@@ -47,13 +47,13 @@ final class SwitchReportSelector {
     int inTurn = Math.min(MOST, (all.size() + TURNS - 1) / TURNS);
     List<SwitchReading> some = new ArrayList<>();
     for (int i = 0; i < all.size() && some.size() < MOST; i++) {
-      DatapathId device = all.get((nextSwitch + i) % all.size());
+      DatapathId dpid = all.get((nextSwitch + i) % all.size());
       SwitchReading now =
           new SwitchReading(
-              device, rtts.getOrDefault(device, Double.NaN), packetIns.getOrDefault(device, 0.0));
-      if (i < inTurn || isNews(now, told.get(device))) {
+              dpid, rtts.getOrDefault(dpid, Double.NaN), packetIns.getOrDefault(dpid, 0.0));
+      if (i < inTurn || isNews(now, told.get(dpid))) {
         some.add(now);
-        told.put(device, now);
+        told.put(dpid, now);
       }
     }
     nextSwitch = all.isEmpty() ? 0 : (nextSwitch + inTurn) % all.size();

@@ -28,5 +28,5 @@ public record Telemetry(
    * @param rttMillis NaN if not measured yet
    * @param packetInsPerSecond 0 unless the sender is its master
    */
-  public record SwitchReading(DatapathId device, double rttMillis, double packetInsPerSecond) {}
+  public record SwitchReading(DatapathId dpid, double rttMillis, double packetInsPerSecond) {}
 }

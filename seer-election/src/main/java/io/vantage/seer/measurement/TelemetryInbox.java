@@ -83,7 +83,7 @@ public final class TelemetryInbox {
   public Observation arrived(ReplicaId from, Telemetry telemetry, double nowMillis) {
     Map<DatapathId, Posted> known = switches.computeIfAbsent(from, id -> new HashMap<>());
     for (SwitchReading reading : telemetry.switches()) {
-      known.put(reading.device(), new Posted(reading, nowMillis));
+      known.put(reading.dpid(), new Posted(reading, nowMillis));
     }
     known.values().removeIf(posted -> nowMillis - posted.atMillis > KEPT_MILLIS);
     return new Observation(

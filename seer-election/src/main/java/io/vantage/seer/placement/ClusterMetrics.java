@@ -131,24 +131,24 @@ final class ClusterMetrics {
   }
 
   private void noteSwitches(Observation before, Observation now) {
-    now.switchRtts().keySet().forEach(device -> switchesSince.putIfAbsent(device, now.atMillis()));
+    now.switchRtts().keySet().forEach(dpid -> switchesSince.putIfAbsent(dpid, now.atMillis()));
     if (before != null) {
-      for (DatapathId device : before.switchRtts().keySet()) {
-        if (!now.switchRtts().containsKey(device) && !isReached(device)) {
-          switchesSince.remove(device);
+      for (DatapathId dpid : before.switchRtts().keySet()) {
+        if (!now.switchRtts().containsKey(dpid) && !isReached(dpid)) {
+          switchesSince.remove(dpid);
         }
       }
     }
   }
 
-  private boolean isReached(DatapathId device) {
+  private boolean isReached(DatapathId dpid) {
     return IntStream.range(0, newest.length)
-        .anyMatch(i -> !isSilent(i) && !Double.isNaN(rtt(i, device)));
+        .anyMatch(i -> !isSilent(i) && !Double.isNaN(rtt(i, dpid)));
   }
 
   /** Returns whether a switch may still be connecting to replicas that do not reach it. */
-  boolean isConnecting(DatapathId device) {
-    return newestAt - switchesSince.getOrDefault(device, newestAt) < CONNECTING_MILLIS;
+  boolean isConnecting(DatapathId dpid) {
+    return newestAt - switchesSince.getOrDefault(dpid, newestAt) < CONNECTING_MILLIS;
   }
 
   private static boolean isStep(double before, double now) {
@@ -199,24 +199,24 @@ final class ClusterMetrics {
   }
 
   /** Returns the round-trip time between a replica and a switch in milliseconds. */
-  double rtt(int replica, DatapathId device) {
+  double rtt(int replica, DatapathId dpid) {
     return newest[replica] == null
         ? Double.NaN
-        : newest[replica].switchRtts().getOrDefault(device, Double.NaN);
+        : newest[replica].switchRtts().getOrDefault(dpid, Double.NaN);
   }
 
   /**
    * Returns the same, through another replica if there is no direct path; at most {@link
    * #UNREACHED_MILLIS}.
    */
-  double way(int replica, DatapathId device) {
-    double direct = rtt(replica, device);
+  double way(int replica, DatapathId dpid) {
+    double direct = rtt(replica, dpid);
     if (!Double.isNaN(direct)) {
       return direct;
     }
     double shortest = UNREACHED_MILLIS;
     for (int i = 0; i < newest.length; i++) {
-      double way = rtt(replica, i) + rtt(i, device);
+      double way = rtt(replica, i) + rtt(i, dpid);
       shortest = way < shortest ? way : shortest; // false if either part is NaN
     }
     return shortest;
@@ -286,8 +286,8 @@ final class ClusterMetrics {
   }
 
   /** Returns whether a switch sends packet-ins to a replica, which therefore reaches it. */
-  boolean isHeard(int replica, DatapathId device) {
-    return newest[replica] != null && newest[replica].packetInRates().containsKey(device);
+  boolean isHeard(int replica, DatapathId dpid) {
+    return newest[replica] != null && newest[replica].packetInRates().containsKey(dpid);
   }
 
   /**
@@ -324,8 +324,8 @@ final class ClusterMetrics {
   /**
    * Returns the packet-ins per second of a switch, whichever replicas have been its master lately.
    */
-  double packetInRate(DatapathId device) {
-    return sum(device, Observation::packetInRates);
+  double packetInRate(DatapathId dpid) {
+    return sum(dpid, Observation::packetInRates);
   }
 
   private <K> double sum(K key, Function<Observation, Map<K, Double>> rates) {

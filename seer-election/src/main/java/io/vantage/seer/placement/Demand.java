@@ -44,10 +44,10 @@ record Demand(
         sum += sources[i];
       }
     }
-    for (DatapathId device : switches) {
-      double rate = metrics.packetInRate(device) + ASSUMED / switches.size();
+    for (DatapathId dpid : switches) {
+      double rate = metrics.packetInRate(dpid) + ASSUMED / switches.size();
       sum += rate;
-      double[] ways = ways(metrics, device, leader);
+      double[] ways = ways(metrics, dpid, leader);
       for (int i = 0; i < size; i++) {
         millis[i] += rate * ways[i];
       }
@@ -63,18 +63,18 @@ record Demand(
   }
 
   /** Returns the round-trip time from a switch to each replica; 0 if none reaches it. */
-  private static double[] ways(ClusterMetrics metrics, DatapathId device, int leader) {
+  private static double[] ways(ClusterMetrics metrics, DatapathId dpid, int leader) {
     double[] ways = new double[metrics.size()];
     double shortest = Double.POSITIVE_INFINITY;
     for (int i = 0; i < ways.length; i++) {
-      double direct = metrics.rtt(i, device);
+      double direct = metrics.rtt(i, dpid);
       shortest = direct < shortest ? direct : shortest; // false for NaN
     }
     if (shortest < Double.POSITIVE_INFINITY) {
-      Arrays.setAll(ways, i -> metrics.way(i, device));
+      Arrays.setAll(ways, i -> metrics.way(i, dpid));
       if (leader != ClusterMetrics.NOBODY
-          && Double.isNaN(metrics.rtt(leader, device))
-          && (metrics.isConnecting(device) || metrics.isHeard(leader, device))) {
+          && Double.isNaN(metrics.rtt(leader, dpid))
+          && (metrics.isConnecting(dpid) || metrics.isHeard(leader, dpid))) {
         ways[leader] = shortest;
       }
     }

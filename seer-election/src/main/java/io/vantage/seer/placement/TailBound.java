@@ -75,8 +75,8 @@ final class TailBound {
         paths.add(new Path(millis, rate));
       }
     }
-    for (DatapathId device : demand.switches()) {
-      paths.add(new Path(metrics.way(leader, device), metrics.packetInRate(device)));
+    for (DatapathId dpid : demand.switches()) {
+      paths.add(new Path(metrics.way(leader, dpid), metrics.packetInRate(dpid)));
     }
     double share = (1 - SHARE) * (strict ? CLEARLY_FEWER : 1);
     double slower = share * paths.stream().mapToDouble(Path::perSecond).sum();

@@ -12,12 +12,12 @@ import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.LocalView;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -45,7 +45,7 @@ final class SeerCluster implements AutoCloseable {
   static final PartitionId P1 = PartitionId.data(1);
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
 
   /** What a replica consists of here. */
   record Node(AtomixCluster cluster, Network network, RequestCounters traffic, Seer seer) {}
@@ -72,17 +72,18 @@ final class SeerCluster implements AutoCloseable {
     List<CompletableFuture<Void>> starts = new ArrayList<>();
     members.forEach(member -> starts.add(launch(member.id())));
     starts.forEach(start -> start.orTimeout(30, TimeUnit.SECONDS).join());
-    submit(id(1), new NetworkCommand.AssignSwitch(DEVICE, P1));
-    Device device = new Device(DEVICE, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 4, true);
-    Port port = new Port(DEVICE, 1, "eth1", new MacAddress(1), true, 1_000);
+    submit(id(1), new NetworkCommand.AssignSwitch(DPID, P1));
+    SwitchInfo sw =
+        new SwitchInfo(DPID, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 4, true);
+    Port port = new Port(DPID, 1, "eth1", new MacAddress(1), true, 1_000);
     // Everywhere: a replica refuses commands for a switch that it does not know yet.
     await()
         .atMost(PATIENCE)
         .until(
             () ->
                 running.values().stream()
-                    .allMatch(node -> node.network().view().partitionOf(DEVICE).isPresent()));
-    submit(id(1), new NetworkCommand.ConnectDevice(device, List.of(port)));
+                    .allMatch(node -> node.network().view().partitionOf(DPID).isPresent()));
+    submit(id(1), new NetworkCommand.ConnectSwitch(sw, List.of(port)));
     running.values().forEach(node -> node.seer().start());
   }
 
@@ -143,7 +144,7 @@ final class SeerCluster implements AutoCloseable {
 
   /** Brings a command into the cluster at a replica, from outside. */
   static CompletableFuture<Receipt> host(Node at, long number) {
-    Host host = new Host(new MacAddress(number), 0, Set.of(), new ConnectPoint(DEVICE, 1), number);
+    Host host = new Host(new MacAddress(number), 0, Set.of(), new ConnectPoint(DPID, 1), number);
     return at.network().submit(new NetworkCommand.UpdateHost(host));
   }
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 class RequestCountersTest {
   private static final PartitionId P1 = PartitionId.data(1);
   private static final ReplicaId R1 = new ReplicaId("r1");
-  private static final DatapathId DEVICE = new DatapathId(1);
-  private static final NetworkCommand COMMAND = new NetworkCommand.RaiseGeneration(DEVICE, 1);
+  private static final DatapathId DPID = new DatapathId(1);
+  private static final NetworkCommand COMMAND = new NetworkCommand.RaiseGeneration(DPID, 1);
 
   private final RequestCounters traffic = new RequestCounters();
   private SingleReplicaCluster cluster;
@@ -38,7 +38,7 @@ class RequestCountersTest {
     LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
     cluster = new SingleReplicaCluster(R1, 1, id -> traffic.counted(id, view.stateMachine(id)));
     plain = new ReplicatedNetwork(cluster, view);
-    plain.submit(new NetworkCommand.AssignSwitch(DEVICE, P1)).join();
+    plain.submit(new NetworkCommand.AssignSwitch(DPID, P1)).join();
     traffic.packetIns.perSecond(0);
     traffic.commands.perSecond(0);
     traffic.commits.perSecond(0);
@@ -52,11 +52,11 @@ class RequestCountersTest {
   @Test
   void shouldCountPacketIns() {
     assertThat(traffic.isQuiet()).isTrue();
-    traffic.packetInCounter().accept(DEVICE);
-    traffic.packetInCounter().accept(DEVICE);
+    traffic.packetInCounter().accept(DPID);
+    traffic.packetInCounter().accept(DPID);
 
     assertThat(traffic.isQuiet()).isFalse();
-    assertThat(rounded(traffic.packetIns)).isEqualTo(Map.of(DEVICE, 2L));
+    assertThat(rounded(traffic.packetIns)).isEqualTo(Map.of(DPID, 2L));
     assertThat(traffic.isQuiet()).isTrue();
   }
 

@@ -43,7 +43,7 @@ class SwitchReportSelectorTest {
     for (int telemetry = 0; telemetry < SwitchReportSelector.TURNS; telemetry++) {
       List<SwitchReading> readings = next();
       assertThat(readings).hasSize(40 / SwitchReportSelector.TURNS);
-      readings.forEach(reading -> told.add(reading.device()));
+      readings.forEach(reading -> told.add(reading.dpid()));
     }
     assertThat(told).hasSize(40);
   }
@@ -56,7 +56,7 @@ class SwitchReportSelectorTest {
       measure(many, 10 * telemetry);
       List<SwitchReading> readings = next();
       assertThat(readings).hasSize(SwitchReportSelector.MOST);
-      readings.forEach(reading -> told.add(reading.device()));
+      readings.forEach(reading -> told.add(reading.dpid()));
     }
     assertThat(told).hasSize(many);
   }

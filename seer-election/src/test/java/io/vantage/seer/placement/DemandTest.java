@@ -1,7 +1,7 @@
 package io.vantage.seer.placement;
 
 import static io.vantage.seer.placement.TestCluster.P1;
-import static io.vantage.seer.placement.TestCluster.device;
+import static io.vantage.seer.placement.TestCluster.dpid;
 import static io.vantage.seer.placement.TestCluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -16,7 +16,7 @@ class DemandTest {
   @Test
   void shouldWeighSourcesAndSwitchesByTheirRates() {
     cluster.commandRates.get(replica(1)).put(P1, 30.0);
-    cluster.packetInRates.get(replica(2)).put(device(1), 70.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 70.0);
     reach(1, 2.0);
     reach(2, 4.0);
     reach(3, 6.0);
@@ -31,7 +31,7 @@ class DemandTest {
 
   @Test
   void shouldNotCountAgainstTheLeaderASwitchThatMayJustBeConnecting() {
-    cluster.packetInRates.get(replica(2)).put(device(1), 100.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 100.0);
     reach(2, 4.0);
     observe(0);
     observe(4_900);
@@ -43,7 +43,7 @@ class DemandTest {
 
   @Test
   void shouldCountTheWayThroughTheNearestReplicaThatReachesASwitch() {
-    cluster.packetInRates.get(replica(2)).put(device(1), 100.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 100.0);
     cluster.rtt(1, 3, 3);
     reach(2, 4.0);
     reach(3, 5.0);
@@ -55,7 +55,7 @@ class DemandTest {
 
   @Test
   void shouldGiveASwitchThatComesBackTimeAgain() {
-    cluster.packetInRates.get(replica(2)).put(device(1), 100.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 100.0);
     reach(2, 4.0);
     observe(0);
     cluster.switchRtts.get(replica(2)).clear();
@@ -68,14 +68,14 @@ class DemandTest {
 
   @Test
   void shouldNotCountASwitchThatNobodyReaches() {
-    cluster.packetInRates.get(replica(2)).put(device(1), 100.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 100.0);
     observe(0);
 
     assertThat(demand(1).switchMillis()).containsOnly(0);
   }
 
   private void reach(int replica, double rtt) {
-    cluster.switchRtts.get(replica(replica)).put(device(1), rtt);
+    cluster.switchRtts.get(replica(replica)).put(dpid(1), rtt);
   }
 
   private void observe(double now) {
@@ -83,6 +83,6 @@ class DemandTest {
   }
 
   private Demand demand(int leader) {
-    return Demand.measured(metrics, P1, Set.of(device(1)), leader - 1);
+    return Demand.measured(metrics, P1, Set.of(dpid(1)), leader - 1);
   }
 }

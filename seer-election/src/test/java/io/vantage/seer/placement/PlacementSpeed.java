@@ -35,14 +35,14 @@ final class PlacementSpeed {
             DefaultSettings.LIMITS);
     TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
     for (int p = 0; p < partitions; p++) {
-      Set<DatapathId> devices = new HashSet<>();
+      Set<DatapathId> switches = new HashSet<>();
       for (int s = p; s < switches; s += partitions) {
-        devices.add(new DatapathId(s + 1));
+        switches.add(new DatapathId(s + 1));
       }
       led.put(
           PartitionId.data(p + 1),
           new Situation.Led(
-              Optional.of(cluster.replicas.get(p % replicas)), devices, cluster.replicas));
+              Optional.of(cluster.replicas.get(p % replicas)), switches, cluster.replicas));
     }
     double[][] times = new double[3][ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
@@ -100,7 +100,7 @@ final class PlacementSpeed {
         (partition, each) -> {
           cluster.commitRates.get(each.leader().orElseThrow()).put(partition, 100.0);
           each.switches()
-              .forEach(device -> cluster.packetInRates.get(each.leader().get()).put(device, 3.0));
+              .forEach(dpid -> cluster.packetInRates.get(each.leader().get()).put(dpid, 3.0));
         });
   }
 

@@ -194,7 +194,7 @@ class PlacementTest {
   @Test
   void shouldHideImpossibleValuesFromTheStrategy() {
     cluster.rtt(1, 2, Double.NaN).rtt(1, 3, -4);
-    cluster.switchRtts.get(replica(1)).put(TestCluster.device(1), 1e9);
+    cluster.switchRtts.get(replica(1)).put(TestCluster.dpid(1), 1e9);
     cluster.commandRates.get(replica(1)).put(P1, Double.NEGATIVE_INFINITY);
 
     placement.observe(cluster.observation(1, 0));

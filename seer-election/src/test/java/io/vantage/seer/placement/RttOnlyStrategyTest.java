@@ -1,7 +1,7 @@
 package io.vantage.seer.placement;
 
 import static io.vantage.seer.placement.TestCluster.P1;
-import static io.vantage.seer.placement.TestCluster.device;
+import static io.vantage.seer.placement.TestCluster.dpid;
 import static io.vantage.seer.placement.TestCluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -35,22 +35,21 @@ class RttOnlyStrategyTest {
 
   @Test
   void shouldFollowThePacketIns() {
-    cluster.switchRtts.get(replica(1)).put(device(1), 1.0);
-    cluster.switchRtts.get(replica(2)).put(device(1), 30.0);
-    cluster.switchRtts.get(replica(3)).put(device(1), 40.0);
-    cluster.packetInRates.get(replica(2)).put(device(1), 100.0);
+    cluster.switchRtts.get(replica(1)).put(dpid(1), 1.0);
+    cluster.switchRtts.get(replica(2)).put(dpid(1), 30.0);
+    cluster.switchRtts.get(replica(3)).put(dpid(1), 40.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 100.0);
     observe(0);
 
-    assertThat(targets(strategy.decide(cluster.ledBy(2, 0, device(1)))))
-        .containsExactly(replica(1));
+    assertThat(targets(strategy.decide(cluster.ledBy(2, 0, dpid(1))))).containsExactly(replica(1));
   }
 
   @Test
   void shouldNotLeadFromAReplicaThatDoesNotReachTheSwitches() {
-    cluster.switchRtts.get(replica(1)).put(device(1), 1.0);
+    cluster.switchRtts.get(replica(1)).put(dpid(1), 1.0);
     observe(0);
 
-    assertThat(targets(strategy.decide(cluster.ledBy(1, 0, device(1))))).isEmpty();
+    assertThat(targets(strategy.decide(cluster.ledBy(1, 0, dpid(1))))).isEmpty();
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.vantage.seer.placement;
 
-import static io.vantage.seer.placement.TestCluster.device;
+import static io.vantage.seer.placement.TestCluster.dpid;
 import static io.vantage.seer.placement.TestCluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,11 +63,11 @@ class SiteSpreadTest {
     double[][] millis = {{1, 500, 500}, {1, 500, 500}, {500, 1, 500}, {1, 5, 9}};
     for (int p = 1; p <= 4; p++) {
       leaders.put(PartitionId.data(p), replica(p == 3 ? 2 : 1));
-      switches.put(PartitionId.data(p), Set.of(device(p)));
+      switches.put(PartitionId.data(p), Set.of(dpid(p)));
       for (int r = 1; r <= 3; r++) {
-        cluster.switchRtts.get(replica(r)).put(device(p), millis[p - 1][r - 1]);
+        cluster.switchRtts.get(replica(r)).put(dpid(p), millis[p - 1][r - 1]);
       }
-      cluster.packetInRates.get(replica(1)).put(device(p), 100.0);
+      cluster.packetInRates.get(replica(1)).put(dpid(p), 100.0);
     }
 
     List<Set<ReplicaId>> sites = cluster.replicas.stream().map(Set::of).toList();

@@ -40,7 +40,7 @@ public final class TestCluster {
     return new ReplicaId("r" + number);
   }
 
-  public static DatapathId device(long number) {
+  public static DatapathId dpid(long number) {
     return new DatapathId(number);
   }
 

@@ -1,7 +1,7 @@
 package io.vantage.seer.placement;
 
 import static io.vantage.seer.placement.TestCluster.P1;
-import static io.vantage.seer.placement.TestCluster.device;
+import static io.vantage.seer.placement.TestCluster.dpid;
 import static io.vantage.seer.placement.TestCluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -104,11 +104,11 @@ class VantageStrategyTest {
 
   @Test
   void shouldLeadFromTheMiddleThoughOneSwitchIsFarFromEverybody() {
-    switches = new DatapathId[] {device(1)};
+    switches = new DatapathId[] {dpid(1)};
     for (int i = 1; i <= 3; i++) {
-      cluster.switchRtts.get(replica(i)).put(device(1), 200.0);
+      cluster.switchRtts.get(replica(i)).put(dpid(1), 200.0);
     }
-    cluster.packetInRates.get(replica(1)).put(device(1), 0.5);
+    cluster.packetInRates.get(replica(1)).put(dpid(1), 0.5);
     VantageSettings bound = new VantageSettings(1, 0.01, List.of(), 2, 100);
     placement.use(new VantageStrategy(cluster.replicas, bound));
 
@@ -149,11 +149,11 @@ class VantageStrategyTest {
 
   @Test
   void shouldFollowThePacketIns() {
-    switches = new DatapathId[] {device(1)};
+    switches = new DatapathId[] {dpid(1)};
     for (int i = 1; i <= 3; i++) {
-      cluster.switchRtts.get(replica(i)).put(device(1), i == 1 ? 1.0 : 40.0);
+      cluster.switchRtts.get(replica(i)).put(dpid(1), i == 1 ? 1.0 : 40.0);
     }
-    cluster.packetInRates.get(replica(2)).put(device(1), 300.0);
+    cluster.packetInRates.get(replica(2)).put(dpid(1), 300.0);
     cluster.commitRates.get(replica(2)).put(P1, 300.0);
     run(1_000);
 
@@ -162,9 +162,9 @@ class VantageStrategyTest {
 
   @Test
   void shouldNotLeadFromAReplicaThatDoesNotReachTheSwitches() {
-    switches = new DatapathId[] {device(1)};
-    cluster.switchRtts.get(replica(1)).put(device(1), 40.0);
-    cluster.packetInRates.get(replica(1)).put(device(1), 300.0);
+    switches = new DatapathId[] {dpid(1)};
+    cluster.switchRtts.get(replica(1)).put(dpid(1), 40.0);
+    cluster.packetInRates.get(replica(1)).put(dpid(1), 300.0);
     run(60_000);
 
     assertThat(leader).isEqualTo(1);
@@ -173,10 +173,10 @@ class VantageStrategyTest {
   @Test
   void shouldNotCountOnTheWayToASwitchByADeadReplica() {
     cluster.rtts(1);
-    switches = new DatapathId[] {device(1)};
-    cluster.switchRtts.get(replica(1)).put(device(1), 40.0);
-    cluster.switchRtts.get(replica(3)).put(device(1), 1.0);
-    cluster.packetInRates.get(replica(1)).put(device(1), 300.0);
+    switches = new DatapathId[] {dpid(1)};
+    cluster.switchRtts.get(replica(1)).put(dpid(1), 40.0);
+    cluster.switchRtts.get(replica(3)).put(dpid(1), 1.0);
+    cluster.packetInRates.get(replica(1)).put(dpid(1), 300.0);
     cluster.observations(now).forEach(placement::observe);
 
     silent = 3;
@@ -195,9 +195,9 @@ class VantageStrategyTest {
     run(5_000);
     int before = leader;
     int other = before == 3 ? 1 : 3;
-    switches = new DatapathId[] {device(1)};
-    cluster.switchRtts.get(replica(other)).put(device(1), 10.0);
-    cluster.packetInRates.get(replica(other)).put(device(1), 100.0);
+    switches = new DatapathId[] {dpid(1)};
+    cluster.switchRtts.get(replica(other)).put(dpid(1), 10.0);
+    cluster.packetInRates.get(replica(other)).put(dpid(1), 100.0);
     moves.clear();
 
     run(4_500);

@@ -335,11 +335,11 @@ public final class AppControl implements AutoCloseable {
       commands.add(new RemoveConfiguration(SeerSettings.STRATEGY_KEY));
     }
     List<FlowKey> flows = new ArrayList<>();
-    for (DatapathId device : view.assignments().keySet()) {
-      DesiredRules left = DesiredRules.present(view, device, name);
+    for (DatapathId dpid : view.assignments().keySet()) {
+      DesiredRules left = DesiredRules.present(view, dpid, name);
       left.rules().forEach(rule -> flows.add(rule.key()));
-      left.groups().forEach(group -> commands.add(new RemoveGroup(device, group.id())));
-      left.meters().forEach(meter -> commands.add(new RemoveMeter(device, meter.id())));
+      left.groups().forEach(group -> commands.add(new RemoveGroup(dpid, group.id())));
+      left.meters().forEach(meter -> commands.add(new RemoveMeter(dpid, meter.id())));
     }
     commands.addAll(0, NetworkCommands.removeFlows(flows));
     return commands;

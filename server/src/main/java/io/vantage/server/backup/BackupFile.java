@@ -13,7 +13,7 @@ import com.google.common.io.ByteStreams;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.DesiredState;
 import io.vantage.network.DesiredState.KnownSwitch;
 import io.vantage.network.NetworkCommand.AddFlows;
@@ -80,12 +80,12 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
   private List<Object> records() {
     List<Object> all = new ArrayList<>();
     for (KnownSwitch each : state.switches()) {
-      all.add(each.device());
-      all.add(new AssignSwitch(each.device().id(), each.partition()));
+      all.add(each.sw());
+      all.add(new AssignSwitch(each.sw().id(), each.partition()));
     }
     state.meters().forEach(meter -> all.add(new PutMeter(meter)));
     state.groups().forEach(group -> all.add(new PutGroup(group)));
-    state.flows().forEach(rule -> all.add(new AddFlows(rule.device(), List.of(rule))));
+    state.flows().forEach(rule -> all.add(new AddFlows(rule.dpid(), List.of(rule))));
     state.entries().forEach((key, value) -> all.add(new StateEntry(key, value, 1)));
     state.configuration().forEach((key, value) -> all.add(new SetConfiguration(key, value)));
     return all;
@@ -139,10 +139,10 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
   private static DesiredState state(List<Object> records) {
     Map<DatapathId, PartitionId> partitions =
         only(AssignSwitch.class, records)
-            .collect(toMap(AssignSwitch::device, AssignSwitch::partition));
+            .collect(toMap(AssignSwitch::dpid, AssignSwitch::partition));
     return new DesiredState(
-        only(Device.class, records)
-            .map(device -> new KnownSwitch(device, partitions.get(device.id())))
+        only(SwitchInfo.class, records)
+            .map(sw -> new KnownSwitch(sw, partitions.get(sw.id())))
             .toList(),
         only(PutMeter.class, records).map(PutMeter::meter).toList(),
         only(PutGroup.class, records).map(PutGroup::group).toList(),

@@ -179,12 +179,11 @@ public record Backups(
             .equals(Set.copyOf(data));
     List<KnownSwitch> switches = new ArrayList<>();
     for (KnownSwitch each : state.switches()) {
-      DatapathId id = each.device().id();
+      DatapathId id = each.sw().id();
       switches.add(
           fits && assignment.isRegional(id)
               ? each
-              : new KnownSwitch(
-                  each.device(), assignment.choose(id, cluster.ids(), data, Map.of())));
+              : new KnownSwitch(each.sw(), assignment.choose(id, cluster.ids(), data, Map.of())));
     }
     return new DesiredState(
         switches,

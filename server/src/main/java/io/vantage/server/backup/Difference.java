@@ -15,7 +15,7 @@ import io.vantage.network.DesiredState;
 import io.vantage.network.DesiredState.KnownSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AssignSwitch;
-import io.vantage.network.NetworkCommand.DeclareDevice;
+import io.vantage.network.NetworkCommand.DeclareSwitch;
 import io.vantage.network.NetworkCommand.PutGroup;
 import io.vantage.network.NetworkCommand.PutMeter;
 import io.vantage.network.NetworkCommand.PutState;
@@ -94,18 +94,18 @@ public final class Difference {
   }
 
   /** The key of a group or meter. */
-  record OnSwitch(DatapathId device, int id) {
+  record OnSwitch(DatapathId dpid, int id) {
     static OnSwitch of(Group group) {
-      return new OnSwitch(group.device(), group.id());
+      return new OnSwitch(group.dpid(), group.id());
     }
 
     static OnSwitch of(Meter meter) {
-      return new OnSwitch(meter.device(), meter.id());
+      return new OnSwitch(meter.dpid(), meter.id());
     }
 
     @Override
     public String toString() {
-      return Integer.toUnsignedString(id) + " of " + device;
+      return Integer.toUnsignedString(id) + " of " + dpid;
     }
   }
 
@@ -117,13 +117,12 @@ public final class Difference {
   private final Delta<String, String> configuration;
 
   Difference(DesiredState now, DesiredState wanted) {
-    Set<DatapathId> known =
-        now.switches().stream().map(each -> each.device().id()).collect(toSet());
+    Set<DatapathId> known = now.switches().stream().map(each -> each.sw().id()).collect(toSet());
     List<KnownSwitch> unknown =
-        wanted.switches().stream().filter(each -> !known.contains(each.device().id())).toList();
+        wanted.switches().stream().filter(each -> !known.contains(each.sw().id())).toList();
     switches =
         new Delta<>(
-            between(List.of(), unknown, each -> each.device().id()),
+            between(List.of(), unknown, each -> each.sw().id()),
             id -> "switch " + id,
             each -> "partition " + each.partition());
     meters =
@@ -159,7 +158,7 @@ public final class Difference {
   private static String name(FlowKey key) {
     String match = key.match().equals(Match.ANY) ? "any" : MatchText.text(key.match());
     return "flow of %s, table %d, priority %d, match %s"
-        .formatted(key.device(), key.table(), key.priority(), match);
+        .formatted(key.dpid(), key.table(), key.priority(), match);
   }
 
   private static String name(StateKey key) {
@@ -215,7 +214,7 @@ public final class Difference {
   List<List<? extends NetworkCommand>> steps(NetworkView view) {
     return List.of(
         each(switches.put(), (id, known) -> new AssignSwitch(id, known.partition())),
-        each(switches.put(), (id, known) -> new DeclareDevice(known.device())),
+        each(switches.put(), (id, known) -> new DeclareSwitch(known.sw())),
         each(configuration.removed(), (key, value) -> new RemoveConfiguration(key)),
         configure(false),
         each(
@@ -228,8 +227,8 @@ public final class Difference {
         each(groups.put(), (key, group) -> new PutGroup(group)),
         NetworkCommands.addFlows(flows.put().values()),
         NetworkCommands.removeFlows(flows.removed().keySet()),
-        each(groups.removed(), (key, group) -> new RemoveGroup(key.device(), key.id())),
-        each(meters.removed(), (key, meter) -> new RemoveMeter(key.device(), key.id())),
+        each(groups.removed(), (key, group) -> new RemoveGroup(key.dpid(), key.id())),
+        each(meters.removed(), (key, meter) -> new RemoveMeter(key.dpid(), key.id())),
         configure(true));
   }
 

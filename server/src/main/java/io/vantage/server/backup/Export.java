@@ -103,11 +103,11 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     state.meters().stream()
         .filter(meter -> !isApp.test(meter.owner()))
         .sorted(Comparator.comparingInt(Meter::id))
-        .forEach(it -> on.apply(it.device()).withObjectProperty("meters").set(id(it.id()), of(it)));
+        .forEach(it -> on.apply(it.dpid()).withObjectProperty("meters").set(id(it.id()), of(it)));
     state.groups().stream()
         .filter(group -> !isApp.test(group.owner()))
         .sorted(Comparator.comparing(Group::id, Integer::compareUnsigned))
-        .forEach(it -> on.apply(it.device()).withObjectProperty("groups").set(id(it.id()), of(it)));
+        .forEach(it -> on.apply(it.dpid()).withObjectProperty("groups").set(id(it.id()), of(it)));
     state.flows().stream()
         .filter(rule -> !isApp.test(rule.owner()))
         .map(rule -> Map.entry(rule, of(rule)))
@@ -115,8 +115,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
             Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
                 .thenComparingInt(it -> -it.getKey().priority())
                 .thenComparing(it -> it.getValue().path("match").asText()))
-        .forEach(
-            it -> on.apply(it.getKey().device()).withArrayProperty("flows").add(it.getValue()));
+        .forEach(it -> on.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
     return all;
   }
 
@@ -127,7 +126,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   /** Returns a rule without its switch and defaults, with its match and actions on a line each. */
   static ObjectNode of(FlowRule rule) {
     ObjectNode shown = JSON.valueToTree(FlowSent.of(rule, rule.cookie()));
-    shown.remove("device");
+    shown.remove("dpid");
     shown.put("match", MatchText.text(rule.match()));
     shown.put("actions", text(rule.actions()));
     shown

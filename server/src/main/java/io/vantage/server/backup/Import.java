@@ -219,29 +219,28 @@ final class Import {
     groups.values().removeIf(group -> !now.isApp().test(group.owner()));
     meters.values().removeIf(meter -> !now.isApp().test(meter.owner()));
     Set<DatapathId> known =
-        now.state().switches().stream().map(it -> it.device().id()).collect(toSet());
+        now.state().switches().stream().map(it -> it.sw().id()).collect(toSet());
     walk.fields(
         "switches",
         section,
         (id, node) -> {
-          DatapathId device = DatapathId.parse(id);
-          checkArgument(
-              known.contains(device), "no switch %s; it must have connected once", device);
+          DatapathId dpid = DatapathId.parse(id);
+          checkArgument(known.contains(dpid), "no switch %s; it must have connected once", dpid);
           walk.fields(
               "switches." + id,
               node,
-              (kind, items) -> items("switches." + id + "." + kind, kind, device, items));
+              (kind, items) -> items("switches." + id + "." + kind, kind, dpid, items));
         });
   }
 
-  private void items(String path, String kind, DatapathId device, JsonNode items) {
+  private void items(String path, String kind, DatapathId dpid, JsonNode items) {
     switch (kind) {
       case "flows" -> {
         checkArgument(
             items.isArray() || items.isNull(), "must be a list, got %s", Types.kind(items));
         for (int i = 0; i < items.size(); i++) {
           JsonNode item = items.get(i);
-          walk.at(path + "[" + i + "]", () -> flow(device, flowReader.apply(item)));
+          walk.at(path + "[" + i + "]", () -> flow(dpid, flowReader.apply(item)));
         }
       }
       case "groups" ->
@@ -249,7 +248,7 @@ final class Import {
               path,
               items,
               (id, item) -> {
-                Group group = groupReader.apply(item).on(device, id(id, 0, GroupsResource.MAX_ID));
+                Group group = groupReader.apply(item).on(dpid, id(id, 0, GroupsResource.MAX_ID));
                 add(groups, OnSwitch.of(group), group, Group::owner, "ID");
               });
       case "meters" ->
@@ -257,16 +256,16 @@ final class Import {
               path,
               items,
               (id, item) -> {
-                Meter meter = meterReader.apply(item).on(device, id(id, 1, Integer.MAX_VALUE));
+                Meter meter = meterReader.apply(item).on(dpid, id(id, 1, Integer.MAX_VALUE));
                 add(meters, OnSwitch.of(meter), meter, Meter::owner, "ID");
               });
       default -> throw unknown("field", kind, List.of("flows", "groups", "meters"));
     }
   }
 
-  private void flow(DatapathId device, FlowSent sent) {
-    checkField(sent.device().orElse(device).equals(device), "device", "must be %s", device);
-    FlowRule rule = sent.on(device);
+  private void flow(DatapathId dpid, FlowSent sent) {
+    checkField(sent.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
+    FlowRule rule = sent.on(dpid);
     checkArgument(!rule.isTimed(), "a rule with a timeout cannot be kept; use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");
   }

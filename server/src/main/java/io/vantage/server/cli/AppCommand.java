@@ -274,7 +274,7 @@ final class AppCommand {
       for (String kind : List.of("groups", "meters")) {
         for (JsonNode each : api.get(kind + owned).path(kind)) {
           if (!each.path("state").asText().equals("PENDING_REMOVE")) {
-            api.request("DELETE", fill("devices/{device}/" + kind + "/{id}", each), object());
+            api.request("DELETE", fill("switches/{dpid}/" + kind + "/{id}", each), object());
           }
         }
       }

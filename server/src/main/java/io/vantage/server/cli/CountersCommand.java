@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** Shows or exports the counters of ports and links. */
 final class CountersCommand {
   private static final Columns COLUMNS =
-      new Columns("DEVICE=device, PORT=port, LINK TO=peer")
+      new Columns("SWITCH=dpid, PORT=port, LINK TO=peer")
           .with("RX PACKETS=receivedPackets, RX BYTES=receivedBytes")
           .with("RX MBPS={receivedBitsPerSecond /1e6 %.2f}, TX PACKETS=sentPackets")
           .with("TX BYTES=sentBytes, TX MBPS={sentBitsPerSecond /1e6 %.2f}")
@@ -25,7 +25,7 @@ final class CountersCommand {
       })
   static void counters(
       @Mixin ReadOptions read,
-      @Mixin Lists.DeviceArgument device,
+      @Mixin Lists.SwitchArgument dpid,
       @Option(names = "--csv", description = "Prints CSV, with one header also for --watch.")
           boolean csv) {
     if (csv && read.json) {
@@ -34,7 +34,7 @@ final class CountersCommand {
     read.clearsScreen = !csv;
     AtomicBoolean begun = new AtomicBoolean();
     read.print(
-        ApiClient.query("counters?seconds=1", Map.of("device", device.id)),
+        ApiClient.query("counters?seconds=1", Map.of("dpid", dpid.id)),
         (answer, out) -> {
           if (csv) {
             out.print((begun.getAndSet(true) ? "" : CounterCsv.HEADER) + CounterCsv.lines(answer));

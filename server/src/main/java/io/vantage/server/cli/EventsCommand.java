@@ -55,10 +55,10 @@ final class EventsCommand extends LocalCommand {
   private Optional<String> partition = Optional.empty();
 
   @Option(
-      names = "--device",
-      paramLabel = "DEVICE",
+      names = "--switch",
+      paramLabel = "SWITCH",
       description = "Only events about this switch, for example 1 or 0000000000000001.")
-  private Optional<String> device = Optional.empty();
+  private Optional<String> dpid = Optional.empty();
 
   @Option(
       names = "--from",
@@ -95,8 +95,7 @@ final class EventsCommand extends LocalCommand {
   private boolean follow() {
     String path =
         ApiClient.query(
-            "events",
-            Map.of("types", types, "partition", partition, "device", device, "from", from));
+            "events", Map.of("types", types, "partition", partition, "dpid", dpid, "from", from));
     try (InputStream in = api.open(path, SILENCE);
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
@@ -168,24 +167,24 @@ final class EventsCommand extends LocalCommand {
 
   private static String about(String type, JsonNode event) {
     return switch (type) {
-      case "device-changed" ->
-          fill("{device/id} {device/connected?connected:not connected}", event);
+      case "switch-changed" ->
+          fill("{switch/id} {switch/connected?connected:not connected}", event);
       case "port-changed" -> fill("{port} {port/name} {port/up?up:down}", event);
       case "link-changed" -> fill("{link/from} -> {link/to}", event);
       case "host-changed" -> fill("{host/mac} at {host/location} {host/addresses}", event);
       case "flow-changed" -> {
         JsonNode flow = event.path("flow");
-        yield fill("{device} table {table} priority {priority} ", flow)
+        yield fill("{dpid} table {table} priority {priority} ", flow)
             + "%s: %s".formatted(Lists.match(flow), Lists.actions(flow))
             + state(event, flow);
       }
       case "group-changed" ->
-          fill("{device} group {id}", event.path("group")) + state(event, event.path("group"));
+          fill("{dpid} group {id}", event.path("group")) + state(event, event.path("group"));
       case "meter-changed" ->
-          fill("{device} meter {id}", event.path("meter")) + state(event, event.path("meter"));
-      case "switch-assigned" -> fill("{device} to {partition}", event.path("assignment"));
+          fill("{dpid} meter {id}", event.path("meter")) + state(event, event.path("meter"));
+      case "switch-assigned" -> fill("{dpid} to {partition}", event.path("assignment"));
       case "move-changed", "move-ended" ->
-          fill("{device} from {from} to {to} {phase}[ ({reason})]", event.path("move"));
+          fill("{dpid} from {from} to {to} {phase}[ ({reason})]", event.path("move"));
       case "configuration-changed" -> fill("{key}[ = {value}]", event.path("configuration"));
       case "leadership-changed" ->
           event.path("leader").asText("no leader") + fill(" in term {term}", event);

@@ -18,8 +18,8 @@ final class FlowCommand {
 
   /** Options that identify a flow rule: switch, table, priority and match. */
   static final class Key {
-    @Parameters(paramLabel = "DEVICE", description = DeviceCommand.DEVICE)
-    private String device;
+    @Parameters(paramLabel = "SWITCH", description = SwitchCommand.DPID)
+    private String dpid;
 
     @Option(names = "--table", paramLabel = "N", description = "Flow table (default: 0).")
     private int table;
@@ -41,7 +41,7 @@ final class FlowCommand {
 
     /** Returns the API path of the switch's rules. */
     private String path() {
-      return "devices/" + encoded(device) + "/flows";
+      return "switches/" + encoded(dpid) + "/flows";
     }
 
     /** Returns the rule as JSON, to which more fields can be added. */

@@ -88,14 +88,14 @@ final class IntentCommand {
     @Option(
         names = "--from",
         split = ",",
-        paramLabel = "DEVICE/PORT",
+        paramLabel = "DPID/PORT",
         description = "Ingress ports, where packets enter the network.")
     private List<String> from = List.of();
 
     @Option(
         names = "--to",
         split = ",",
-        paramLabel = "DEVICE/PORT",
+        paramLabel = "DPID/PORT",
         description = "Egress ports, where packets leave the network.")
     private List<String> to = List.of();
 
@@ -112,14 +112,14 @@ final class IntentCommand {
     @Option(
         names = "--avoid-switch",
         split = ",",
-        paramLabel = "DEVICE",
+        paramLabel = "SWITCH",
         description = "Switch that the path must avoid.")
     private List<String> avoidedSwitches = List.of();
 
     @Option(
         names = "--avoid-link",
         split = ",",
-        paramLabel = "DEVICE/PORT-DEVICE/PORT",
+        paramLabel = "DPID/PORT-DPID/PORT",
         description = "Link that the path must avoid in both directions, for example 1/2-2/1.")
     private List<String> avoidedLinks = List.of();
 
@@ -212,7 +212,7 @@ final class IntentCommand {
       String[] ends = link.split("-", -1);
       if (ends.length != 2) {
         throw api.wrong(
-            "--avoid-link: must be DEVICE/PORT-DEVICE/PORT, for example 1/2-2/1, got " + link);
+            "--avoid-link: must be DPID/PORT-DPID/PORT, for example 1/2-2/1, got " + link);
       }
       into.put("from", ends[0]).put("to", ends[1]);
     }

@@ -26,7 +26,7 @@ public final class JsonText {
   }
 
   /**
-   * Fills in a template, for example {@code {device/id} waited {pauseMs %.1f} ms[: {reason}]}.
+   * Fills in a template, for example {@code {switch/id} waited {pauseMs %.1f} ms[: {reason}]}.
    *
    * @param template has fields of the object in braces, also those of inner objects, and in square
    *     brackets what to leave out if the object lacks the field; {@code {up?up:down}} chooses by a
@@ -58,7 +58,7 @@ public final class JsonText {
   }
 
   /**
-   * Returns a value as a table shows it: a list with commas, a port as {@code DEVICE/PORT}, other
+   * Returns a value as a table shows it: a list with commas, a port as {@code DPID/PORT}, other
    * objects as {@code NAME=VALUE,...}, and a dash if there is none.
    */
   static String text(JsonNode value) {
@@ -66,8 +66,8 @@ public final class JsonText {
       return value.asBoolean() ? "yes" : "no";
     } else if (value.isArray() && !value.isEmpty()) {
       return value.valueStream().map(JsonText::text).collect(joining(", "));
-    } else if (value.has("device") && value.has("port")) {
-      return text(value.path("device")) + "/" + text(value.path("port"));
+    } else if (value.has("dpid") && value.has("port")) {
+      return text(value.path("dpid")) + "/" + text(value.path("port"));
     } else if (value.isObject() && !value.isEmpty()) {
       return value.properties().stream()
           .map(field -> field.getKey() + "=" + text(field.getValue()))

@@ -29,10 +29,10 @@ final class Lists {
   }
 
   /** The optional argument that limits a list to one switch. */
-  static final class DeviceArgument {
+  static final class SwitchArgument {
     @Parameters(
         arity = "0..1",
-        paramLabel = "DEVICE",
+        paramLabel = "SWITCH",
         description =
             "Datapath ID of one switch, for example 1 or 0000000000000001 (default: all switches).")
     Optional<String> id = Optional.empty();
@@ -41,7 +41,7 @@ final class Lists {
      * Returns the API path of a list, for example {@code ports}, of the switch or of all switches.
      */
     String path(String parts) {
-      return id.map(given -> "devices/" + ApiClient.encoded(given) + "/").orElse("") + parts;
+      return id.map(given -> "switches/" + ApiClient.encoded(given) + "/").orElse("") + parts;
     }
   }
 
@@ -74,36 +74,36 @@ final class Lists {
   }
 
   @Command(description = "Lists the known switches.")
-  static void devices(@Mixin ReadOptions read) {
+  static void switches(@Mixin ReadOptions read) {
     read.list(
-        "devices",
-        new Columns("DEVICE=id, CONNECTED=connected, OPENFLOW=openflow, PORTS=ports")
+        "switches",
+        new Columns("DPID=id, CONNECTED=connected, OPENFLOW=openflow, PORTS=ports")
             .with("PARTITION=partition, MASTER={master}[ via {via}], SOFTWARE=software"),
-        (devices, out) -> {
-          if (devices.isEmpty()) {
+        (switches, out) -> {
+          if (switches.isEmpty()) {
             out.println(
                 "No switch has connected. If Mininet is running, 'vantage doctor' shows why.");
           }
           Map<String, String> problems = new LinkedHashMap<>();
-          for (JsonNode each : devices) {
+          for (JsonNode each : switches) {
             if (each.has("problem")) {
               String id = text(each.path("id"));
               problems.merge(text(each.path("problem")), id, (one, more) -> one + ", " + more);
             }
           }
           problems.forEach((problem, ids) -> out.println(ids + ": " + problem));
-          if (devices.valueStream().anyMatch(each -> !is(each, "connected"))) {
+          if (switches.valueStream().anyMatch(each -> !is(each, "connected"))) {
             out.println(
-                "'vantage device forget ID' removes a switch that will not come back, --all every one.");
+                "'vantage switch forget ID' removes a switch that will not come back, --all every one.");
           }
         });
   }
 
   @Command(description = "Lists the ports of all switches or one.")
-  static void ports(@Mixin ReadOptions read, @Mixin DeviceArgument device) {
+  static void ports(@Mixin ReadOptions read, @Mixin SwitchArgument dpid) {
     read.list(
-        device.path("ports"),
-        new Columns("DEVICE=device, PORT=port, NAME=name, MAC=mac, UP=up")
+        dpid.path("ports"),
+        new Columns("SWITCH=dpid, PORT=port, NAME=name, MAC=mac, UP=up")
             .with("MBPS", each -> each.path("speedKbps").asLong() / 1000));
   }
 
@@ -113,7 +113,7 @@ final class Lists {
               + " port alarms raised by the statistics app.")
   static void alarms(@Mixin ReadOptions read) {
     read.list(
-        "alarms", new Columns("DEVICE=device, PORT=port, ALARM=kind, SINCE=since, DETAILS=what"));
+        "alarms", new Columns("SWITCH=dpid, PORT=port, ALARM=kind, SINCE=since, DETAILS=what"));
   }
 
   @Command(description = "Lists the links between switches, one line per direction.")
@@ -153,21 +153,21 @@ final class Lists {
     read.print(
         "topology",
         (answer, out) ->
-            new Columns("DEVICE=id")
+            new Columns("DPID=id")
                 .with(
                     "NEIGHBOURS (LOCAL PORT)",
-                    each -> at(each, answer.path("links"), "from", "{to/device} ({from/port})"))
+                    each -> at(each, answer.path("links"), "from", "{to/dpid} ({from/port})"))
                 .with(
                     "HOSTS (LOCAL PORT)",
                     each -> at(each, answer.path("hosts"), "location", "{mac} ({location/port})"))
-                .print(answer.path("devices"), out));
+                .print(answer.path("switches"), out));
   }
 
   /** Returns what is at a switch. */
-  private static String at(JsonNode device, JsonNode all, String place, String template) {
+  private static String at(JsonNode sw, JsonNode all, String place, String template) {
     String names =
         all.valueStream()
-            .filter(each -> each.path(place).path("device").equals(device.path("id")))
+            .filter(each -> each.path(place).path("dpid").equals(sw.path("id")))
             .map(each -> fill(template, each))
             .collect(joining(", "));
     return names.isEmpty() ? "-" : names;
@@ -180,7 +180,7 @@ final class Lists {
       })
   static void flows(
       @Mixin ReadOptions read,
-      @Mixin DeviceArgument device,
+      @Mixin SwitchArgument dpid,
       @Option(
               names = "--state",
               paramLabel = "STATE",
@@ -200,8 +200,8 @@ final class Lists {
                       + " per switch.")
           boolean all) {
     read.list(
-        ApiClient.query(device.path("flows?all=" + all), Map.of("state", state, "owner", owner)),
-        new Columns("DEVICE=device, TABLE=table, PRIORITY=priority")
+        ApiClient.query(dpid.path("flows?all=" + all), Map.of("state", state, "owner", owner)),
+        new Columns("SWITCH=dpid, TABLE=table, PRIORITY=priority")
             .with("MATCH", Lists::match)
             .with("ACTIONS", Lists::actions)
             .with("STATE=" + STATE + ", PACKETS=packets")
@@ -227,10 +227,10 @@ final class Lists {
   }
 
   @Command(description = "Lists the groups of all switches or one, with their states and counters.")
-  static void groups(@Mixin ReadOptions read, @Mixin DeviceArgument device) {
+  static void groups(@Mixin ReadOptions read, @Mixin SwitchArgument dpid) {
     read.list(
-        device.path("groups"),
-        new Columns("DEVICE=device, GROUP=id, TYPE=type")
+        dpid.path("groups"),
+        new Columns("SWITCH=dpid, GROUP=id, TYPE=type")
             .with("BUCKETS", each -> buckets(each.path("buckets")))
             .with("STATE=" + STATE + ", PACKETS=packets, BYTES=bytes, BY BUCKET=bucketPackets")
             .with("OWNER=owner"));
@@ -246,10 +246,10 @@ final class Lists {
   }
 
   @Command(description = "Lists the meters of all switches or one, with their states and counters.")
-  static void meters(@Mixin ReadOptions read, @Mixin DeviceArgument device) {
+  static void meters(@Mixin ReadOptions read, @Mixin SwitchArgument dpid) {
     read.list(
-        device.path("meters"),
-        new Columns("DEVICE=device, METER=id, RATE=rate, UNIT=unit, BURST=burst")
+        dpid.path("meters"),
+        new Columns("SWITCH=dpid, METER=id, RATE=rate, UNIT=unit, BURST=burst")
             .with("STATE=" + STATE + ", PACKETS=packets, BYTES=bytes, DROPPED=droppedPackets")
             .with("OWNER=owner"));
   }

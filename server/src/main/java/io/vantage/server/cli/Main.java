@@ -66,7 +66,7 @@ public final class Main implements Runnable {
           .put("partition", PartitionCommand.class)
           .put("leader", LeaderCommand.class)
           .put("seer", SeerCommand.class)
-          .put("device", DeviceCommand.class)
+          .put("switch", SwitchCommand.class)
           .put("port", PortCommand.class)
           .put("queue", QueueCommand.class)
           .put("flow", FlowCommand.class)

@@ -124,7 +124,7 @@ final class MemberCommand {
      * Switches have a fixed list of controllers, so they never find a new replica by themselves.
      */
     private void explainHowToConnectSwitches(String added) {
-      List<JsonNode> switches = get("devices").path("devices").valueStream().toList();
+      List<JsonNode> switches = get("switches").path("switches").valueStream().toList();
       long unaware = switches.stream().filter(each -> !has(each, "replicas", added)).count();
       if (unaware == 0) {
         return;

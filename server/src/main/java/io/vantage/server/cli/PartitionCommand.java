@@ -15,7 +15,7 @@ final class PartitionCommand {
   @Command(
       description = {
         "Adds a data partition, and waits until it has a leader. It cannot be removed again.",
-        "New switches may be assigned to it; 'vantage device move' moves others there. The state of"
+        "New switches may be assigned to it; 'vantage switch move' moves others there. The state of"
             + " apps stays in the partitions that the cluster began with."
       })
   static void add(

@@ -14,15 +14,15 @@ import picocli.CommandLine.Parameters;
 final class PortCommand {
   /** The arguments that name a port. */
   static final class Place {
-    @Parameters(index = "0", paramLabel = "DEVICE", description = DeviceCommand.DEVICE)
-    private String device;
+    @Parameters(index = "0", paramLabel = "SWITCH", description = SwitchCommand.DPID)
+    private String dpid;
 
     @Parameters(index = "1", paramLabel = "PORT", description = "Number or name of the port.")
     private String port;
 
     /** Returns the API path of the port. */
     String path(RequestOptions api) {
-      String ports = "devices/" + encoded(device) + "/ports";
+      String ports = "switches/" + encoded(dpid) + "/ports";
       if (!port.matches("\\d+")) {
         for (JsonNode each : api.get(ports).path("ports")) {
           if (each.path("name").asText().equals(port)) {
@@ -51,6 +51,6 @@ final class PortCommand {
   private static void set(RequestOptions api, Place place, boolean enabled) {
     JsonNode answer =
         api.request("PUT", place.path(api) + "/state", object().put("enabled", enabled));
-    api.print(answer, fill("port {device}/{port} is {enabled?enabled:disabled}", answer));
+    api.print(answer, fill("port {dpid}/{port} is {enabled?enabled:disabled}", answer));
   }
 }

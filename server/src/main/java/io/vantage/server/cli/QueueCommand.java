@@ -44,15 +44,15 @@ final class QueueCommand {
     max.ifPresent(kbps -> rates.put("maxKbps", kbps));
     port.ifPresent(kbps -> rates.put("portKbps", kbps));
     JsonNode answer = api.request("PUT", place.path(api) + "/queues/" + queue, rates);
-    api.print(answer, fill("queue {id} of port {device}/{port} is set", answer));
+    api.print(answer, fill("queue {id} of port {dpid}/{port} is set", answer));
   }
 
   @Command(description = "Lists the queues of a switch.")
   static void list(
       @Mixin ReadOptions read,
-      @Parameters(paramLabel = "DEVICE", description = DeviceCommand.DEVICE) String device) {
+      @Parameters(paramLabel = "SWITCH", description = SwitchCommand.DPID) String dpid) {
     read.list(
-        "devices/" + ApiClient.encoded(device) + "/queues",
+        "switches/" + ApiClient.encoded(dpid) + "/queues",
         new Columns("PORT=port, QUEUE=id, MIN KBPS=minKbps, MAX KBPS=maxKbps, PORT KBPS=portKbps"));
   }
 
@@ -62,6 +62,6 @@ final class QueueCommand {
       @Mixin PortCommand.Place place,
       @Parameters(index = "2", paramLabel = "QUEUE", description = ID) int queue) {
     JsonNode answer = api.request("DELETE", place.path(api) + "/queues/" + queue, object());
-    api.print(answer, fill("queue {id} of port {device}/{port} is removed", answer));
+    api.print(answer, fill("queue {id} of port {dpid}/{port} is removed", answer));
   }
 }

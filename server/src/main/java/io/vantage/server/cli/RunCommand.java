@@ -170,19 +170,19 @@ final class RunCommand extends LocalCommand {
   /** Returns commands that connect a network. */
   private String next(int openflow, String page) {
     String home = System.getProperty("vantage.home", "");
-    String devices = "vantage devices" + (http == LocalReplica.HTTP_PORT ? "" : " --url " + page);
+    String switches = "vantage switches" + (http == LocalReplica.HTTP_PORT ? "" : " --url " + page);
     String controller =
         openflow == LocalReplica.OPENFLOW_PORT ? "remote" : "remote,port=" + openflow;
     String mn =
         PortUserFinder.asRoot("mn %s --controller " + controller + " --topo linear,3 --mac");
     if (home.equals(DEBIAN_HOME)) {
-      return mn.formatted("--switch vantage") + "\n" + devices;
+      return mn.formatted("--switch vantage") + "\n" + switches;
     }
     return "cd %s\n%s\n./%s"
         .formatted(
             home.matches("[\\w./-]+") ? home : "'" + home + "'",
             mn.formatted("--custom mininet-topologies/vantage.py"),
-            devices);
+            switches);
   }
 
   @Command(description = "Runs one replica in the foreground until SIGTERM or Ctrl-C.")

@@ -36,7 +36,7 @@ final class SupportArchive {
   private static final String LOG_DIRECTORY = "vantage.logging.directory";
   private static final List<String> STATE =
       List.of(
-          "cluster members partitions alarms seer devices ports links hosts flows groups meters intents apps"
+          "cluster members partitions alarms seer switches ports links hosts flows groups meters intents apps"
               .split(" "));
 
   private final Map<String, String> files = new TreeMap<>();

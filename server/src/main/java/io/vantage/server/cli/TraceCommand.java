@@ -85,7 +85,7 @@ final class TraceCommand {
   private static void print(JsonNode way, String what, PrintWriter out) {
     Table table = new Table("SWITCH/PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH");
     for (JsonNode step : way.path("steps")) {
-      row(table, fill("{device}/{port}", step), step.path("rule"));
+      row(table, fill("{dpid}/{port}", step), step.path("rule"));
       step.path("passedOver")
           .forEach(rule -> row(table, rule.has("refusal") ? "  refused:" : "  shadows:", rule));
     }

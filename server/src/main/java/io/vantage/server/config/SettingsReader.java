@@ -213,17 +213,17 @@ public final class SettingsReader {
             IntStream.rangeClosed(1, partitions).mapToObj(PartitionId::data).iterator(),
             PartitionId::name);
     Map<DatapathId, PartitionId> listed = new TreeMap<>();
-    for (ConfigValues each : values.objects("static", "device", "partition")) {
-      DatapathId device =
+    for (ConfigValues each : values.objects("static", "dpid", "partition")) {
+      DatapathId dpid =
           each.parse(
-              "device",
+              "dpid",
               "must be a datapath ID, for example 1, 0x1 or 0000000000000001",
               DatapathId::parse,
               new DatapathId(0));
       PartitionId partition =
           each.choice("partition", "must be one of p1 to p" + partitions, known);
-      boolean first = listed.put(device, partition) == null;
-      each.require(first, "device", "switch " + device + " is listed twice");
+      boolean first = listed.put(dpid, partition) == null;
+      each.require(first, "dpid", "switch " + dpid + " is listed twice");
     }
     Assignment fallback = values.choice("fallback", POLICIES);
     return values.choice(

@@ -19,7 +19,7 @@ public final class RelayAddresses {
 
   private static final int REPLICAS = 99;
   private static final int SWITCHES = 100;
-  private static final long LAST_DEVICE = 0xffff;
+  private static final long LAST_SWITCH = 0xffff;
 
   private RelayAddresses() {}
 
@@ -33,13 +33,13 @@ public final class RelayAddresses {
    *
    * @throws IllegalArgumentException if the datapath ID does not fit into an address
    */
-  public static String device(DatapathId device, int replica) {
-    long id = device.value();
+  public static String dpid(DatapathId dpid, int replica) {
+    long id = dpid.value();
     checkArgument(
-        id >= 1 && id <= LAST_DEVICE,
+        id >= 1 && id <= LAST_SWITCH,
         "a switch in the emulated network needs a datapath ID from 1 to %s, got %s",
-        LAST_DEVICE,
-        device);
+        LAST_SWITCH,
+        dpid);
     return "127." + (SWITCHES + replica) + "." + (id >> 8) + "." + (id & 255);
   }
 }

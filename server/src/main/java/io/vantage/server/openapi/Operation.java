@@ -129,7 +129,7 @@ public final class Operation {
             .map(Needs::value)
             .orElse(method.equals("GET") ? Role.VIEWER : Role.OPERATOR);
     boolean isFirst = target.equals(route.value()[0]);
-    this.id = code.getName() + (isFirst ? "" : path.contains("{") ? "OfDevice" : "OfApi");
+    this.id = code.getName() + (isFirst ? "" : path.contains("{") ? "OfSwitch" : "OfApi");
     code.setAccessible(true);
   }
 

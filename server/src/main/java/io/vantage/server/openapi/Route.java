@@ -15,7 +15,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Route {
   /**
-   * HTTP method and path, for example {@code GET devices/{device}}. If there are two paths, the
+   * HTTP method and path, for example {@code GET switches/{dpid}}. If there are two paths, the
    * second one limits the operation to one object, such as a switch.
    */
   String[] value();

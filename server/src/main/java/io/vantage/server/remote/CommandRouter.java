@@ -47,7 +47,7 @@ final class CommandRouter {
 
   /** Sends a command if this replica is the master; returns the outcome. */
   byte execute(Order order) {
-    Optional<Switch> to = all.switchOf(order.app(), order.command().device());
+    Optional<Switch> to = all.switchOf(order.app(), order.command().dpid());
     if (to.isEmpty()) {
       return TRY_AGAIN;
     }
@@ -99,7 +99,7 @@ final class CommandRouter {
 
   private CompletableFuture<Byte> forward(Order order) {
     Optional<ReplicaId> leader =
-        view.partitionOf(order.command().device())
+        view.partitionOf(order.command().dpid())
             .flatMap(id -> cluster.partition(id).leadership().leader())
             .filter(id -> !id.equals(cluster.local()));
     if (leader.isEmpty()) {

@@ -86,7 +86,7 @@ final class RemoteApp implements App {
 
   private boolean handle(PacketIn packet, Switch from) {
     Subscription wanted = lease.subscription();
-    if (!wanted.takes(packet.device(), new PacketFields(packet.inPort(), 0, packet.data()))) {
+    if (!wanted.takes(packet.dpid(), new PacketFields(packet.inPort(), 0, packet.data()))) {
       return false;
     }
     if (!room.tryAcquire(cost(packet))) {

@@ -258,8 +258,8 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   /** Returns a switch on behalf of an app, if this replica is its master. */
-  Optional<Switch> switchOf(String app, DatapathId device) {
-    return Optional.ofNullable(running.get(app)).flatMap(each -> each.context.switchOf(device));
+  Optional<Switch> switchOf(String app, DatapathId dpid) {
+    return Optional.ofNullable(running.get(app)).flatMap(each -> each.context.switchOf(dpid));
   }
 
   /** Offers a packet to an app; fails if the app is not at this home, or that does not answer. */

@@ -25,17 +25,17 @@ public record Subscription(
   /**
    * A kind of packet-in.
    *
-   * @param devices empty for all switches
+   * @param switches empty for all switches
    */
-  public record Filter(List<DatapathId> devices, Match match) {
-    public boolean takes(DatapathId device, PacketFields packet) {
-      return (devices.isEmpty() || devices.contains(device)) && packet.meets(match);
+  public record Filter(List<DatapathId> switches, Match match) {
+    public boolean takes(DatapathId dpid, PacketFields packet) {
+      return (switches.isEmpty() || switches.contains(dpid)) && packet.meets(match);
     }
   }
 
-  boolean takes(DatapathId device, PacketFields packet) {
+  boolean takes(DatapathId dpid, PacketFields packet) {
     for (Filter filter : filters) {
-      if (filter.takes(device, packet)) {
+      if (filter.takes(dpid, packet)) {
         return true;
       }
     }

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** What a remote app sends straight to a switch, without a commit. */
 public sealed interface SwitchCommand {
-  DatapathId device();
+  DatapathId dpid();
 
   /**
    * Sends it; only the switch's master can.
@@ -32,8 +32,8 @@ public sealed interface SwitchCommand {
     private static final List<Action> FLOOD = List.of(new Action.Output(PortNumbers.FLOOD));
 
     @Override
-    public DatapathId device() {
-      return packet.device();
+    public DatapathId dpid() {
+      return packet.dpid();
     }
 
     @Override
@@ -45,8 +45,8 @@ public sealed interface SwitchCommand {
   /** Installs an ephemeral rule, whose cookie becomes that of the app. */
   record InstallRule(FlowRule rule) implements SwitchCommand {
     @Override
-    public DatapathId device() {
-      return rule.device();
+    public DatapathId dpid() {
+      return rule.dpid();
     }
 
     @Override
@@ -56,7 +56,7 @@ public sealed interface SwitchCommand {
   }
 
   /** Removes the app's ephemeral rules. */
-  record ClearRules(DatapathId device) implements SwitchCommand {
+  record ClearRules(DatapathId dpid) implements SwitchCommand {
     @Override
     public boolean sendTo(Switch to, String app) {
       return to.removeEphemeral(cookie(app), -1);

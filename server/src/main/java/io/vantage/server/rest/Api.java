@@ -231,9 +231,9 @@ public final class Api {
   }
 
   private boolean isLarge(Context context) {
-    String device = context.pathParamMap().getOrDefault("device", context.queryParam("device"));
+    String dpid = context.pathParamMap().getOrDefault("dpid", context.queryParam("dpid"));
     try {
-      return backend.orElseThrow().size(Optional.ofNullable(device).map(DatapathId::parse))
+      return backend.orElseThrow().size(Optional.ofNullable(dpid).map(DatapathId::parse))
           > LARGE_ITEMS;
     } catch (IllegalArgumentException invalid) {
       return false;

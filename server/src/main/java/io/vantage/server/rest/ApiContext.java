@@ -18,7 +18,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.Topology;
-import io.vantage.network.UnknownDeviceException;
+import io.vantage.network.UnknownSwitchException;
 import io.vantage.path.Paths;
 import io.vantage.seer.elector.Seer;
 import io.vantage.server.apps.AppControl;
@@ -87,9 +87,9 @@ public record ApiContext(
   }
 
   /** Returns whether this replica leads the partition of a switch. */
-  boolean leads(DatapathId device) {
+  boolean leads(DatapathId dpid) {
     return view()
-        .partitionOf(device)
+        .partitionOf(dpid)
         .filter(id -> cluster.partition(id).leadership().isLedBy(cluster.local()))
         .isPresent();
   }
@@ -99,30 +99,30 @@ public record ApiContext(
   }
 
   /** Returns the given switch, or all switches in order. */
-  List<DatapathId> devices(Optional<DatapathId> named) {
+  List<DatapathId> switches(Optional<DatapathId> named) {
     Set<DatapathId> all = new TreeSet<>(view().assignments().keySet());
-    all.addAll(view().topology().devices().keySet());
+    all.addAll(view().topology().switches().keySet());
     return named.map(List::of).orElseGet(() -> List.copyOf(all));
   }
 
   /** Returns about how many rules, hosts and ports a switch has, or the whole network. */
-  long size(Optional<DatapathId> device) {
+  long size(Optional<DatapathId> dpid) {
     Topology topology = view().topology();
-    return devices(device).stream().mapToLong(view()::flowCount).sum()
-        + (device.isPresent() ? 0 : topology.hosts().size() + topology.ports().size());
+    return switches(dpid).stream().mapToLong(view()::flowCount).sum()
+        + (dpid.isPresent() ? 0 : topology.hosts().size() + topology.ports().size());
   }
 
   boolean isKnown(DatapathId id) {
-    return view().topology().devices().containsKey(id) || view().partitionOf(id).isPresent();
+    return view().topology().switches().containsKey(id) || view().partitionOf(id).isPresent();
   }
 
   /** Fails with 404 if this is the ID of a switch, partition or replica that does not exist. */
   void requireKnown(Object argument) {
     if (argument instanceof Optional<?> optional) {
       optional.ifPresent(this::requireKnown);
-    } else if (argument instanceof DatapathId device && !isKnown(device)) {
-      String name = device + (device.value() > 9 ? ", decimal " + device.value() : "");
-      throw Problem.notFound("no switch", name, view().topology().devices().keySet());
+    } else if (argument instanceof DatapathId dpid && !isKnown(dpid)) {
+      String name = dpid + (dpid.value() > 9 ? ", decimal " + dpid.value() : "");
+      throw Problem.notFound("no switch", name, view().topology().switches().keySet());
     } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
       throw Problem.notFound("no partition", id, cluster.partitions().keySet());
     } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
@@ -186,7 +186,7 @@ public record ApiContext(
   /**
    * Commits a command about a switch, provided that the object has this version if there is one.
    */
-  Receipt commit(Optional<ETag> version, NetworkCommand.ForDevice command) {
+  Receipt commit(Optional<ETag> version, NetworkCommand.ForSwitch command) {
     return commit(version.map(tag -> tag.conditional(command)).orElse(command));
   }
 
@@ -199,8 +199,8 @@ public record ApiContext(
    * Waits until this replica has applied all earlier changes of a switch. A client may have made
    * the last one through another replica.
    */
-  void catchUp(DatapathId device) {
-    Receipt now = commit(new NetworkCommand.RemoveFlows(device, List.of()));
+  void catchUp(DatapathId dpid) {
+    Receipt now = commit(new NetworkCommand.RemoveFlows(dpid, List.of()));
     await(network.await(now, CATCHING_UP), CATCHING_UP, "this replica lags behind the cluster");
   }
 
@@ -249,7 +249,7 @@ public record ApiContext(
       return known;
     }
     String message = String.valueOf(cause.getMessage());
-    if (cause instanceof UnknownDeviceException) {
+    if (cause instanceof UnknownSwitchException) {
       return Problem.notFound(message);
     } else if (cause instanceof StaleVersionException) {
       return Problem.preconditionFailed(message);

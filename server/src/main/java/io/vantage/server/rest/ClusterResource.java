@@ -14,12 +14,12 @@ import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.TransferOutcome.AlreadyThere;
 import io.vantage.cluster.TransferOutcome.Moved;
 import io.vantage.model.DatapathId;
-import io.vantage.network.DeviceMove;
 import io.vantage.network.Drain;
 import io.vantage.network.MoveRequest;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent.MoveEnded;
 import io.vantage.network.Receipt;
+import io.vantage.network.SwitchMove;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
@@ -152,7 +152,7 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   @Description("Result of moving a switch.")
   private record MovedAnswer(
       @Description("Whether the switch moved.") Outcome outcome,
-      DatapathId device,
+      DatapathId dpid,
       Optional<PartitionId> from,
       PartitionId to,
       @Description("How long changes to the switch had to wait, in milliseconds.")
@@ -286,8 +286,8 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
         leadership.leader(),
         leadership.term(),
         log.appliedIndex(),
-        backend.view().topology().devices().keySet().stream()
-            .filter(device -> log.id().equals(backend.view().assignments().get(device)))
+        backend.view().topology().switches().keySet().stream()
+            .filter(dpid -> log.id().equals(backend.view().assignments().get(dpid)))
             .count(),
         log.fault());
   }
@@ -385,27 +385,27 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   }
 
   @Route(
-      value = "PUT devices/{device}/partition",
+      value = "PUT switches/{dpid}/partition",
       notes = "Changes to the switch wait until the move is over; none is lost.")
   @Description("Moves a switch and its state to another partition")
-  MovedAnswer moveDevice(DatapathId device, MoveSent body) {
+  MovedAnswer moveSwitch(DatapathId dpid, MoveSent body) {
     PartitionId to = body.partition;
     backend.requireKnown(to);
     Duration deadline = Duration.ofMillis(body.timeoutMs);
     MoveEnded end =
         ApiContext.await(
-            new MoveRequest(backend.network(), device, to).submit(deadline),
+            new MoveRequest(backend.network(), dpid, to).submit(deadline),
             deadline.plusSeconds(1),
             "the move is not finished yet and continues");
-    DeviceMove move = end.move();
-    if (move.phase() == DeviceMove.Phase.ABORTED) {
+    SwitchMove move = end.move();
+    if (move.phase() == SwitchMove.Phase.ABORTED) {
       throw Problem.conflict(
-          "switch %s stays in partition %s: %s".formatted(device, move.from(), move.reason()));
+          "switch %s stays in partition %s: %s".formatted(dpid, move.from(), move.reason()));
     } else if (move.from().equals(move.to())) {
       return new MovedAnswer(
-          Outcome.ALREADY_THERE, device, Optional.empty(), to, OptionalDouble.empty());
+          Outcome.ALREADY_THERE, dpid, Optional.empty(), to, OptionalDouble.empty());
     }
     OptionalDouble pause = OptionalDouble.of(end.pauseNanos() / 1e6);
-    return new MovedAnswer(Outcome.MOVED, device, Optional.of(move.from()), to, pause);
+    return new MovedAnswer(Outcome.MOVED, dpid, Optional.of(move.from()), to, pause);
   }
 }

@@ -24,21 +24,21 @@ final class Counted {
   private final Map<DatapathId, CompletableFuture<Map<Integer, EntryCounters>>> answers;
 
   Counted(
-      Stream<DatapathId> devices,
+      Stream<DatapathId> switches,
       Function<DatapathId, CompletableFuture<List<EntryCounters>>> read) {
     answers =
         Maps.toMap(
-            devices.distinct().toList(),
-            device ->
-                read.apply(device)
+            switches.distinct().toList(),
+            dpid ->
+                read.apply(dpid)
                     .thenApply(all -> all.stream().collect(toMap(EntryCounters::id, each -> each)))
                     .completeOnTimeout(Map.of(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(unreachable -> Map.of()));
   }
 
   /** Blocks until the switch has answered, or the time is up. */
-  EntryCounters of(DatapathId device, int id) {
-    return answers.get(device).join().getOrDefault(id, EntryCounters.unsupported(id));
+  EntryCounters of(DatapathId dpid, int id) {
+    return answers.get(dpid).join().getOrDefault(id, EntryCounters.unsupported(id));
   }
 
   /** Returns a counter, unless the switch has not told it. */

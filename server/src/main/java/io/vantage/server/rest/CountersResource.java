@@ -50,7 +50,7 @@ final class CountersResource {
       "Counters of a port since the switch started; those that the switch does not support are"
           + " missing.")
   private record PortCountersAnswer(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Name given by the switch.") Optional<String> name,
       @Description("Current speed in kbit/s; 0 if unknown.") long speedKbps,
@@ -86,28 +86,28 @@ final class CountersResource {
   }
 
   @Route(
-      value = {"GET counters", "GET devices/{device}/ports/counters"},
+      value = {"GET counters", "GET switches/{dpid}/ports/counters"},
       waits = true,
       notes = "Works on every replica, whichever one is a switch's master.")
   @Description("Reads the counters of all ports and links, or those of one switch")
   NetworkCountersAnswer getCounters(
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       @Description(RATES) @Bounds(min = 1, max = 60) Optional<Integer> seconds) {
-    Reading first = device.map(this::readOne).orElseGet(() -> readAll(device));
+    Reading first = dpid.map(this::readOne).orElseGet(() -> readAll(dpid));
     if (seconds.isEmpty()) {
       return shown(first, first);
     }
     sleepUntil(System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds.get()));
-    return shown(first, device.map(this::readOne).orElseGet(() -> readAll(device)));
+    return shown(first, dpid.map(this::readOne).orElseGet(() -> readAll(dpid)));
   }
 
   @Route(value = "GET counters.csv", waits = true, answers = "text/csv")
   @Description("Reads the counters as CSV, one line per port")
   void exportCounters(
       Context context,
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       @Description(RATES) @Bounds(min = 1, max = 60) Optional<Integer> seconds) {
-    JsonNode answer = Json.read(Json.write(getCounters(device, seconds)), JsonNode.class);
+    JsonNode answer = Json.read(Json.write(getCounters(dpid, seconds)), JsonNode.class);
     context.contentType("text/csv; charset=utf-8");
     context.result((CounterCsv.HEADER + CounterCsv.lines(answer)).getBytes(UTF_8));
   }
@@ -123,7 +123,7 @@ final class CountersResource {
   @Description("Streams the counters")
   void followCounters(
       Context context,
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       @Description("Seconds between two events.") @Bounds(min = 1, max = 60) @Default("1")
           int seconds) {
     if (!streams.tryAcquire()) {
@@ -134,7 +134,7 @@ final class CountersResource {
       context.contentType("text/event-stream");
       context.header("Cache-Control", "no-store");
       context.header("X-Accel-Buffering", "no");
-      stream(context.res().getOutputStream(), device, seconds);
+      stream(context.res().getOutputStream(), dpid, seconds);
     } catch (IOException | Problem e) {
       // The subscriber has gone or stopped reading, or the replica is stopping.
     } finally {
@@ -142,12 +142,11 @@ final class CountersResource {
     }
   }
 
-  private void stream(OutputStream out, Optional<DatapathId> device, int seconds)
-      throws IOException {
+  private void stream(OutputStream out, Optional<DatapathId> dpid, int seconds) throws IOException {
     Optional<Reading> before = Optional.empty();
     while (true) {
       long next = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-      Reading now = readAll(device);
+      Reading now = readAll(dpid);
       String data = new String(Json.write(shown(before.orElse(now), now)), UTF_8);
       out.write(("event: counters\ndata: " + data + "\n\n").getBytes(UTF_8));
       out.flush();
@@ -166,32 +165,30 @@ final class CountersResource {
   }
 
   /** Fails if the switch does not answer. */
-  private Reading readOne(DatapathId device) {
+  private Reading readOne(DatapathId dpid) {
     Instant time = now();
-    String late = "switch " + device + " did not return its counters";
-    return new Reading(
-        time, Map.of(device, ApiContext.await(ask(device), PATIENCE, late)), List.of());
+    String late = "switch " + dpid + " did not return its counters";
+    return new Reading(time, Map.of(dpid, ApiContext.await(ask(dpid), PATIENCE, late)), List.of());
   }
 
   /** Asks the switches at once, and leaves out those that do not answer. */
   private Reading readAll(Optional<DatapathId> only) {
     Reading reading = new Reading(now(), new TreeMap<>(), new ArrayList<>());
     Map<DatapathId, CompletableFuture<Optional<Sample>>> answers = new TreeMap<>();
-    for (DatapathId device : backend.devices(only)) {
+    for (DatapathId dpid : backend.switches(only)) {
       answers.put(
-          device,
-          ask(device)
+          dpid,
+          ask(dpid)
               .thenApply(Optional::of)
               .orTimeout(PATIENCE_WITH_MANY.toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(error -> Optional.empty()));
     }
     answers.forEach(
-        (device, answer) ->
+        (dpid, answer) ->
             answer
                 .join()
                 .ifPresentOrElse(
-                    sample -> reading.samples.put(device, sample),
-                    () -> reading.missing.add(device)));
+                    sample -> reading.samples.put(dpid, sample), () -> reading.missing.add(dpid)));
     return reading;
   }
 
@@ -199,10 +196,10 @@ final class CountersResource {
     return Instant.ofEpochMilli(System.currentTimeMillis());
   }
 
-  private CompletableFuture<Sample> ask(DatapathId device) {
+  private CompletableFuture<Sample> ask(DatapathId dpid) {
     return backend
         .portCounters()
-        .apply(device)
+        .apply(dpid)
         .thenApply(counters -> Sample.of(counters, System.nanoTime()));
   }
 
@@ -215,26 +212,26 @@ final class CountersResource {
     }
     List<PortCountersAnswer> ports = new ArrayList<>();
     now.samples.forEach(
-        (device, sample) -> {
-          Sample earlier = before.samples.getOrDefault(device, sample);
+        (dpid, sample) -> {
+          Sample earlier = before.samples.getOrDefault(dpid, sample);
           for (PortCounters each : sample.counters().values()) {
-            ConnectPoint place = new ConnectPoint(device, each.port());
+            ConnectPoint place = new ConnectPoint(dpid, each.port());
             Optional<Port> port = Optional.ofNullable(topology.ports().get(place));
             Optional<ConnectPoint> peer = Optional.ofNullable(peers.get(place));
-            ports.add(shown(device, each, port, peer, sample.ratesSince(earlier, each.port())));
+            ports.add(shown(dpid, each, port, peer, sample.ratesSince(earlier, each.port())));
           }
         });
     return new NetworkCountersAnswer(now.time, ports, now.missing);
   }
 
   private static PortCountersAnswer shown(
-      DatapathId device,
+      DatapathId dpid,
       PortCounters counted,
       Optional<Port> port,
       Optional<ConnectPoint> peer,
       Optional<PortRates> rates) {
     return new PortCountersAnswer(
-        device,
+        dpid,
         new Json.PortNumber(counted.port()),
         port.map(Port::name),
         port.map(Port::speedKbps).orElse(0L),

@@ -2,7 +2,7 @@ package io.vantage.server.rest;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
-import io.vantage.network.NetworkCommand.ForDevice;
+import io.vantage.network.NetworkCommand.ForSwitch;
 import io.vantage.network.NetworkCommand.IfRevision;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -36,7 +36,7 @@ record ETag(String text) {
   }
 
   /** Returns the command, made conditional on this revision. */
-  ForDevice conditional(ForDevice command) {
+  ForSwitch conditional(ForSwitch command) {
     if (equals(ANY)) {
       return new IfRevision(0, command);
     }

@@ -41,14 +41,14 @@ final class EventCursor {
    * Selects the events for a subscriber.
    *
    * @param partitions may grow
-   * @param device if present, only events about this switch pass
+   * @param dpid if present, only events about this switch pass
    */
-  record Filter(Set<EventType> types, Set<PartitionId> partitions, Optional<DatapathId> device) {
+  record Filter(Set<EventType> types, Set<PartitionId> partitions, Optional<DatapathId> dpid) {
     /** Returns whether an event of a selected partition passes. */
     private boolean passes(Object event) {
       return EventType.of(event.getClass())
           .filter(types::contains)
-          .filter(type -> device.isEmpty() || type.isAbout(device.get(), event))
+          .filter(type -> dpid.isEmpty() || type.isAbout(dpid.get(), event))
           .isPresent();
     }
   }

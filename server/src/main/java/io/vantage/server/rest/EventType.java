@@ -5,13 +5,13 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.DatapathId;
-import io.vantage.network.DeviceMove;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
+import io.vantage.network.SwitchMove;
 import io.vantage.seer.elector.SeerSettings;
-import io.vantage.server.rest.NetworkResource.DeviceAnswer;
+import io.vantage.server.rest.NetworkResource.SwitchResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,26 +22,25 @@ import java.util.function.Function;
  * no type: subscribers that missed events because of it see a gap.
  */
 enum EventType {
-  DEVICE_CHANGED(
-      NetworkEvent.DeviceChanged.class,
-      event -> List.of(event.device().id()),
-      event ->
-          changed(event.change(), "device", DeviceAnswer.of(event.device(), Optional.empty()))),
+  SWITCH_CHANGED(
+      NetworkEvent.SwitchChanged.class,
+      event -> List.of(event.sw().id()),
+      event -> changed(event.change(), "switch", SwitchResponse.of(event.sw(), Optional.empty()))),
   PORT_CHANGED(
       NetworkEvent.PortChanged.class,
-      event -> List.of(event.port().device()),
+      event -> List.of(event.port().dpid()),
       event -> changed(event.change(), "port", event.port())),
   LINK_CHANGED(
       NetworkEvent.LinkChanged.class,
-      event -> List.of(event.link().from().device(), event.link().to().device()),
+      event -> List.of(event.link().from().dpid(), event.link().to().dpid()),
       event -> changed(event.change(), "link", event.link())),
   HOST_CHANGED(
       NetworkEvent.HostChanged.class,
-      event -> List.of(event.host().location().device(), event.before().device()),
+      event -> List.of(event.host().location().dpid(), event.before().dpid()),
       event -> changed(event.change(), "host", event.host())),
   FLOW_CHANGED(
       NetworkEvent.FlowChanged.class,
-      event -> List.of(event.entry().rule().device()),
+      event -> List.of(event.entry().rule().dpid()),
       event ->
           changed(
               event.change(),
@@ -50,23 +49,23 @@ enum EventType {
                   event.entry(), event.entry().reason(), Optional.empty()))),
   GROUP_CHANGED(
       NetworkEvent.GroupChanged.class,
-      event -> List.of(event.entry().group().device()),
+      event -> List.of(event.entry().group().dpid()),
       event -> changed(event.change(), "group", event.entry())),
   METER_CHANGED(
       NetworkEvent.MeterChanged.class,
-      event -> List.of(event.entry().meter().device()),
+      event -> List.of(event.entry().meter().dpid()),
       event -> changed(event.change(), "meter", event.entry())),
   SWITCH_ASSIGNED(
       NetworkEvent.SwitchAssigned.class,
-      event -> List.of(event.device()),
+      event -> List.of(event.dpid()),
       event -> Map.of("assignment", event)),
   MOVE_CHANGED(
       NetworkEvent.MoveChanged.class,
-      event -> List.of(event.move().device()),
+      event -> List.of(event.move().dpid()),
       event -> Map.of("move", new MoveAnswer(event.move(), Optional.empty()))),
   MOVE_ENDED(
       NetworkEvent.MoveEnded.class,
-      event -> List.of(event.move().device()),
+      event -> List.of(event.move().dpid()),
       event -> Map.of("move", new MoveAnswer(event.move(), Optional.of(event.pauseNanos() / 1e6)))),
   CONFIGURATION_CHANGED(
       NetworkEvent.ConfigurationChanged.class, event -> List.of(), EventType::configuration),
@@ -80,7 +79,7 @@ enum EventType {
       leadership -> List.of(),
       leadership -> ImmutableMap.of("term", leadership.term(), "leader", leadership.leader()));
 
-  private record MoveAnswer(@JsonUnwrapped DeviceMove move, Optional<Double> pauseMs) {}
+  private record MoveAnswer(@JsonUnwrapped SwitchMove move, Optional<Double> pauseMs) {}
 
   private record StateAnswer(@JsonUnwrapped StateKey key, String value, long version) {
     static StateAnswer of(StateEntry entry) {
@@ -92,19 +91,19 @@ enum EventType {
       Maps.uniqueIndex(List.of(values()), type -> type.kind);
 
   private final Class<?> kind;
-  private final Function<Object, List<DatapathId>> devices;
+  private final Function<Object, List<DatapathId>> switches;
 
   /** Returns the JSON fields that only events of this type have. */
   final Function<Object, Map<String, ?>> fields;
 
   /**
-   * @param devices returns the switches that an event is about
+   * @param switches returns the switches that an event is about
    * @param fields returns its JSON fields besides those that all events have
    */
   <E> EventType(
-      Class<E> kind, Function<E, List<DatapathId>> devices, Function<E, Map<String, ?>> fields) {
+      Class<E> kind, Function<E, List<DatapathId>> switches, Function<E, Map<String, ?>> fields) {
     this.kind = kind;
-    this.devices = event -> devices.apply(kind.cast(event));
+    this.switches = event -> switches.apply(kind.cast(event));
     this.fields = event -> fields.apply(kind.cast(event));
   }
 
@@ -113,8 +112,8 @@ enum EventType {
     return Optional.ofNullable(BY_KIND.get(kind));
   }
 
-  boolean isAbout(DatapathId device, Object event) {
-    return devices.apply(event).contains(device);
+  boolean isAbout(DatapathId dpid, Object event) {
+    return switches.apply(event).contains(dpid);
   }
 
   private static Map<String, ?> configuration(NetworkEvent.ConfigurationChanged event) {

@@ -95,8 +95,7 @@ final class EventsResource implements AutoCloseable {
       @Description("Only events of these types, for example flow-changed,link-changed.")
           Optional<List<EventType>> types,
       @Description("Only events of this partition.") Optional<PartitionId> partition,
-      @Description("Only events about the switch with this datapath ID.")
-          Optional<DatapathId> device,
+      @Description("Only events about the switch with this datapath ID.") Optional<DatapathId> dpid,
       @Description("ID of the last event seen.") Optional<String> from,
       @Header("Last-Event-ID")
           @Description(
@@ -112,7 +111,7 @@ final class EventsResource implements AutoCloseable {
         new EventCursor.Filter(
             types.map(Set::copyOf).orElse(EnumSet.allOf(EventType.class)),
             partition.map(Set::of).orElse(known),
-            device);
+            dpid);
     Optional<SortedMap<PartitionId, EventPosition>> start = from.map(id -> parse("from", id));
     SortedMap<PartitionId, EventPosition> seen =
         last.filter(id -> !id.isEmpty())

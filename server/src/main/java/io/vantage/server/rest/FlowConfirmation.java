@@ -60,7 +60,7 @@ final class FlowConfirmation {
           throw Problem.conflict(
               "switch %s refused the rule with priority %s and match '%s': %s%s"
                   .formatted(
-                      rule.device(),
+                      rule.dpid(),
                       rule.priority(),
                       MatchText.text(rule.match()),
                       new MissingTargets(view).reason(entry),
@@ -71,7 +71,7 @@ final class FlowConfirmation {
   private static String remedy(FlowRule rule) {
     return "it stays listed as FAILED until you remove it: vantage flow remove %s%s --priority %d --match '%s'"
         .formatted(
-            rule.device(),
+            rule.dpid(),
             rule.table() == 0 ? "" : " --table " + rule.table(),
             rule.priority(),
             MatchText.text(rule.match()));
@@ -90,7 +90,7 @@ final class FlowConfirmation {
     List<FlowKey> missing = keys.stream().filter(key -> !isAdded(key)).toList();
     FlowKey first = missing.isEmpty() ? keys.get(0) : missing.get(0);
     return "committed, but not confirmed by switch %s within %d ms; %d of %d rules are missing"
-        .formatted(first.device(), patience.toMillis(), missing.size(), keys.size());
+        .formatted(first.dpid(), patience.toMillis(), missing.size(), keys.size());
   }
 
   private boolean isAdded(FlowKey key) {

@@ -60,7 +60,7 @@ public record FlowsResource(ApiContext backend) {
       @Description("Likewise, its instructions and actions.")
           Optional<List<String>> unknownActions) {
     static final Comparator<FlowAnswer> ORDER =
-        Comparator.comparing((FlowAnswer flow) -> flow.rule.device.orElseThrow())
+        Comparator.comparing((FlowAnswer flow) -> flow.rule.dpid.orElseThrow())
             .thenComparing(flow -> flow.rule.table)
             .thenComparing(flow -> -flow.rule.priority);
 
@@ -96,7 +96,7 @@ public record FlowsResource(ApiContext backend) {
 
   /** An object about a switch, which the path may name instead. */
   private interface OfSwitch {
-    Optional<DatapathId> device();
+    Optional<DatapathId> dpid();
   }
 
   @Description("A flow rule to install. Replaces the rule with the same table, priority and match.")
@@ -109,10 +109,10 @@ public record FlowsResource(ApiContext backend) {
          "actions": ["set_field:eth_dst=00:00:00:00:00:02", "output:2"],
          "cookie": "0x1f", "idleTimeoutSeconds": 10, "owner": "me"}
         """,
-        "{\"device\": \"1\", \"match\": \"in_port=1\", \"actions\": \"output:2\"}"
+        "{\"dpid\": \"1\", \"match\": \"in_port=1\", \"actions\": \"output:2\"}"
       })
   public record FlowSent(
-      @Description(DEVICE) Optional<DatapathId> device,
+      @Description(DPID) Optional<DatapathId> dpid,
       @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
       @Description("Priority; the matching rule with the highest one wins.")
           @Bounds(max = 0xffff)
@@ -146,7 +146,7 @@ public record FlowsResource(ApiContext backend) {
 
     public static FlowSent of(FlowRule rule, long cookie) {
       return new FlowSent(
-          Optional.of(rule.device()),
+          Optional.of(rule.dpid()),
           rule.table(),
           rule.priority(),
           rule.match(),
@@ -171,7 +171,7 @@ public record FlowsResource(ApiContext backend) {
   @Description("Identifies a flow rule on its switch.")
   @Sent(examples = "{\"table\": 0, \"priority\": 200, \"match\": {\"in_port\": 1}}")
   private record FlowKeySent(
-      @Description(DEVICE) Optional<DatapathId> device,
+      @Description(DPID) Optional<DatapathId> dpid,
       @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
       @Description("Priority of the rule.") @Bounds(max = 0xffff) int priority,
       @Default("{}") Match match)
@@ -195,15 +195,15 @@ public record FlowsResource(ApiContext backend) {
     ADDED
   }
 
-  private static final String DEVICE = "Switch of the rule. May be omitted if the path names it.";
+  private static final String DPID = "Switch of the rule. May be omitted if the path names it.";
 
   @Route(
       large = true,
-      value = {"GET flows", "GET devices/{device}/flows"},
+      value = {"GET flows", "GET switches/{dpid}/flows"},
       notes = "Sorted by switch, table and priority, highest priority first.")
   @Description("Lists the flow rules of all switches or one")
   List<FlowAnswer> listFlows(
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       Json.Filter filter,
       @Description("Only rules of this table.") @Bounds(max = 254) Optional<Integer> table,
       @Description(
@@ -211,13 +211,13 @@ public record FlowsResource(ApiContext backend) {
                   + " short-lived ones of apps.")
           @Default("false")
           boolean all) {
-    List<DatapathId> devices = backend.devices(device);
+    List<DatapathId> switches = backend.switches(dpid);
     BiPredicate<FlowState, FlowRule> wanted =
         (state, rule) ->
             filter.takes(state, rule.owner()) && (table.isEmpty() || table.get() == rule.table());
     MissingTargets missing = new MissingTargets(backend.view());
     List<FlowEntry> entries =
-        devices.stream()
+        switches.stream()
             .flatMap(
                 each ->
                     backend
@@ -227,8 +227,8 @@ public record FlowsResource(ApiContext backend) {
             .toList();
     Set<DatapathId> shown =
         all
-            ? Set.copyOf(devices)
-            : entries.stream().map(entry -> entry.rule().device()).collect(toSet());
+            ? Set.copyOf(switches)
+            : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet());
     RulesOnSwitches found = new RulesOnSwitches(backend, shown);
     List<FlowAnswer> kept =
         Lists.transform(
@@ -239,7 +239,7 @@ public record FlowsResource(ApiContext backend) {
     }
     RemoteApps remote = backend.apps().remote;
     Stream<FlowAnswer> others =
-        devices.stream()
+        switches.stream()
             .flatMap(found::on)
             .filter(flow -> !flow.isComplete() || backend.view().flow(flow.rule().key()).isEmpty())
             .filter(flow -> wanted.test(FlowState.ADDED, remote.withOwner(flow.rule())))
@@ -248,13 +248,13 @@ public record FlowsResource(ApiContext backend) {
   }
 
   @Route(
-      value = {"POST flows", "POST devices/{device}/flows"},
+      value = {"POST flows", "POST switches/{dpid}/flows"},
       notes =
           "The rules of a switch are added at once if they fit into 48 kB, longer lists part by"
               + " part. After an error, send all of them again.")
   @Description("Adds flow rules to one or more switches")
   RulesAnswer addFlows(
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       @Description("Wait until the switches have confirmed every rule.") Optional<Wait> wait,
       @Description("How long to wait, in milliseconds; by default 10 s.")
           @Bounds(min = 1, max = 120_000)
@@ -263,7 +263,7 @@ public record FlowsResource(ApiContext backend) {
     if (wait.isEmpty() && timeoutMs.isPresent()) {
       throw Problem.badRequest("timeoutMs", "is allowed only with wait=ADDED");
     }
-    List<FlowRule> rules = resolve(device, body.all(), FlowSent::on);
+    List<FlowRule> rules = resolve(dpid, body.all(), FlowSent::on);
     List<String> warnings = new ArrayList<>(takenOver(rules));
     List<Receipt> commits = backend.commitAll(NetworkCommands.addFlows(rules));
     if (wait.isPresent()) {
@@ -272,7 +272,7 @@ public record FlowsResource(ApiContext backend) {
       new FlowConfirmation(backend.view(), keys).await(backend.network(), commits, limit);
     }
     warnings.addAll(backend.warnings(commits, missing -> missing.warnings(rules)));
-    return answer(device, rules.size(), commits, wait, warnings);
+    return answer(dpid, rules.size(), commits, wait, warnings);
   }
 
   /** Returns a warning for each other owner whose rules these replace. */
@@ -298,16 +298,16 @@ public record FlowsResource(ApiContext backend) {
     List<T> all = new ArrayList<>();
     List<FieldError> errors = new ArrayList<>();
     for (S each : sent) {
-      DatapathId device = ofPath.or(each::device).orElse(new DatapathId(0));
-      String name = sent.size() == 1 ? "device" : "[%d].device".formatted(all.size());
-      if (ofPath.isEmpty() && each.device().isEmpty()) {
-        errors.add(new FieldError(name, "is missing: " + DEVICE));
-      } else if (!each.device().orElse(device).equals(device)) {
-        errors.add(new FieldError(name, "must be " + device + ", as in the path"));
-      } else if (!backend.view().topology().devices().containsKey(device)) {
-        errors.add(new FieldError(name, "no switch " + device));
+      DatapathId dpid = ofPath.or(each::dpid).orElse(new DatapathId(0));
+      String name = sent.size() == 1 ? "dpid" : "[%d].dpid".formatted(all.size());
+      if (ofPath.isEmpty() && each.dpid().isEmpty()) {
+        errors.add(new FieldError(name, "is missing: " + DPID));
+      } else if (!each.dpid().orElse(dpid).equals(dpid)) {
+        errors.add(new FieldError(name, "must be " + dpid + ", as in the path"));
+      } else if (!backend.view().topology().switches().containsKey(dpid)) {
+        errors.add(new FieldError(name, "no switch " + dpid));
       }
-      all.add(maker.apply(each, device));
+      all.add(maker.apply(each, dpid));
     }
     Problem.check(errors);
     return all;
@@ -315,12 +315,12 @@ public record FlowsResource(ApiContext backend) {
 
   /** Answers with the last commit in each partition; for one switch, which may move, the last. */
   private static RulesAnswer answer(
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       int rules,
       List<Receipt> commits,
       Optional<Wait> state,
       List<String> warnings) {
-    if (device.isPresent()) {
+    if (dpid.isPresent()) {
       Receipt last = commits.get(commits.size() - 1);
       return new RulesAnswer(
           Optional.of(Json.ReceiptAnswer.of(last)), rules, Optional.empty(), state, warnings);
@@ -354,8 +354,8 @@ public record FlowsResource(ApiContext backend) {
   }
 
   private List<FlowKey> keysOf(String owner) {
-    return backend.devices(Optional.empty()).stream()
-        .flatMap(device -> backend.view().flows(device).stream())
+    return backend.switches(Optional.empty()).stream()
+        .flatMap(dpid -> backend.view().flows(dpid).stream())
         .filter(entry -> entry.rule().owner().equals(owner))
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
         .map(entry -> entry.rule().key())
@@ -363,12 +363,12 @@ public record FlowsResource(ApiContext backend) {
   }
 
   @Route(
-      value = "DELETE devices/{device}/flows",
+      value = "DELETE switches/{dpid}/flows",
       notes =
           "Deletes the rules in the body or the one in the query; they must all exist. They may be those of other controllers.")
   @Description("Deletes flow rules from a switch")
-  RulesAnswer removeFlowsOfDevice(
-      DatapathId device,
+  RulesAnswer removeFlowsOfSwitch(
+      DatapathId dpid,
       @Description("Table of the rule.") @Bounds(max = 254) Optional<Integer> table,
       @Description("Priority of the rule.") @Bounds(max = 0xffff) Optional<Integer> priority,
       @Description("Match of the rule, for example in_port=1; by default a match for all packets.")
@@ -378,40 +378,39 @@ public record FlowsResource(ApiContext backend) {
     if (priority.isPresent() && body.isPresent()) {
       throw Problem.badRequest("priority", "identifies the rule already; send no body");
     } else if (priority.isPresent()) {
-      FlowKey key = new FlowKey(device, table.orElse(0), priority.get(), match.orElse(Match.ANY));
-      return remove(Optional.of(device), List.of(key));
+      FlowKey key = new FlowKey(dpid, table.orElse(0), priority.get(), match.orElse(Match.ANY));
+      return remove(Optional.of(dpid), List.of(key));
     } else if (table.isPresent() || match.isPresent() || body.isEmpty()) {
       throw Problem.badRequest("priority", "is missing; it identifies the rule");
     }
-    return remove(
-        Optional.of(device), resolve(Optional.of(device), body.get().all(), FlowKeySent::on));
+    return remove(Optional.of(dpid), resolve(Optional.of(dpid), body.get().all(), FlowKeySent::on));
   }
 
-  private RulesAnswer remove(Optional<DatapathId> device, List<FlowKey> keys) {
+  private RulesAnswer remove(Optional<DatapathId> dpid, List<FlowKey> keys) {
     keys.stream()
         .filter(key -> backend.view().flow(key).isEmpty())
-        .map(FlowKey::device)
+        .map(FlowKey::dpid)
         .distinct()
         .forEach(backend::catchUp);
     Map<DatapathId, List<FlowKey>> foreign =
         keys.stream()
             .filter(key -> backend.view().flow(key).isEmpty())
-            .collect(groupingBy(FlowKey::device));
+            .collect(groupingBy(FlowKey::dpid));
     RulesOnSwitches found = new RulesOnSwitches(backend, foreign.keySet());
     for (FlowKey key : Iterables.concat(foreign.values())) {
       if (found.of(key).isEmpty()
-          && found.on(key.device()).anyMatch(it -> it.rule().key().equals(key))) {
+          && found.on(key.dpid()).anyMatch(it -> it.rule().key().equals(key))) {
         throw Problem.conflict(
             "the rule with priority %d on switch %s has parts that Vantage cannot express; delete it with ovs-ofctl, or through its controller"
-                .formatted(key.priority(), key.device()));
+                .formatted(key.priority(), key.dpid()));
       } else if (found.of(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {
         throw Problem.notFound(
             "switch %s has no rule with table %d, priority %d and match '%s'"
-                .formatted(key.device(), key.table(), key.priority(), MatchText.text(key.match())));
+                .formatted(key.dpid(), key.table(), key.priority(), MatchText.text(key.match())));
       }
     }
     foreign.forEach((id, rules) -> ApiContext.confirmed(backend.switches().delete(id, rules)));
     List<Receipt> commits = backend.commitAll(NetworkCommands.removeFlows(keys));
-    return answer(device, keys.size(), commits, Optional.empty(), List.of());
+    return answer(dpid, keys.size(), commits, Optional.empty(), List.of());
   }
 }

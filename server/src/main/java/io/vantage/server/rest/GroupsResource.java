@@ -23,12 +23,12 @@ import java.util.function.Function;
 
 @Description("Groups of switches.")
 public record GroupsResource(ApiContext backend) {
-  private static final String ONE = "devices/{device}/groups/{group}";
+  private static final String ONE = "switches/{dpid}/groups/{group}";
   public static final long MAX_ID = 0xffff_ff00L;
 
   @Description("A group and its state on the switch.")
   record GroupAnswer(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Group ID.") long id,
       @JsonUnwrapped GroupSent group,
       @JsonUnwrapped Json.ProgressAnswer progress,
@@ -44,7 +44,7 @@ public record GroupsResource(ApiContext backend) {
     static GroupAnswer of(GroupEntry entry, EntryCounters counted) {
       Group group = entry.group();
       return new GroupAnswer(
-          group.device(),
+          group.dpid(),
           Integer.toUnsignedLong(group.id()),
           GroupSent.of(group),
           Json.ProgressAnswer.of(entry),
@@ -78,9 +78,9 @@ public record GroupsResource(ApiContext backend) {
       return new GroupSent(group.type(), buckets, group.owner());
     }
 
-    public Group on(DatapathId device, int id) {
+    public Group on(DatapathId dpid, int id) {
       List<Group.Bucket> all = buckets.stream().map(bucket -> bucket.in(type)).toList();
-      return new Group(device, id, type, all, owner);
+      return new Group(dpid, id, type, all, owner);
     }
   }
 
@@ -109,32 +109,31 @@ public record GroupsResource(ApiContext backend) {
     }
   }
 
-  @Route({"GET groups", "GET devices/{device}/groups"})
+  @Route({"GET groups", "GET switches/{dpid}/groups"})
   @Description("Lists the groups of all switches or one, with their counters")
-  List<GroupAnswer> listGroups(Optional<DatapathId> device, Json.Filter filter) {
+  List<GroupAnswer> listGroups(Optional<DatapathId> dpid, Json.Filter filter) {
     List<GroupEntry> entries =
-        backend.devices(device).stream()
+        backend.switches(dpid).stream()
             .flatMap(each -> backend.view().groups(each).stream())
             .filter(entry -> filter.takes(entry.state(), entry.group().owner()))
             .toList();
     Counted counted =
         new Counted(
-            entries.stream().map(entry -> entry.group().device()),
-            backend.switches()::groupCounters);
+            entries.stream().map(entry -> entry.group().dpid()), backend.switches()::groupCounters);
     return entries.stream()
-        .map(entry -> GroupAnswer.of(entry, counted.of(entry.group().device(), entry.group().id())))
+        .map(entry -> GroupAnswer.of(entry, counted.of(entry.group().dpid(), entry.group().id())))
         .toList();
   }
 
   @Route("GET " + ONE)
   @Description("Returns a group")
   Tagged<GroupEntry> getGroup(
-      DatapathId device, @Description("Group ID.") @Bounds(max = MAX_ID) int group) {
+      DatapathId dpid, @Description("Group ID.") @Bounds(max = MAX_ID) int group) {
     GroupEntry entry =
         Problem.find(
-            "switch " + device + " has no group",
+            "switch " + dpid + " has no group",
             Integer.toUnsignedString(group),
-            backend.view().groups(device),
+            backend.view().groups(dpid),
             each -> Integer.toUnsignedString(each.group().id()));
     return new Tagged<>(ETag.of(entry.revision()).text(), entry);
   }
@@ -142,11 +141,11 @@ public record GroupsResource(ApiContext backend) {
   @Route("PUT " + ONE)
   @Description("Adds or replaces a group")
   Json.CheckedReceiptAnswer putGroup(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Group ID.") @Bounds(max = MAX_ID) int group,
       @Header("If-Match") Optional<ETag> version,
       GroupSent body) {
-    Group wanted = body.on(device, group);
+    Group wanted = body.on(dpid, group);
     Receipt commit = backend.commit(version, new NetworkCommand.PutGroup(wanted));
     return Json.CheckedReceiptAnswer.of(
         commit, backend.warnings(List.of(commit), missing -> missing.warnings(wanted)));
@@ -155,13 +154,13 @@ public record GroupsResource(ApiContext backend) {
   @Route("DELETE " + ONE)
   @Description("Deletes a group")
   Receipt removeGroup(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Group ID.") @Bounds(max = MAX_ID) int group,
       @Header("If-Match") Optional<ETag> version) {
-    if (backend.view().groups(device).stream().noneMatch(each -> each.group().id() == group)) {
-      backend.catchUp(device);
+    if (backend.view().groups(dpid).stream().noneMatch(each -> each.group().id() == group)) {
+      backend.catchUp(dpid);
     }
-    getGroup(device, group);
-    return backend.commit(version, new NetworkCommand.RemoveGroup(device, group));
+    getGroup(dpid, group);
+    return backend.commit(version, new NetworkCommand.RemoveGroup(dpid, group));
   }
 }

@@ -253,29 +253,29 @@ public final class Json {
   }
 
   @Description("A port of a switch, where a link or a host is attached.")
-  record PlaceAnswer(DatapathId device, PortNumber port) {
+  record PlaceAnswer(DatapathId dpid, PortNumber port) {
     static final String SENT =
         """
         {"description": "A port of a switch.",
          "anyOf": [{"$ref": "#/components/schemas/Place"},
-                   {"type": "string", "description": "DEVICE/PORT, for example 1/2."}]}
+                   {"type": "string", "description": "DPID/PORT, for example 1/2."}]}
         """;
 
     static PlaceAnswer of(ConnectPoint point) {
-      return new PlaceAnswer(point.device(), new PortNumber(point.port()));
+      return new PlaceAnswer(point.dpid(), new PortNumber(point.port()));
     }
 
     static ConnectPoint parse(JsonNode node) {
       return parse(
           node.isObject()
-              ? node.path("device").asText() + "/" + node.path("port").asText()
+              ? node.path("dpid").asText() + "/" + node.path("port").asText()
               : node.asText());
     }
 
-    /** Parses {@code DEVICE/PORT}. */
+    /** Parses {@code DPID/PORT}. */
     static ConnectPoint parse(String text) {
       int slash = text.lastIndexOf('/');
-      checkArgument(slash > 0, "must be DEVICE/PORT, for example 1/2, got %s", text);
+      checkArgument(slash > 0, "must be DPID/PORT, for example 1/2, got %s", text);
       return new ConnectPoint(
           DatapathId.parse(text.substring(0, slash)), PortNumbers.parse(text.substring(slash + 1)));
     }

@@ -20,12 +20,12 @@ import java.util.Optional;
 
 @Description("Meters of switches.")
 public record MetersResource(ApiContext backend) {
-  private static final String ONE = "devices/{device}/meters/{meter}";
+  private static final String ONE = "switches/{dpid}/meters/{meter}";
   private static final long MAX_RATE = 0xffff_ffffL;
 
   @Description("A meter and its state on the switch.")
   record MeterAnswer(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Meter ID.") int id,
       @JsonUnwrapped MeterSent definition,
       @JsonUnwrapped Json.ProgressAnswer progress,
@@ -42,7 +42,7 @@ public record MetersResource(ApiContext backend) {
       Optional<Count> dropped = counted.parts().stream().findFirst();
       Meter meter = entry.meter();
       return new MeterAnswer(
-          meter.device(),
+          meter.dpid(),
           meter.id(),
           MeterSent.of(meter),
           Json.ProgressAnswer.of(entry),
@@ -71,38 +71,37 @@ public record MetersResource(ApiContext backend) {
       return new MeterSent(meter.unit(), meter.rate(), meter.burst(), meter.owner());
     }
 
-    public Meter on(DatapathId device, int id) {
-      return new Meter(device, id, unit, rate, burst, owner);
+    public Meter on(DatapathId dpid, int id) {
+      return new Meter(dpid, id, unit, rate, burst, owner);
     }
   }
 
-  @Route({"GET meters", "GET devices/{device}/meters"})
+  @Route({"GET meters", "GET switches/{dpid}/meters"})
   @Description("Lists the meters of all switches or one, with their counters")
-  List<MeterAnswer> listMeters(Optional<DatapathId> device, Json.Filter filter) {
+  List<MeterAnswer> listMeters(Optional<DatapathId> dpid, Json.Filter filter) {
     List<MeterEntry> entries =
-        backend.devices(device).stream()
+        backend.switches(dpid).stream()
             .flatMap(each -> backend.view().meters(each).stream())
             .filter(entry -> filter.takes(entry.state(), entry.meter().owner()))
             .toList();
     Counted counted =
         new Counted(
-            entries.stream().map(entry -> entry.meter().device()),
-            backend.switches()::meterCounters);
+            entries.stream().map(entry -> entry.meter().dpid()), backend.switches()::meterCounters);
     return entries.stream()
-        .map(entry -> MeterAnswer.of(entry, counted.of(entry.meter().device(), entry.meter().id())))
+        .map(entry -> MeterAnswer.of(entry, counted.of(entry.meter().dpid(), entry.meter().id())))
         .toList();
   }
 
   @Route("GET " + ONE)
   @Description("Returns a meter")
   Tagged<MeterEntry> getMeter(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter) {
     MeterEntry entry =
         Problem.find(
-            "switch " + device + " has no meter",
+            "switch " + dpid + " has no meter",
             Integer.toString(meter),
-            backend.view().meters(device),
+            backend.view().meters(dpid),
             each -> Integer.toString(each.meter().id()));
     return new Tagged<>(ETag.of(entry.revision()).text(), entry);
   }
@@ -110,11 +109,11 @@ public record MetersResource(ApiContext backend) {
   @Route("PUT " + ONE)
   @Description("Adds or replaces a meter")
   Json.CheckedReceiptAnswer putMeter(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter,
       @Header("If-Match") Optional<ETag> version,
       MeterSent body) {
-    Meter wanted = body.on(device, meter);
+    Meter wanted = body.on(dpid, meter);
     Receipt commit = backend.commit(version, new NetworkCommand.PutMeter(wanted));
     return Json.CheckedReceiptAnswer.of(commit, List.of());
   }
@@ -122,13 +121,13 @@ public record MetersResource(ApiContext backend) {
   @Route("DELETE " + ONE)
   @Description("Deletes a meter")
   Receipt removeMeter(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter,
       @Header("If-Match") Optional<ETag> version) {
-    if (backend.view().meters(device).stream().noneMatch(each -> each.meter().id() == meter)) {
-      backend.catchUp(device);
+    if (backend.view().meters(dpid).stream().noneMatch(each -> each.meter().id() == meter)) {
+      backend.catchUp(dpid);
     }
-    getMeter(device, meter);
-    return backend.commit(version, new NetworkCommand.RemoveMeter(device, meter));
+    getMeter(dpid, meter);
+    return backend.commit(version, new NetworkCommand.RemoveMeter(dpid, meter));
   }
 }

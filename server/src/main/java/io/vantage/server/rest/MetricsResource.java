@@ -14,9 +14,9 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowState;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.seer.elector.SeerStatus;
@@ -68,14 +68,14 @@ record MetricsResource(ApiContext backend) {
     var topology = view.topology();
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
     EnumSet.allOf(FlowState.class).forEach(state -> flows.put(state, 0L));
-    for (DatapathId device : topology.devices().keySet()) {
-      List<FlowEntry> others = view.flows(device, entry -> entry.state() != FlowState.ADDED);
+    for (DatapathId dpid : topology.switches().keySet()) {
+      List<FlowEntry> others = view.flows(dpid, entry -> entry.state() != FlowState.ADDED);
       others.forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
-      flows.merge(FlowState.ADDED, Math.max(0L, view.flowCount(device) - others.size()), Long::sum);
+      flows.merge(FlowState.ADDED, Math.max(0L, view.flowCount(dpid) - others.size()), Long::sum);
     }
-    new Metric(all, "switches", "Known switches.").is(topology.devices().size());
+    new Metric(all, "switches", "Known switches.").is(topology.switches().size());
     new Metric(all, "switches_connected", "Known switches that are connected to a master.")
-        .is(topology.devices().values().stream().filter(Device::connected).count());
+        .is(topology.switches().values().stream().filter(SwitchInfo::connected).count());
     new Metric(all, "links", "Links between switches, counting each direction.")
         .is(topology.links().size());
     new Metric(all, "hosts", "Known hosts.").is(topology.hosts().size());

@@ -64,11 +64,11 @@ final class MissingTargets {
   List<String> warnings(Collection<FlowRule> rules) {
     Set<String> warnings = new LinkedHashSet<>();
     for (FlowRule rule : rules) {
-      of(rule).forEach(missing -> warnings.add(warning(rule.device(), missing)));
+      of(rule).forEach(missing -> warnings.add(warning(rule.dpid(), missing)));
       if (takesArp(rule)) {
         warnings.add(
             "a rule of switch %s also forwards ARP, without which Vantage forgets the hosts there; add ip to its match"
-                .formatted(rule.device()));
+                .formatted(rule.dpid()));
       }
     }
     return List.copyOf(warnings);
@@ -77,14 +77,14 @@ final class MissingTargets {
   List<String> warnings(Group group) {
     Set<String> missing = new LinkedHashSet<>();
     for (Group.Bucket bucket : group.buckets()) {
-      checkPort(group.device(), bucket.watchPort(), missing);
-      checkActions(group.device(), bucket.actions(), missing);
+      checkPort(group.dpid(), bucket.watchPort(), missing);
+      checkActions(group.dpid(), bucket.actions(), missing);
     }
-    return missing.stream().map(each -> warning(group.device(), each)).toList();
+    return missing.stream().map(each -> warning(group.dpid(), each)).toList();
   }
 
-  private static String warning(DatapathId device, String missing) {
-    return "switch " + device + " has no " + missing;
+  private static String warning(DatapathId dpid, String missing) {
+    return "switch " + dpid + " has no " + missing;
   }
 
   /**
@@ -95,7 +95,7 @@ final class MissingTargets {
     Match match = rule.match();
     List<Action> actions = rule.actions();
     Optional<ConnectPoint> from =
-        match.get(Field.IN_PORT).map(in -> new ConnectPoint(rule.device(), in.number()));
+        match.get(Field.IN_PORT).map(in -> new ConnectPoint(rule.dpid(), in.number()));
     return rule.gotoTable().isEmpty()
         && actions.stream().anyMatch(MissingTargets::isForwarding)
         && !actions.contains(new Action.Output(PortNumbers.CONTROLLER))
@@ -109,61 +109,61 @@ final class MissingTargets {
 
   /** Returns what a rule names but its switch does not have. */
   private Set<String> of(FlowRule rule) {
-    DatapathId device = rule.device();
+    DatapathId dpid = rule.dpid();
     Set<String> missing = new LinkedHashSet<>();
-    rule.match().get(Field.IN_PORT).ifPresent(in -> checkPort(device, in.number(), missing));
-    checkActions(device, rule.actions(), missing);
-    rule.meter().ifPresent(id -> check(device, "meter " + id, missing));
-    if (!isReached(device, rule.table())) {
+    rule.match().get(Field.IN_PORT).ifPresent(in -> checkPort(dpid, in.number(), missing));
+    checkActions(dpid, rule.actions(), missing);
+    rule.meter().ifPresent(id -> check(dpid, "meter " + id, missing));
+    if (!isReached(dpid, rule.table())) {
       missing.add("rule that leads to table " + rule.table());
     }
     return missing;
   }
 
-  private void checkActions(DatapathId device, List<Action> actions, Set<String> missing) {
+  private void checkActions(DatapathId dpid, List<Action> actions, Set<String> missing) {
     for (Action action : actions) {
       if (action instanceof Action.Output output) {
-        checkPort(device, output.port(), missing);
+        checkPort(dpid, output.port(), missing);
       } else if (action instanceof Action.ToGroup to) {
-        check(device, "group " + Integer.toUnsignedString(to.group()), missing);
+        check(dpid, "group " + Integer.toUnsignedString(to.group()), missing);
       }
     }
   }
 
   /** The ports of a switch that has not connected yet are unknown. */
-  private void checkPort(DatapathId device, int port, Set<String> missing) {
+  private void checkPort(DatapathId dpid, int port, Set<String> missing) {
     if (PortNumbers.isOrdinary(port)
-        && !topology.ports().containsKey(new ConnectPoint(device, port))
-        && !topology.portsOf(device).isEmpty()) {
+        && !topology.ports().containsKey(new ConnectPoint(dpid, port))
+        && !topology.portsOf(dpid).isEmpty()) {
       missing.add("port " + PortNumbers.text(port));
     }
   }
 
-  private void check(DatapathId device, String groupOrMeter, Set<String> missing) {
-    if (!present.computeIfAbsent(device, this::groupsAndMeters).contains(groupOrMeter)) {
+  private void check(DatapathId dpid, String groupOrMeter, Set<String> missing) {
+    if (!present.computeIfAbsent(dpid, this::groupsAndMeters).contains(groupOrMeter)) {
       missing.add(groupOrMeter);
     }
   }
 
-  private Set<String> groupsAndMeters(DatapathId device) {
+  private Set<String> groupsAndMeters(DatapathId dpid) {
     Map<String, DesiredEntry> all = new HashMap<>();
-    view.groups(device)
+    view.groups(dpid)
         .forEach(each -> all.put("group " + Integer.toUnsignedString(each.group().id()), each));
-    view.meters(device).forEach(each -> all.put("meter " + each.meter().id(), each));
+    view.meters(dpid).forEach(each -> all.put("meter " + each.meter().id(), each));
     all.values().removeIf(each -> each.state() == FlowState.FAILED);
     return all.keySet();
   }
 
   /** Returns whether packets can reach a table: every switch has rules that lead to all stages. */
-  private boolean isReached(DatapathId device, int table) {
-    return !topology.devices().containsKey(device)
-        || table <= topology.table(device, Stage.FORWARDING)
-        || reached.computeIfAbsent(device, this::tablesReached).contains(table);
+  private boolean isReached(DatapathId dpid, int table) {
+    return !topology.switches().containsKey(dpid)
+        || table <= topology.table(dpid, Stage.FORWARDING)
+        || reached.computeIfAbsent(dpid, this::tablesReached).contains(table);
   }
 
-  private Set<Integer> tablesReached(DatapathId device) {
+  private Set<Integer> tablesReached(DatapathId dpid) {
     Set<Integer> tables = new HashSet<>();
-    view.flows(device).forEach(entry -> entry.rule().gotoTable().ifPresent(tables::add));
+    view.flows(dpid).forEach(entry -> entry.rule().gotoTable().ifPresent(tables::add));
     return tables;
   }
 }

@@ -7,7 +7,6 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
@@ -15,9 +14,10 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchDescription;
-import io.vantage.network.DeviceMove;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
+import io.vantage.network.SwitchMove;
 import io.vantage.network.Topology;
 import io.vantage.path.Path;
 import io.vantage.server.openapi.Bounds;
@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 record NetworkResource(ApiContext backend) {
   @Description("A port of a switch.")
   record PortAnswer(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Name given by the switch.") String name,
       MacAddress mac,
@@ -44,7 +44,7 @@ record NetworkResource(ApiContext backend) {
     static PortAnswer of(Port port) {
       Json.PortNumber number = new Json.PortNumber(port.number());
       return new PortAnswer(
-          port.device(), number, port.name(), port.mac(), port.up(), port.speedKbps());
+          port.dpid(), number, port.name(), port.mac(), port.up(), port.speedKbps());
     }
   }
 
@@ -70,7 +70,7 @@ record NetworkResource(ApiContext backend) {
   }
 
   @Description("A switch. Most fields are missing for a switch that has never connected.")
-  record DeviceAnswer(
+  record SwitchResponse(
       DatapathId id,
       @Description("Whether the switch is connected to its master.") boolean connected,
       @Description("OpenFlow version of the connection, for example 1.3.")
@@ -80,14 +80,14 @@ record NetworkResource(ApiContext backend) {
           OptionalInt forwardingTable,
       @JsonUnwrapped Optional<SwitchDescription> description,
       @JsonUnwrapped Optional<AccessAnswer> access) {
-    static DeviceAnswer of(Device device, Optional<AccessAnswer> access) {
-      return new DeviceAnswer(
-          device.id(),
-          device.connected() && access.flatMap(AccessAnswer::problem).isEmpty(),
-          Optional.of(device.version()),
-          OptionalInt.of(device.tables()),
-          OptionalInt.of(device.table(Stage.FORWARDING)),
-          Optional.of(device.description()),
+    static SwitchResponse of(SwitchInfo sw, Optional<AccessAnswer> access) {
+      return new SwitchResponse(
+          sw.id(),
+          sw.connected() && access.flatMap(AccessAnswer::problem).isEmpty(),
+          Optional.of(sw.version()),
+          OptionalInt.of(sw.tables()),
+          OptionalInt.of(sw.table(Stage.FORWARDING)),
+          Optional.of(sw.description()),
           access);
     }
   }
@@ -108,12 +108,12 @@ record NetworkResource(ApiContext backend) {
   @Description("A consistent view of the network.")
   private record TopologyAnswer(
       @Description("Version number; increases with every change.") long version,
-      @Description("Switches, sorted by ID.") List<DeviceAnswer> devices,
+      @Description("Switches, sorted by ID.") List<SwitchResponse> switches,
       @Description("Links, sorted by source; one per direction.") Collection<Link> links,
       @Description("Hosts, sorted by MAC address.") Collection<Host> hosts) {}
 
   /** One end of a path, as a request names it. */
-  record Endpoint(Optional<DatapathId> device, Optional<HostName> host) {
+  record Endpoint(Optional<DatapathId> dpid, Optional<HostName> host) {
     /**
      * Decimal, as in Mininet, 0x hexadecimal, 16 digits or eight octets. Anything else with colons
      * is IPv6.
@@ -136,9 +136,9 @@ record NetworkResource(ApiContext backend) {
 
   @Description("An end of the path; has a port only if it is a host.")
   private record PathEndAnswer(
-      Optional<MacAddress> host, DatapathId device, Optional<Json.PortNumber> port) {
+      Optional<MacAddress> host, DatapathId dpid, Optional<Json.PortNumber> port) {
     ConnectPoint point() {
-      return new ConnectPoint(device, port.map(Json.PortNumber::number).orElse(0));
+      return new ConnectPoint(dpid, port.map(Json.PortNumber::number).orElse(0));
     }
   }
 
@@ -149,20 +149,20 @@ record NetworkResource(ApiContext backend) {
       @Description("Number of links; 0 if both ends are on the same switch.") int hops,
       @Description("Links of the path, in order.") List<Link> links) {}
 
-  @Route("GET devices")
+  @Route("GET switches")
   @Description("Lists the switches")
-  List<DeviceAnswer> listDevices() {
-    return devices(topology());
+  List<SwitchResponse> listSwitches() {
+    return switches(topology());
   }
 
-  @Route("GET devices/{device}")
+  @Route("GET switches/{dpid}")
   @Description("Returns a switch")
-  DeviceAnswer getDevice(DatapathId device) {
+  SwitchResponse getSwitch(DatapathId dpid) {
     Topology topology = topology();
-    Device known = topology.devices().get(device);
+    SwitchInfo known = topology.switches().get(dpid);
     return known == null
-        ? new DeviceAnswer(
-            device,
+        ? new SwitchResponse(
+            dpid,
             false,
             Optional.empty(),
             OptionalInt.empty(),
@@ -176,41 +176,41 @@ record NetworkResource(ApiContext backend) {
    * The links to a switch belong to its neighbours, where nobody would notice that they are gone.
    */
   @Route(
-      value = "DELETE devices/{device}",
+      value = "DELETE switches/{dpid}",
       notes = "Also deletes its ports, links, flow rules, groups and meters.")
   @Description("Removes a disconnected switch from the cluster")
-  Receipt forgetDevice(DatapathId device) {
-    Receipt receipt = backend.commit(new NetworkCommand.RemoveDevice(device));
+  Receipt forgetSwitch(DatapathId dpid) {
+    Receipt receipt = backend.commit(new NetworkCommand.RemoveSwitch(dpid));
     backend.commitAll(
         topology().links().stream()
-            .filter(link -> link.to().device().equals(device))
+            .filter(link -> link.to().dpid().equals(dpid))
             .map(NetworkCommand.RemoveLink::new)
             .toList());
     return receipt;
   }
 
-  @Route({"GET ports", "GET devices/{device}/ports"})
+  @Route({"GET ports", "GET switches/{dpid}/ports"})
   @Description("Lists the ports of all switches or one")
-  Collection<Port> listPorts(Optional<DatapathId> device) {
-    return device.isPresent() ? topology().portsOf(device.get()) : topology().ports().values();
+  Collection<Port> listPorts(Optional<DatapathId> dpid) {
+    return dpid.isPresent() ? topology().portsOf(dpid.get()) : topology().ports().values();
   }
 
-  @Route({"GET links", "GET devices/{device}/links"})
+  @Route({"GET links", "GET switches/{dpid}/links"})
   @Description("Lists the links of all switches or one")
-  List<Link> listLinks(Optional<DatapathId> device) {
+  List<Link> listLinks(Optional<DatapathId> dpid) {
     return topology().links().stream()
-        .filter(link -> isAt(device, link.from()) || isAt(device, link.to()))
+        .filter(link -> isAt(dpid, link.from()) || isAt(dpid, link.to()))
         .toList();
   }
 
-  @Route({"GET hosts", "GET devices/{device}/hosts"})
+  @Route({"GET hosts", "GET switches/{dpid}/hosts"})
   @Description("Lists the hosts of all switches or one")
-  List<Host> listHosts(Optional<DatapathId> device) {
-    return topology().hosts().stream().filter(host -> isAt(device, host.location())).toList();
+  List<Host> listHosts(Optional<DatapathId> dpid) {
+    return topology().hosts().stream().filter(host -> isAt(dpid, host.location())).toList();
   }
 
-  private static boolean isAt(Optional<DatapathId> device, ConnectPoint point) {
-    return device.isEmpty() || device.get().equals(point.device());
+  private static boolean isAt(Optional<DatapathId> dpid, ConnectPoint point) {
+    return dpid.isEmpty() || dpid.get().equals(point.dpid());
   }
 
   @Route("GET hosts/{mac}")
@@ -247,31 +247,31 @@ record NetworkResource(ApiContext backend) {
   @Description("Returns all switches, links and hosts in one response")
   TopologyAnswer getTopology() {
     Topology all = topology();
-    return new TopologyAnswer(all.version(), devices(all), all.links(), all.hosts());
+    return new TopologyAnswer(all.version(), switches(all), all.links(), all.hosts());
   }
 
   private Topology topology() {
     return backend.view().topology();
   }
 
-  private List<DeviceAnswer> devices(Topology topology) {
-    return topology.devices().values().stream().map(each -> shown(each, topology)).toList();
+  private List<SwitchResponse> switches(Topology topology) {
+    return topology.switches().values().stream().map(each -> shown(each, topology)).toList();
   }
 
-  private DeviceAnswer shown(Device device, Topology topology) {
-    DatapathId id = device.id();
+  private SwitchResponse shown(SwitchInfo sw, Topology topology) {
+    DatapathId id = sw.id();
     Optional<PartitionId> partition = backend.view().partitionOf(id);
     SwitchConnectivity ways = backend.ways().apply(id);
     AccessAnswer access =
         new AccessAnswer(
             topology.portsOf(id).size(),
             partition,
-            Optional.ofNullable(backend.view().moves().get(id)).map(DeviceMove::to),
+            Optional.ofNullable(backend.view().moves().get(id)).map(SwitchMove::to),
             partition.flatMap(each -> backend.cluster().partition(each).leadership().leader()),
             ways.lender(),
             ways.connected(),
             backend.access().loss(id));
-    return DeviceAnswer.of(device, Optional.of(access));
+    return SwitchResponse.of(sw, Optional.of(access));
   }
 
   @Route(value = "GET paths", notes = "Paths use only connected switches.")
@@ -283,16 +283,16 @@ record NetworkResource(ApiContext backend) {
     if (path.isEmpty()) {
       throw Problem.notFound(
           "no path over connected switches from switch %s to switch %s"
-              .formatted(start.device, end.device));
+              .formatted(start.dpid, end.dpid));
     }
     List<Link> links = path.get().links();
     return new PathAnswer(start, end, links.size(), links);
   }
 
   private PathEndAnswer find(String parameter, Endpoint end) {
-    if (end.device.isPresent()) {
-      backend.requireKnown(end.device);
-      return new PathEndAnswer(Optional.empty(), end.device.get(), Optional.empty());
+    if (end.dpid.isPresent()) {
+      backend.requireKnown(end.dpid);
+      return new PathEndAnswer(Optional.empty(), end.dpid.get(), Optional.empty());
     }
     HostName name = end.host.orElseThrow();
     Host host =
@@ -301,6 +301,6 @@ record NetworkResource(ApiContext backend) {
             known -> Problem.notFound("%s: no host %s; %s".formatted(parameter, name, known)));
     ConnectPoint location = host.location();
     Json.PortNumber port = new Json.PortNumber(location.port());
-    return new PathEndAnswer(Optional.of(host.mac()), location.device(), Optional.of(port));
+    return new PathEndAnswer(Optional.of(host.mac()), location.dpid(), Optional.of(port));
   }
 }

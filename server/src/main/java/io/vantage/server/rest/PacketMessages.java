@@ -33,7 +33,7 @@ final class PacketMessages {
   }
 
   record FilterSent(
-      @Default("[]") @Bounds(max = 256) List<DatapathId> devices, @Default("{}") Match match) {}
+      @Default("[]") @Bounds(max = 256) List<DatapathId> switches, @Default("{}") Match match) {}
 
   record SubscribeSent(
       @Bounds(min = 1, max = Json.MAX_OWNER) String app,
@@ -55,7 +55,7 @@ final class PacketMessages {
 
     Subscription subscription() {
       List<Subscription.Filter> all =
-          filters.stream().map(each -> new Subscription.Filter(each.devices, each.match)).toList();
+          filters.stream().map(each -> new Subscription.Filter(each.switches, each.match)).toList();
       return new Subscription(
           app,
           all,
@@ -73,7 +73,7 @@ final class PacketMessages {
   }
 
   record PacketOutSent(
-      DatapathId device,
+      DatapathId dpid,
       @Default("\"controller\"") Json.PortNumber inPort,
       List<Action> actions,
       String data) {
@@ -85,12 +85,12 @@ final class PacketMessages {
           MAX_FRAME_BYTES,
           frame.length);
       return new SwitchCommand.SendPacket(
-          new PacketIn(device, inPort.number(), PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame),
+          new PacketIn(dpid, inPort.number(), PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame),
           actions);
     }
   }
 
-  record ClearFlowsSent(DatapathId device) {}
+  record ClearFlowsSent(DatapathId dpid) {}
 
   record FailureSent(@Bounds(max = 100) String during, @Bounds(max = 500) String error) {}
 
@@ -103,14 +103,14 @@ final class PacketMessages {
   static String packetIn(long id, PacketIn packet, Subscription wanted, boolean decode) {
     StringBuilder json =
         new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
-    json.append(",\"device\":\"").append(packet.device()).append("\",\"inPort\":");
+    json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
     value(new Json.PortNumber(packet.inPort()).shown(), json).append(",\"reason\":");
     value(packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action", json);
     json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
     PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
     String comma = "";
     for (int i = 0; i < wanted.filters().size(); i++) {
-      if (wanted.filters().get(i).takes(packet.device(), fields)) {
+      if (wanted.filters().get(i).takes(packet.dpid(), fields)) {
         json.append(comma).append(i);
         comma = ",";
       }

@@ -76,7 +76,7 @@ final class PacketSocket implements Subscriber.Outlet {
           "clear-flows",
           handler(
               ClearFlowsSent.class,
-              (to, sent) -> to.command(new SwitchCommand.ClearRules(sent.device()))));
+              (to, sent) -> to.command(new SwitchCommand.ClearRules(sent.dpid()))));
 
   private final ApiContext backend;
   private final Session session;
@@ -199,13 +199,13 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private void addFlow(FlowSent sent) {
-    DatapathId device = sent.device().orElseThrow(() -> Problem.badRequest("device", "is missing"));
+    DatapathId dpid = sent.dpid().orElseThrow(() -> Problem.badRequest("dpid", "is missing"));
     checkArgument(sent.cookie().value() == 0, "cookie: an ephemeral rule has that of its app");
-    command(new SwitchCommand.InstallRule(sent.on(device)));
+    command(new SwitchCommand.InstallRule(sent.on(dpid)));
   }
 
   private void command(SwitchCommand command) {
-    backend.requireKnown(command.device());
+    backend.requireKnown(command.dpid());
     subscriber.orElseThrow().send(command);
   }
 

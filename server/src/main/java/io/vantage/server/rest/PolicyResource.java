@@ -82,8 +82,8 @@ record PolicyResource(ApiContext backend) {
   private List<String> leftovers() {
     NetworkView view = backend.view();
     Set<String> owners =
-        view.topology().devices().keySet().stream()
-            .flatMap(device -> DesiredRules.rulesOn(view, device))
+        view.topology().switches().keySet().stream()
+            .flatMap(dpid -> DesiredRules.rulesOn(view, dpid))
             .filter(rule -> !rule.isTimed())
             .map(FlowRule::owner)
             .collect(Collectors.toSet());

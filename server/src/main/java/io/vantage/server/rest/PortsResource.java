@@ -16,7 +16,7 @@ import java.util.Optional;
 
 @Description("The states and queues of ports, which the switches keep themselves.")
 record PortsResource(ApiContext backend) {
-  private static final String ONE = "devices/{device}/ports/{port}";
+  private static final String ONE = "switches/{dpid}/ports/{port}";
 
   /** End of the path that waits for a switch although it only reads. */
   private static final String OVSDB =
@@ -48,14 +48,14 @@ record PortsResource(ApiContext backend) {
 
   @Description("An output queue of a port.")
   record QueueAnswer(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Queue ID, for the action set_queue; other packets take queue 0.") int id,
       @JsonUnwrapped QueueSent rates) {
-    static QueueAnswer of(DatapathId device, PortQueue queue) {
+    static QueueAnswer of(DatapathId dpid, PortQueue queue) {
       QueueSent rates =
           new QueueSent(set(queue.minKbps()), set(queue.maxKbps()), set(queue.portKbps()));
-      return new QueueAnswer(device, new Json.PortNumber(queue.port()), queue.id(), rates);
+      return new QueueAnswer(dpid, new Json.PortNumber(queue.port()), queue.id(), rates);
     }
 
     private static Optional<Long> set(long kbps) {
@@ -65,7 +65,7 @@ record PortsResource(ApiContext backend) {
 
   @Description("A queue that the switch has changed.")
   private record QueueChangeAnswer(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Queue ID.") int id,
       @Description(Json.WARNINGS) List<String> warnings) {}
@@ -76,7 +76,7 @@ record PortsResource(ApiContext backend) {
 
   @Description("What the switch has confirmed.")
   private record PortStateAnswer(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Whether the port is switched on.") boolean enabled) {}
 
@@ -86,25 +86,25 @@ record PortsResource(ApiContext backend) {
           "Answers when the switch has confirmed. The cluster does not store the state: a switch"
               + " that restarts may switch the port on again.")
   @Description("Switches a port on or off")
-  PortStateAnswer setStateOfPort(DatapathId device, Json.PortNumber port, PortStateSent body) {
-    ApiContext.confirmed(backend.switches().enable(find(device, port), body.enabled));
-    return new PortStateAnswer(device, port, body.enabled);
+  PortStateAnswer setStateOfPort(DatapathId dpid, Json.PortNumber port, PortStateSent body) {
+    ApiContext.confirmed(backend.switches().enable(find(dpid, port), body.enabled));
+    return new PortStateAnswer(dpid, port, body.enabled);
   }
 
-  @Route(value = "GET devices/{device}/queues", waits = true, notes = OVSDB, refusals = 409)
+  @Route(value = "GET switches/{dpid}/queues", waits = true, notes = OVSDB, refusals = 409)
   @Description("Lists the queues of a switch")
-  List<QueueAnswer> listQueues(DatapathId device) {
-    return backend.view().topology().portsOf(device).stream()
+  List<QueueAnswer> listQueues(DatapathId dpid) {
+    return backend.view().topology().portsOf(dpid).stream()
         .limit(1)
         .flatMap(any -> ApiContext.confirmed(backend.queues().list(any)).all().stream())
-        .map(queue -> QueueAnswer.of(device, queue))
+        .map(queue -> QueueAnswer.of(dpid, queue))
         .toList();
   }
 
   @Route(value = "PUT " + ONE + "/queues/{queue}", notes = OVSDB)
   @Description("Adds or replaces a queue")
   QueueChangeAnswer putQueue(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Queue ID.") @Bounds(max = MAX_QUEUE) int queue,
       QueueSent body) {
@@ -114,35 +114,34 @@ record PortsResource(ApiContext backend) {
       throw Problem.badRequest("minKbps", "must not exceed portKbps");
     }
     Queues.QueuesFound found =
-        ApiContext.confirmed(
-            backend.queues().put(find(device, port), body.at(port.number(), queue)));
+        ApiContext.confirmed(backend.queues().put(find(dpid, port), body.at(port.number(), queue)));
     String useless =
         "this switch has the userspace datapath, which puts all packets into queue 0; load the kernel module of Open vSwitch, limit the whole port with queue 0, or some traffic with a meter";
     return new QueueChangeAnswer(
-        device, port, queue, found.inUserspace() && queue != 0 ? List.of(useless) : List.of());
+        dpid, port, queue, found.inUserspace() && queue != 0 ? List.of(useless) : List.of());
   }
 
   @Route(value = "DELETE " + ONE + "/queues/{queue}", notes = OVSDB)
   @Description("Deletes a queue")
   QueueChangeAnswer removeQueue(
-      DatapathId device,
+      DatapathId dpid,
       Json.PortNumber port,
       @Description("Queue ID.") @Bounds(max = MAX_QUEUE) int queue) {
     List<PortQueue> before =
-        ApiContext.confirmed(backend.queues().remove(find(device, port), queue)).all();
+        ApiContext.confirmed(backend.queues().remove(find(dpid, port), queue)).all();
     Problem.find(
-        "port " + new ConnectPoint(device, port.number()) + " has no queue",
+        "port " + new ConnectPoint(dpid, port.number()) + " has no queue",
         Integer.toString(queue),
         before.stream().filter(each -> each.port() == port.number()).toList(),
         each -> Integer.toString(each.id()));
-    return new QueueChangeAnswer(device, port, queue, List.of());
+    return new QueueChangeAnswer(dpid, port, queue, List.of());
   }
 
-  private Port find(DatapathId device, Json.PortNumber port) {
+  private Port find(DatapathId dpid, Json.PortNumber port) {
     return Problem.find(
-        "switch " + device + " has no port",
+        "switch " + dpid + " has no port",
         PortNumbers.text(port.number()),
-        backend.view().topology().portsOf(device),
+        backend.view().topology().portsOf(dpid),
         each -> PortNumbers.text(each.number()));
   }
 }

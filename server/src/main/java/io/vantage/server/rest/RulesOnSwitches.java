@@ -40,17 +40,17 @@ final class RulesOnSwitches {
     }
   }
 
-  RulesOnSwitches(ApiContext backend, Set<DatapathId> devices) {
+  RulesOnSwitches(ApiContext backend, Set<DatapathId> switches) {
     int fromOthers = 0;
-    for (DatapathId device : new TreeSet<>(devices)) {
-      boolean isOurs = backend.leads(device);
-      fromOthers += isOurs ? 0 : backend.view().flowCount(device);
+    for (DatapathId dpid : new TreeSet<>(switches)) {
+      boolean isOurs = backend.leads(dpid);
+      fromOthers += isOurs ? 0 : backend.view().flowCount(dpid);
       if (isOurs || fromOthers <= MOST_FROM_OTHERS) {
         found.put(
-            device,
+            dpid,
             backend
                 .switchRules()
-                .apply(device)
+                .apply(dpid)
                 .thenApply(Listing::of)
                 .completeOnTimeout(Listing.EMPTY, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(unreachable -> Listing.EMPTY));
@@ -60,15 +60,15 @@ final class RulesOnSwitches {
 
   /** Returns a rule as it is on its switch; empty if it is not there, or if that is unknown. */
   Optional<FlowCounters> of(FlowKey key) {
-    return Optional.ofNullable(of(key.device()).complete.get(key));
+    return Optional.ofNullable(of(key.dpid()).complete.get(key));
   }
 
   /** Returns all rules on a switch; none if its master is unknown or does not answer. */
-  Stream<FlowCounters> on(DatapathId device) {
-    return of(device).all.stream();
+  Stream<FlowCounters> on(DatapathId dpid) {
+    return of(dpid).all.stream();
   }
 
-  private Listing of(DatapathId device) {
-    return found.getOrDefault(device, CompletableFuture.completedFuture(Listing.EMPTY)).join();
+  private Listing of(DatapathId dpid) {
+    return found.getOrDefault(dpid, CompletableFuture.completedFuture(Listing.EMPTY)).join();
   }
 }

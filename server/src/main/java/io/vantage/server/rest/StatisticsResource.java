@@ -5,7 +5,7 @@ import io.vantage.apps.statistics.Statistics;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.DampedPort;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
@@ -32,7 +32,7 @@ record StatisticsResource(ApiContext backend) {
 
   @Description("An alarm about a port, a switch or the cluster.")
   private record AlarmAnswer(
-      Optional<DatapathId> device,
+      Optional<DatapathId> dpid,
       Optional<Json.PortNumber> port,
       @Description("Kind of alarm.") Trouble kind,
       @Description("When it was raised, for example 2026-01-31T12:00:00Z.") Optional<Instant> since,
@@ -45,10 +45,10 @@ record StatisticsResource(ApiContext backend) {
           "Port alarms other than `damped` are raised by the statistics app,"
               + " and exist only while it runs.")
   @Description("Lists the active alarms")
-  List<AlarmAnswer> listAlarms(Optional<DatapathId> device) {
-    List<DatapathId> devices = backend.devices(device);
+  List<AlarmAnswer> listAlarms(Optional<DatapathId> dpid) {
+    List<DatapathId> switches = backend.switches(dpid);
     List<AlarmAnswer> alarms = new ArrayList<>();
-    if (device.isEmpty()) {
+    if (dpid.isEmpty()) {
       backend
           .outage()
           .ifPresent(why -> alarms.add(alarm(Optional.empty(), Trouble.NO_MAJORITY, why)));
@@ -60,7 +60,7 @@ record StatisticsResource(ApiContext backend) {
         log.alarms().forEach(alarm -> alarms.add(raised(log, alarm)));
       }
     }
-    for (DatapathId each : devices) {
+    for (DatapathId each : switches) {
       unreachable(each)
           .ifPresent(why -> alarms.add(alarm(Optional.of(each), Trouble.UNREACHABLE, why)));
       backend
@@ -70,29 +70,29 @@ record StatisticsResource(ApiContext backend) {
           .ifPresent(why -> alarms.add(alarm(Optional.of(each), Trouble.DUPLICATE_ID, why)));
     }
     DampedPort.all(backend.view(), System.currentTimeMillis()).stream()
-        .filter(damped -> devices.contains(damped.port().device()))
+        .filter(damped -> switches.contains(damped.port().dpid()))
         .forEach(damped -> alarms.add(raised(damped)));
     backend.view().states(Statistics.NAME, StateKey.ofMap(Statistics.MAP)).values().stream()
         .filter(entry -> Alarm.kindOf(entry.key().key()).isPresent())
         .map(StatisticsResource::raised)
-        .filter(alarm -> devices.contains(alarm.device().orElseThrow()))
+        .filter(alarm -> switches.contains(alarm.dpid().orElseThrow()))
         .forEach(alarms::add);
     return alarms;
   }
 
-  private Optional<String> unreachable(DatapathId device) {
-    Device known = backend.view().topology().devices().get(device);
+  private Optional<String> unreachable(DatapathId dpid) {
+    SwitchInfo known = backend.view().topology().switches().get(dpid);
     if (known == null) {
       return Optional.empty(); // forgotten
     }
-    Optional<String> loss = backend.access().loss(device);
+    Optional<String> loss = backend.access().loss(dpid);
     return loss.isPresent() || known.connected()
         ? loss
         : Optional.of("not connected to any replica");
   }
 
-  private static AlarmAnswer alarm(Optional<DatapathId> device, Trouble kind, String what) {
-    return new AlarmAnswer(device, Optional.empty(), kind, Optional.empty(), what);
+  private static AlarmAnswer alarm(Optional<DatapathId> dpid, Trouble kind, String what) {
+    return new AlarmAnswer(dpid, Optional.empty(), kind, Optional.empty(), what);
   }
 
   private static AlarmAnswer raised(PartitionLog log, PartitionAlarm alarm) {
@@ -106,7 +106,7 @@ record StatisticsResource(ApiContext backend) {
 
   private static AlarmAnswer raised(DampedPort damped) {
     return new AlarmAnswer(
-        Optional.of(damped.port().device()),
+        Optional.of(damped.port().dpid()),
         Optional.of(new Json.PortNumber(damped.port().port())),
         Trouble.DAMPED,
         Optional.of(Instant.ofEpochMilli(damped.sinceMillis())),
@@ -117,7 +117,7 @@ record StatisticsResource(ApiContext backend) {
     String key = entry.key().key();
     Alarm alarm = Alarm.parse(entry.value());
     return new AlarmAnswer(
-        Optional.of(Alarm.portOf(key).device()),
+        Optional.of(Alarm.portOf(key).dpid()),
         Optional.of(new Json.PortNumber(Alarm.portOf(key).port())),
         Trouble.valueOf(Alarm.kindOf(key).orElseThrow().name()),
         Optional.of(Instant.ofEpochMilli(alarm.sinceMillis())),

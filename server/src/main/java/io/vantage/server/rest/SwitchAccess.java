@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /** Describes switches that are connected to too few replicas, and how to fix that. */
 record SwitchAccess(ApiContext backend) {
   /** Returns why a switch is lost, if all replicas that it was connected to are down. */
-  Optional<String> loss(DatapathId device) {
-    SwitchConnectivity known = backend.ways().apply(device);
+  Optional<String> loss(DatapathId dpid) {
+    SwitchConnectivity known = backend.ways().apply(dpid);
     return known.isLost()
         ? Optional.of(
             "connected only to %s, which %s down; connect to all replicas: %s"
@@ -57,7 +57,7 @@ record SwitchAccess(ApiContext backend) {
 
   private List<DatapathId> switches(Predicate<SwitchConnectivity> wanted) {
     return backend.view().assignments().keySet().stream()
-        .filter(device -> wanted.test(backend.ways().apply(device)))
+        .filter(dpid -> wanted.test(backend.ways().apply(dpid)))
         .sorted()
         .toList();
   }

@@ -51,7 +51,7 @@ record TraceResource(ApiContext backend) {
 
   @Description("A rule that the packet meets.")
   private record TraceStepAnswer(
-      DatapathId device,
+      DatapathId dpid,
       @Description("Port by which the packet has entered the switch.") long port,
       TracedRuleAnswer rule,
       @Description("Rules that match, too, but are refused or have a lower priority.")
@@ -63,7 +63,7 @@ record TraceResource(ApiContext backend) {
               entry -> others.add(TracedRuleAnswer.of(entry.rule(), Optional.of(entry.reason()))));
       step.shadowed().forEach(rule -> others.add(TracedRuleAnswer.of(rule, Optional.empty())));
       return new TraceStepAnswer(
-          step.at().device(),
+          step.at().dpid(),
           Integer.toUnsignedLong(step.at().port()),
           TracedRuleAnswer.of(step.rule(), Optional.empty()),
           others);
@@ -140,9 +140,9 @@ record TraceResource(ApiContext backend) {
             PacketTracer.ofSwitches(
                 view,
                 forwards,
-                device ->
-                    new RulesOnSwitches(backend, Set.of(device))
-                        .on(device)
+                dpid ->
+                    new RulesOnSwitches(backend, Set.of(dpid))
+                        .on(dpid)
                         .filter(FlowCounters::isComplete)
                         .map(FlowCounters::rule)
                         .map(backend.apps().remote::withOwner))));

@@ -63,7 +63,7 @@ final class QosTables {
     }
     JsonNode bridge =
         rows.row("Bridge").values().stream()
-            .filter(row -> row.path("datapath_id").asText().equals(witness.device().toString()))
+            .filter(row -> row.path("datapath_id").asText().equals(witness.dpid().toString()))
             .filter(row -> follow(row, "ports", "Port").anyMatch(port -> is(port, witness)))
             .findFirst()
             .orElseThrow(() -> new IOException("a database of other switches"));

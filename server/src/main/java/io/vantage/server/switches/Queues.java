@@ -124,9 +124,9 @@ public final class Queues {
   }
 
   private CompletableFuture<QueuesFound> ask(QueueRequest request) {
-    DatapathId device = request.port().device();
+    DatapathId dpid = request.port().dpid();
     CompletableFuture<QueueAnswer> answer = completedFuture(new NoDatabase("it is not connected"));
-    for (ReplicaId replica : replicas.apply(device)) {
+    for (ReplicaId replica : replicas.apply(dpid)) {
       answer =
           answer.thenCompose(
               last ->
@@ -143,13 +143,13 @@ public final class Queues {
           }
           String reason =
               last instanceof NoDatabase none ? none.reason : ((QueuesRefused) last).reason;
-          throw new RefusedException("switch " + device + ": " + reason);
+          throw new RefusedException("switch " + dpid + ": " + reason);
         });
   }
 
   private QueueAnswer serve(QueueRequest request) {
     InetAddress origin =
-        origins.apply(request.port().device()).orElse(InetAddress.getLoopbackAddress());
+        origins.apply(request.port().dpid()).orElse(InetAddress.getLoopbackAddress());
     List<String> failures = new ArrayList<>();
     for (SocketAddress address :
         List.of(UnixDomainSocketAddress.of(socket), new InetSocketAddress(origin, OVSDB_PORT))) {

@@ -40,16 +40,16 @@ public final class SwitchRequests {
       RecordCodec.forMessages(SwitchRequest.class, SwitchAnswer.class);
 
   private sealed interface SwitchRequest {
-    DatapathId device();
+    DatapathId dpid();
   }
 
-  private record SetPort(DatapathId device, PortMod change) implements SwitchRequest {}
+  private record SetPort(DatapathId dpid, PortMod change) implements SwitchRequest {}
 
-  private record DeleteRules(DatapathId device, List<FlowKey> keys) implements SwitchRequest {}
+  private record DeleteRules(DatapathId dpid, List<FlowKey> keys) implements SwitchRequest {}
 
-  private record CountGroups(DatapathId device) implements SwitchRequest {}
+  private record CountGroups(DatapathId dpid) implements SwitchRequest {}
 
-  private record CountMeters(DatapathId device) implements SwitchRequest {}
+  private record CountMeters(DatapathId dpid) implements SwitchRequest {}
 
   private sealed interface SwitchAnswer {}
 
@@ -82,20 +82,20 @@ public final class SwitchRequests {
   /** Switches a port on or off; completes when the switch has confirmed. */
   public CompletableFuture<?> enable(Port port, boolean enabled) {
     PortMod change = new PortMod(port.number(), port.mac(), enabled);
-    return insist(new SetPort(port.device(), change), FIRST_PAUSE_MILLIS);
+    return insist(new SetPort(port.dpid(), change), FIRST_PAUSE_MILLIS);
   }
 
   /** Deletes rules that are not in the replicated state. */
-  public CompletableFuture<?> delete(DatapathId device, List<FlowKey> keys) {
-    return insist(new DeleteRules(device, keys), FIRST_PAUSE_MILLIS);
+  public CompletableFuture<?> delete(DatapathId dpid, List<FlowKey> keys) {
+    return insist(new DeleteRules(dpid, keys), FIRST_PAUSE_MILLIS);
   }
 
-  public CompletableFuture<List<EntryCounters>> groupCounters(DatapathId device) {
-    return ask(new CountGroups(device));
+  public CompletableFuture<List<EntryCounters>> groupCounters(DatapathId dpid) {
+    return ask(new CountGroups(dpid));
   }
 
-  public CompletableFuture<List<EntryCounters>> meterCounters(DatapathId device) {
-    return ask(new CountMeters(device));
+  public CompletableFuture<List<EntryCounters>> meterCounters(DatapathId dpid) {
+    return ask(new CountMeters(dpid));
   }
 
   /** Repeats a request that was not sent, for as long as a change of master takes. */
@@ -111,9 +111,9 @@ public final class SwitchRequests {
   }
 
   private CompletableFuture<List<EntryCounters>> ask(SwitchRequest request) {
-    String name = "switch " + request.device();
+    String name = "switch " + request.dpid();
     return leaders
-        .apply(request.device())
+        .apply(request.dpid())
         .map(leader -> messaging.request(leader, SUBJECT, CODEC.encode(request), DEADLINE))
         .orElseGet(() -> failedFuture(new SwitchGoneException(name + " has no master")))
         .thenApply(
@@ -128,7 +128,7 @@ public final class SwitchRequests {
   }
 
   private CompletableFuture<SwitchAnswer> serve(SwitchRequest request) {
-    Optional<SwitchChannel> channel = channels.apply(request.device());
+    Optional<SwitchChannel> channel = channels.apply(request.dpid());
     if (channel.isEmpty()) {
       return completedFuture(new NotServed(false, "is not connected to its master"));
     } else if (request instanceof SetPort set) {
@@ -143,7 +143,7 @@ public final class SwitchRequests {
   }
 
   private static SwitchMessage deletion(FlowKey key) {
-    FlowRule.Builder rule = FlowRule.on(key.device()).table(key.table()).priority(key.priority());
+    FlowRule.Builder rule = FlowRule.on(key.dpid()).table(key.table()).priority(key.priority());
     return new FlowMod(FlowMod.Command.DELETE, rule.match(key.match()).build(), false);
   }
 

@@ -10,7 +10,7 @@ public final class CounterCsv {
   /** Where a port has the value of each column after the time. */
   private static final List<String> FIELDS =
       List.of(
-          ("device port name speedKbps peer/device peer/port receivedPackets receivedBytes"
+          ("dpid port name speedKbps peer/dpid peer/port receivedPackets receivedBytes"
                   + " receivedErrors receivedDropped sentPackets sentBytes sentErrors sentDropped"
                   + " receivedBitsPerSecond sentBitsPerSecond")
               .split(" "));

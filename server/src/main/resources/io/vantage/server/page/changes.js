@@ -4,8 +4,8 @@
 const REMEMBERED_MILLIS = 10 * 60 * 1000;
 const MOST_NAMED = 3;
 
-export function point({ device, port }) {
-  return `${device}/${port}`;
+export function point({ dpid, port }) {
+  return `${dpid}/${port}`;
 }
 
 /**
@@ -18,8 +18,8 @@ export function lostLinks(before, network) {
   const now = performance.now();
   const used = new Set([...network.links.flatMap(({ a, b }) => [a, b]), ...network.hosts.map(host => host.location)].map(point));
   return before
-    .filter(({ a, b }) => [a, b].every(end => !used.has(point(end)) && network.devices.has(end.device) && network.portAt(end)))
-    .filter(({ a, b }) => [a, b].some(end => network.devices.get(end.device).connected))
+    .filter(({ a, b }) => [a, b].every(end => !used.has(point(end)) && network.switches.has(end.dpid) && network.portAt(end)))
+    .filter(({ a, b }) => [a, b].some(end => network.switches.get(end.dpid).connected))
     .map(link => ({ lostMillis: now, ...link, directions: 0 }))
     .filter(link => now - link.lostMillis < REMEMBERED_MILLIS);
 }
@@ -32,7 +32,7 @@ export function changes(before, network) {
   const ports = [...network.ports.values()].filter(port => before.ports.get(point(port))?.up === !port.up && !ofLinks.has(point(port)));
   const all = [
     ...links.map(link => [`the link from ${network.linkName(link)}`, link.directions === 0]),
-    ...ports.map(port => [`${network.nameOf(port.device)} port ${port.port}`, !port.up]),
+    ...ports.map(port => [`${network.nameOf(port.dpid)} port ${port.port}`, !port.up]),
   ];
   return [false, true].flatMap(isDown => {
     const names = all.filter(([, down]) => down === isDown).map(([name]) => name);

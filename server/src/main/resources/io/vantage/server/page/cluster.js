@@ -35,8 +35,8 @@ export function showReplicas(container, network, looks, select) {
 }
 
 export function showAlarms(container, network) {
-  const rows = network.alarms.map(({ device, port, what }) =>
-    [device ? `${network.nameOf(device)}${port ? ` port ${port}` : ""}` : "cluster", what]);
+  const rows = network.alarms.map(({ dpid, port, what }) =>
+    [dpid ? `${network.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "cluster", what]);
   fill(container, rows, () => rows.length === 0 ? "none" : table("Alarms", ["place", "alarm"], rows));
 }
 

@@ -33,7 +33,7 @@ export function loadLegend() {
   ];
 }
 
-/** The latest two readings of all ports. A port is given as {device, port}. */
+/** The latest two readings of all ports. A port is given as {dpid, port}. */
 export class Counters {
   #now = { millis: 0, ports: new Map() };
   #before = this.#now;
@@ -41,12 +41,12 @@ export class Counters {
   /** Adds a response of the API. */
   take({ time, counters }) {
     this.#before = this.#now;
-    this.#now = { millis: Date.parse(time), ports: new Map(counters.map(each => [`${each.device}/${each.port}`, each])) };
+    this.#now = { millis: Date.parse(time), ports: new Map(counters.map(each => [`${each.dpid}/${each.port}`, each])) };
   }
 
   /** Returns the bits per second that a port has "received" or "sent"; undefined if that is unknown. */
-  rate({ device, port }, way) {
-    const [now, before] = [this.#now, this.#before].map(reading => reading.ports.get(`${device}/${port}`)?.[`${way}Bytes`]);
+  rate({ dpid, port }, way) {
+    const [now, before] = [this.#now, this.#before].map(reading => reading.ports.get(`${dpid}/${port}`)?.[`${way}Bytes`]);
     const rate = (8000 * (now - before)) / (this.#now.millis - this.#before.millis);
     return Number.isFinite(rate) && rate >= 0 ? rate : undefined;
   }
@@ -58,7 +58,7 @@ export class Counters {
 
   /** Returns the received, sent and lost traffic of a port. */
   words(at) {
-    const counted = this.#now.ports.get(`${at.device}/${at.port}`);
+    const counted = this.#now.ports.get(`${at.dpid}/${at.port}`);
     const traffic = way => {
       const rate = this.rate(at, way);
       return `${(counted[`${way}Packets`] ?? 0).toLocaleString("en")} packets${rate === undefined ? "" : `, ${bits(rate)}`}`;

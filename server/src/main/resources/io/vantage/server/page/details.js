@@ -58,7 +58,7 @@ export class Details {
 
   /** Reads the tables of a switch. */
   async #load(chosen) {
-    const of = `devices/${chosen.id}`;
+    const of = `switches/${chosen.id}`;
     try {
       const [flows, groups, meters] = await Promise.all([`flows?all=true&limit=${MOST_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
       if (this.#chosen === chosen) this.#tables = { flows, groups, meters };
@@ -102,31 +102,31 @@ export class Details {
   }
 
   #way(from, to) {
-    return [from, to].map(end => this.#network.nameOf(end.device)).join(" → ");
+    return [from, to].map(end => this.#network.nameOf(end.dpid)).join(" → ");
   }
 
   #switchData(id) {
-    const device = this.#network.devices.get(id);
-    if (!device) return null;
+    const sw = this.#network.switches.get(id);
+    if (!sw) return null;
     const channels = this.#network.members.map(member => [member.id, this.#network.delayOf(id, member.id) ?? null]);
-    const hosts = this.#network.hosts.filter(host => host.location.device === id);
-    const packetIns = this.#network.packetInsOf(device)?.toFixed(1);
-    return { device, leader: this.#network.leaderOf(device), channels, hosts, packetIns };
+    const hosts = this.#network.hosts.filter(host => host.location.dpid === id);
+    const packetIns = this.#network.packetInsOf(sw)?.toFixed(1);
+    return { sw, leader: this.#network.leaderOf(sw), channels, hosts, packetIns };
   }
 
-  #switch(id, { device, leader, channels, hosts, packetIns }) {
+  #switch(id, { sw, leader, channels, hosts, packetIns }) {
     return [
-      element("h2", { class: "name" }, `Switch ${device.name}`),
+      element("h2", { class: "name" }, `Switch ${sw.name}`),
       facts([
         ["Led by", replicaButton(leader, this.#looks(), this.#select)],
-        ["Partition", device.partition ?? "none"],
-        ["State", device.connected ? "connected" : "not connected"],
+        ["Partition", sw.partition ?? "none"],
+        ["State", sw.connected ? "connected" : "not connected"],
         ["Packet-ins", packetIns === undefined ? "not measured" : `${packetIns} per second`],
         ["Datapath ID", id],
-        ["OpenFlow", device.openflow],
-        ["Software", [device.manufacturer, device.hardware, device.software].filter(Boolean).join(", ") || "unknown"],
+        ["OpenFlow", sw.openflow],
+        ["Software", [sw.manufacturer, sw.hardware, sw.software].filter(Boolean).join(", ") || "unknown"],
       ]),
-      this.#endButtons(device.name),
+      this.#endButtons(sw.name),
       table("Control channels", ["replica", "role", "round trip"], channels.map(([replica, delay]) => [
         replicaButton(replica, this.#looks(), this.#select), replica === leader ? "leader" : "standby", millis(delay)])),
       hosts.length === 0 ? [] : table("Hosts", ["host", "MAC", "port"], hosts.map(host => [
@@ -135,7 +135,7 @@ export class Details {
   }
 
   #portRows(id) {
-    return [...this.#network.ports.values()].filter(port => port.device === id).map(port =>
+    return [...this.#network.ports.values()].filter(port => port.dpid === id).map(port =>
       [port.port, port.name, port.up ? `up${speed(port.speedKbps)}` : "down", ...this.#network.counters.words(port)]);
   }
 
@@ -183,8 +183,8 @@ export class Details {
   }
 
   #link({ a, b, directions, load }) {
-    const end = ({ device, port }) => element("span", {},
-      objectButton("switch", device, this.#network.nameOf(device), this.#select), ` port ${port}`);
+    const end = ({ dpid, port }) => element("span", {},
+      objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` port ${port}`);
     return [
       element("h2", { class: "name" }, "Link"),
       facts([["One end", end(a)], ["Other end", end(b)], ["State", ["down", "up in one direction only", "up"][directions]]]),
@@ -197,14 +197,14 @@ export class Details {
   }
 
   #host(host) {
-    const { device, port } = host.location;
+    const { dpid, port } = host.location;
     return [
       element("h2", { class: "name" }, `Host ${this.#network.hostName(host)}`),
       facts([
         ["MAC", host.mac],
         ["Addresses", host.addresses.join(", ") || "none seen"],
         ["VLAN", host.vlan === 0 ? "untagged" : host.vlan],
-        ["At", element("span", {}, objectButton("switch", device, this.#network.nameOf(device), this.#select), ` port ${port}`)],
+        ["At", element("span", {}, objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` port ${port}`)],
         ["Since", new Date(host.since).toLocaleString("en-GB")],
       ]),
       this.#endButtons(this.#network.hostName(host)),
@@ -217,7 +217,7 @@ export class Details {
     const measured = this.#network.seer?.replicas.find(each => each.id === id);
     const { answers, ready, reasons, url, leads, drained } = member;
     const load = measured && [measured.cpu, measured.memory].map(share => (share == null ? null : Math.round(share * 20) * 5));
-    const switches = [...this.#network.devices.values()].filter(device => this.#network.leaderOf(device) === id).length;
+    const switches = [...this.#network.switches.values()].filter(sw => this.#network.leaderOf(sw) === id).length;
     return { answers, ready, reasons, url, leads, drained, switches, load, delays: measured?.replicaRttMs ?? {} };
   }
 

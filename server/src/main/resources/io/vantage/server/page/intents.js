@@ -17,7 +17,7 @@ export function showIntents(container, network, show) {
     ({ id: intent.id, name: title(intent, network), state: intent.state, reason: intent.reason, paths: intent.paths }));
   fill(container, rows, () => rows.length === 0 ? [] : table("Installed paths", ["path", "state", "change"], rows.map(row => [
     element("button", { type: "button", class: "tag", "data-key": `intent ${row.id}`, disabled: row.paths.length === 0,
-      onclick: () => show(row.paths.flatMap(path => path.links), row.paths[0].from.device) }, row.name),
+      onclick: () => show(row.paths.flatMap(path => path.links), row.paths[0].from.dpid) }, row.name),
     element("span", { class: `state ${LOOKS[row.state] ?? ""}` }, row.state.toLowerCase() + (row.reason ? `: ${row.reason}` : "")),
     element("button", { type: "button", "data-key": `remove ${row.id}`, "aria-label": `Remove the path ${row.name}`,
       onclick: async event => {

@@ -19,7 +19,7 @@ export class Layout {
 
   /** Updates the positions for the current network. */
   update(network) {
-    const ids = [...network.devices.keys()];
+    const ids = [...network.switches.keys()];
     const known = ids.filter(id => network.places.has(id));
     this.geographic = ids.length > 0 && known.length >= KNOWN_SHARE * ids.length;
     this.positions = this.geographic ? onEarth(ids, network) : this.#spread(ids, network);
@@ -28,12 +28,12 @@ export class Layout {
   }
 
   #spread(ids, network) {
-    const links = network.links.map(link => [link.a.device, link.b.device]);
+    const links = network.links.map(link => [link.a.dpid, link.b.dpid]);
     const names = links.map(ends => ends.join("-"));
     const before = new Set(this.#kept.links);
     const isNew = ids.some(id => !(id in this.#kept.at)) || names.some(name => !before.has(name));
     if (isNew) {
-      const dragged = this.#kept.dragged.filter(id => network.devices.has(id));
+      const dragged = this.#kept.dragged.filter(id => network.switches.has(id));
       const at = Object.fromEntries(spread(ids, links));
       dragged.forEach(id => { at[id] = this.#kept.at[id]; });
       this.#kept = { at, links: names, dragged };
@@ -78,7 +78,7 @@ function onEarth(ids, network) {
   const middle = mean([...at.values()]);
   ids.filter(id => !at.has(id)).forEach((id, number) => {
     const near = network.links
-      .flatMap(({ a, b }) => (a.device === id ? [b.device] : b.device === id ? [a.device] : []))
+      .flatMap(({ a, b }) => (a.dpid === id ? [b.dpid] : b.dpid === id ? [a.dpid] : []))
       .filter(other => network.places.has(other))
       .map(other => at.get(other));
     const [x, y] = near.length > 0 ? mean(near) : middle;

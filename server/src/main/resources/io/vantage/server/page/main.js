@@ -69,8 +69,8 @@ function select(chosen) {
 
 /** Describes the selection for screen readers. */
 function spoken({ kind, id }) {
-  const device = kind === "switch" && network.devices.get(id);
-  return device ? `switch ${device.name}, led by ${network.leaderOf(device) ?? "no replica"}` : `${kind} ${id}`;
+  const sw = kind === "switch" && network.switches.get(id);
+  return sw ? `switch ${sw.name}, led by ${network.leaderOf(sw) ?? "no replica"}` : `${kind} ${id}`;
 }
 
 function showTab(name) {
@@ -171,10 +171,10 @@ function showMap() {
 let isFirst = true;
 
 function showStructure() {
-  if (isFirst && network.devices.size > 0) {
+  if (isFirst && network.switches.size > 0) {
     isFirst = false;
-    byId("show-channels").checked = network.devices.size <= FEW_SWITCHES;
-    map.set({ channels: network.devices.size <= FEW_SWITCHES });
+    byId("show-channels").checked = network.switches.size <= FEW_SWITCHES;
+    map.set({ channels: network.switches.size <= FEW_SWITCHES });
   }
   drawn = "";
   showMap();
@@ -211,7 +211,7 @@ function start() {
   network.addEventListener("seer", () => selected && map.set({}));
   network.addEventListener("lost", onLost);
   network.addEventListener("found", () => say(`${network.self} answers again`));
-  map.set({ delayOf: (device, replica) => network.delayOf(device, replica) });
+  map.set({ delayOf: (dpid, replica) => network.delayOf(dpid, replica) });
   byId("path-from").value = address.get("from") ?? "";
   byId("path-to").value = address.get("to") ?? "";
   const tab = TABS.find(name => name === address.get("tab")) ?? TABS[0];

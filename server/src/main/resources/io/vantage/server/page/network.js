@@ -5,7 +5,7 @@ import { changes, lostLinks, point } from "./changes.js";
 import { Counters } from "./counters.js";
 import { readPlaces } from "./places.js";
 
-const STRUCTURE = ["device-changed", "port-changed", "link-changed", "host-changed", "switch-assigned", "move-changed", "move-ended"];
+const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-changed", "switch-assigned", "move-changed", "move-ended"];
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
 const STRUCTURE_MILLIS = 10000;
 const LOST_AFTER_FAILURES = 2;
@@ -42,7 +42,7 @@ export class Network extends EventTarget {
   members = [];
   alarms = [];
   partitions = [];
-  devices = new Map();
+  switches = new Map();
   links = [];
   /** Links that have gone down while the page was open. */
   lostLinks = [];
@@ -166,7 +166,7 @@ export class Network extends EventTarget {
     this.#due ??= setTimeout(() => {
       this.#due = null;
       this.#readStructure().catch(failure => console.debug(failure));
-    }, Math.min(400, 50 + this.devices.size));
+    }, Math.min(400, 50 + this.switches.size));
   }
 
   async #readStructure() {
@@ -181,14 +181,14 @@ export class Network extends EventTarget {
     }
   }
 
-  #takeStructure({ devices, links, hosts }, { ports }, { configuration }) {
+  #takeStructure({ switches, links, hosts }, { ports }, { configuration }) {
     const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports };
     this.places = readPlaces(configuration, this.wan);
     this.ports = new Map(ports.map(port => [point(port), port]));
-    this.devices = new Map(devices.map(device =>
-      [device.id, { ...device, name: this.places.get(device.id)?.name ?? plainName(device.id) }]));
+    this.switches = new Map(switches.map(sw =>
+      [sw.id, { ...sw, name: this.places.get(sw.id)?.name ?? plainName(sw.id) }]));
     // A lagging replica may know a link before the switch at its other end.
-    this.links = merged(links.filter(({ from, to }) => this.devices.has(from.device) && this.devices.has(to.device)));
+    this.links = merged(links.filter(({ from, to }) => this.switches.has(from.dpid) && this.switches.has(to.dpid)));
     this.hosts = hosts;
     this.lostLinks = lostLinks([...before.links, ...before.lostLinks], this);
     this.changes = changes(before, this);
@@ -200,7 +200,7 @@ export class Network extends EventTarget {
     if (document.hidden) return;
     this.counters.take(await read("counters", 8000));
     this.#tell("counters");
-    await new Promise(resolve => setTimeout(resolve, 8 * this.devices.size));
+    await new Promise(resolve => setTimeout(resolve, 8 * this.switches.size));
   }
 
   async #readSeer() {
@@ -243,18 +243,18 @@ export class Network extends EventTarget {
   }
 
   /** Returns the replica that leads a switch; undefined if there is none. */
-  leaderOf(device) {
-    const partition = this.partitions.find(each => each.id === device.partition);
-    return (partition ? partition.leader : device.master) ?? undefined;
+  leaderOf(sw) {
+    const partition = this.partitions.find(each => each.id === sw.partition);
+    return (partition ? partition.leader : sw.master) ?? undefined;
   }
 
   /** Returns the round-trip time between a switch and a replica in milliseconds, if SEER has measured it. */
-  delayOf(device, replica) {
-    return this.seer?.replicas.find(each => each.id === replica)?.switchRttMs[device] ?? undefined;
+  delayOf(dpid, replica) {
+    return this.seer?.replicas.find(each => each.id === replica)?.switchRttMs[dpid] ?? undefined;
   }
 
-  nameOf(device) {
-    return this.devices.get(device)?.name ?? plainName(device);
+  nameOf(dpid) {
+    return this.switches.get(dpid)?.name ?? plainName(dpid);
   }
 
   hostName(host) {
@@ -281,12 +281,12 @@ export class Network extends EventTarget {
   }
 
   /** Returns the packet-ins per second from a switch to its leader, if SEER counts them. */
-  packetInsOf(device) {
-    const leader = this.leaderOf(device);
-    return this.seer?.replicas.find(each => each.id === leader)?.packetInsPerSecond[device.id] ?? undefined;
+  packetInsOf(sw) {
+    const leader = this.leaderOf(sw);
+    return this.seer?.replicas.find(each => each.id === leader)?.packetInsPerSecond[sw.id] ?? undefined;
   }
 
   linkName(link) {
-    return `${this.nameOf(link.a.device)} port ${link.a.port} to ${this.nameOf(link.b.device)} port ${link.b.port}`;
+    return `${this.nameOf(link.a.dpid)} port ${link.a.port} to ${this.nameOf(link.b.dpid)} port ${link.b.port}`;
   }
 }

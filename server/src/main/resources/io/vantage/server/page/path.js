@@ -33,7 +33,7 @@ export class PathFinder {
 
   /** Updates the suggestions: names of switches and hosts. */
   #offer() {
-    const switches = [...this.#network.devices.values()].map(device => device.name);
+    const switches = [...this.#network.switches.values()].map(sw => sw.name);
     const hosts = this.#network.hosts.map(host => this.#network.hostName(host));
     byId("ends").replaceChildren(...[...switches, ...hosts].map(value => element("option", { value })));
   }
@@ -58,7 +58,7 @@ export class PathFinder {
 
   /** Converts the name of a switch or host to its ID or MAC address; returns other text unchanged. */
   #resolve(text) {
-    const named = [...this.#network.devices.values()].find(device => device.name.toLowerCase() === text.trim().toLowerCase());
+    const named = [...this.#network.switches.values()].find(sw => sw.name.toLowerCase() === text.trim().toLowerCase());
     return named?.id ?? this.#network.findHost(text.trim())?.mac ?? text.trim();
   }
 
@@ -79,7 +79,7 @@ export class PathFinder {
 
   /** Marks links, as in API responses, and their switches on the map. */
   #mark(links, start, hosts = []) {
-    const switches = [...new Set([start, ...links.flatMap(({ from, to }) => [from.device, to.device])])];
+    const switches = [...new Set([start, ...links.flatMap(({ from, to }) => [from.dpid, to.dpid])])];
     this.#show({ links: new Set(links.map(linkKey)), switches, hosts });
   }
 
@@ -89,8 +89,8 @@ export class PathFinder {
   }
 
   #found({ from, to, hops, links }) {
-    this.#mark(links, from.device, [from.host, to.host].filter(Boolean));
-    const switches = [from.device, ...links.map(link => link.to.device)];
+    this.#mark(links, from.dpid, [from.host, to.host].filter(Boolean));
+    const switches = [from.dpid, ...links.map(link => link.to.dpid)];
     byId("path-result").replaceChildren(
       element("p", {}, `${count(hops, "link")}:`),
       element("ol", { class: "hops" }, switches.map(id => element("li", {}, this.#network.nameOf(id)))),

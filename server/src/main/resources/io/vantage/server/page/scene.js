@@ -17,14 +17,14 @@ const FEW_SWITCHES = 150;
 
 /** Creates the scene, which is needed whenever the network has changed. */
 export function makeScene(network, layout, looks) {
-  const nodes = [...network.devices.values()].map(device => {
-    const leader = network.leaderOf(device);
-    const [x, y] = layout.positions.get(device.id);
-    return { id: device.id, kind: "switch", x, y, leader, look: looks.get(leader) ?? NOBODY, name: device.name, connected: device.connected };
+  const nodes = [...network.switches.values()].map(sw => {
+    const leader = network.leaderOf(sw);
+    const [x, y] = layout.positions.get(sw.id);
+    return { id: sw.id, kind: "switch", x, y, leader, look: looks.get(leader) ?? NOBODY, name: sw.name, connected: sw.connected };
   });
   const byId = new Map(nodes.map(node => [node.id, node]));
   const edges = [...network.links, ...network.lostLinks].map(link =>
-    ({ kind: "link", id: link.key, link, isDown: link.directions === 0, a: byId.get(link.a.device), b: byId.get(link.b.device) }));
+    ({ kind: "link", id: link.key, link, isDown: link.directions === 0, a: byId.get(link.a.dpid), b: byId.get(link.b.dpid) }));
   const replicas = network.members.filter(({ id }) => layout.positions.has(id)).map(member => {
     const [x, y] = layout.positions.get(member.id);
     return { id: member.id, kind: "replica", x, y, look: looks.get(member.id), answers: member.answers };
@@ -60,14 +60,14 @@ function makeHosts(network, byId, edges) {
     }
   }
   const seen = new Map();
-  return network.hosts.filter(host => byId.has(host.location.device)).map(host => {
+  return network.hosts.filter(host => byId.has(host.location.dpid)).map(host => {
     const port = host.location;
-    const number = seen.get(port.device) ?? 0;
-    seen.set(port.device, number + 1);
-    const [dx, dy] = away.get(port.device) ?? [0, 1];
+    const number = seen.get(port.dpid) ?? 0;
+    seen.set(port.dpid, number + 1);
+    const [dx, dy] = away.get(port.dpid) ?? [0, 1];
     const angle = Math.atan2(dy, dx) + Math.ceil(number / 2) * (number % 2 ? 0.6 : -0.6);
     const isDown = network.portAt(port)?.up === false;
-    return { kind: "host", id: host.mac, name: network.hostName(host), node: byId.get(port.device), port, angle, isDown };
+    return { kind: "host", id: host.mac, name: network.hostName(host), node: byId.get(port.dpid), port, angle, isDown };
   });
 }
 

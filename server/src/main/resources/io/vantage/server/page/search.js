@@ -27,9 +27,9 @@ export class Search {
     const network = this.#network;
     return [
       ...network.members.map(({ id }) => ({ kind: "replica", id, text: id })),
-      ...[...network.devices.values()].map(({ id, name }) => ({ kind: "switch", id, text: `${name} · ${id}` })),
+      ...[...network.switches.values()].map(({ id, name }) => ({ kind: "switch", id, text: `${name} · ${id}` })),
       ...network.hosts.map(host => ({ kind: "host", id: host.mac,
-        text: `${[host.name, ...host.addresses, host.mac].filter(Boolean).join(" · ")} at ${network.nameOf(host.location.device)}` })),
+        text: `${[host.name, ...host.addresses, host.mac].filter(Boolean).join(" · ")} at ${network.nameOf(host.location.dpid)}` })),
       ...network.links.map(link => ({ kind: "link", id: link.key, text: network.linkName(link) })),
     ];
   }

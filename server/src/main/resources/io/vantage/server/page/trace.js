@@ -88,10 +88,10 @@ export class Tracer {
     const [sender, receiver] = isAnswer ? ends.reverse() : ends;
     return {
       links: new Set(hops.slice(1).flatMap(hop => this.#network.linksAt(hop).map(link => link.key))),
-      switches: hops.map(hop => hop.device),
+      switches: hops.map(hop => hop.dpid),
       hosts: [sender, arrives && receiver].filter(Boolean),
       target: receiver,
-      lostAt: arrives ? undefined : hops.at(-1)?.device,
+      lostAt: arrives ? undefined : hops.at(-1)?.dpid,
     };
   }
 
@@ -99,7 +99,7 @@ export class Tracer {
     const { works, answer } = trace[rules];
     const last = way.hops.at(-1);
     const title = works ? `✓ The packet ${answer ? "and its answer arrive" : "arrives"}`
-      : `✕ The ${way === answer ? "answer" : "packet"} is lost${last ? ` at ${this.#network.nameOf(last.device)}` : ""}`;
+      : `✕ The ${way === answer ? "answer" : "packet"} is lost${last ? ` at ${this.#network.nameOf(last.dpid)}` : ""}`;
     const differs = trace.desired.works === trace.onSwitches.works ? []
       : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
     return element("div", { class: `verdict ${works ? "good" : "bad"}` },
@@ -124,9 +124,9 @@ export class Tracer {
   }
 
   #hops(title, { hops, steps, arrives }) {
-    const item = ({ device, port }, number) => element("li", { class: !arrives && number === hops.length - 1 ? "lost" : false },
-      element("strong", {}, this.#network.nameOf(device)), element("span", { class: "note" }, ` in at port ${port}`),
-      steps.filter(step => step.device === device && step.port === port).flatMap(step => [
+    const item = ({ dpid, port }, number) => element("li", { class: !arrives && number === hops.length - 1 ? "lost" : false },
+      element("strong", {}, this.#network.nameOf(dpid)), element("span", { class: "note" }, ` in at port ${port}`),
+      steps.filter(step => step.dpid === dpid && step.port === port).flatMap(step => [
         rule(step.rule), ...step.passedOver.map(other => rule(other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
     const note = steps.some(step => step.rule.actions.includes("output:controller"))
       ? [element("p", { class: "note rule" }, "Where it reaches the controller, the trace assumes the shortest path.")] : [];

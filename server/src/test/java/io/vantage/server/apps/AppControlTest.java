@@ -134,20 +134,19 @@ class AppControlTest {
 
   @Test
   void shouldRemoveARuleThatThisReplicaLearnsOfOnlyAfterTheAppHasStopped() {
-    DatapathId device = new DatapathId(1);
-    FlowRule rule = FlowRule.on(device).owner("mine").build();
-    network.submit(new NetworkCommand.AssignSwitch(device, PartitionId.data(1))).join();
-    network.submit(TestNetwork.connectCommand(device, 1)).join();
+    DatapathId dpid = new DatapathId(1);
+    FlowRule rule = FlowRule.on(dpid).owner("mine").build();
+    network.submit(new NetworkCommand.AssignSwitch(dpid, PartitionId.data(1))).join();
+    network.submit(TestNetwork.connectCommand(dpid, 1)).join();
     want("1.0", 1);
     try (AppControl apps = control(Set.of())) {
-      Runnable late =
-          () -> network.submit(new NetworkCommand.AddFlows(device, List.of(rule))).join();
+      Runnable late = () -> network.submit(new NetworkCommand.AddFlows(dpid, List.of(rule))).join();
       somebodyElse.set(() -> somebodyElse.set(late)); // after the command that stops the app
 
       apps.remove("mine").join();
     }
 
-    assertThat(view.flows(device)).allMatch(entry -> entry.state() == FlowState.PENDING_REMOVE);
+    assertThat(view.flows(dpid)).allMatch(entry -> entry.state() == FlowState.PENDING_REMOVE);
   }
 
   @Test

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.fuzz.FuzzTarget;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.DesiredState;
 import io.vantage.network.DesiredState.KnownSwitch;
 import io.vantage.seer.elector.SeerSettings;
@@ -25,9 +25,10 @@ class ImportFuzzTest extends FuzzTarget {
   private final Export now;
 
   ImportFuzzTest() {
-    Device device =
-        new Device(new DatapathId(1), OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 8, true);
-    List<KnownSwitch> switches = List.of(new KnownSwitch(device, new PartitionId("p1")));
+    SwitchInfo sw =
+        new SwitchInfo(
+            new DatapathId(1), OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 8, true);
+    List<KnownSwitch> switches = List.of(new KnownSwitch(sw, new PartitionId("p1")));
     DesiredState state =
         new DesiredState(switches, List.of(), List.of(), List.of(), Map.of(), Map.of());
     now = new Export(state, Map.of(), "core"::equals);

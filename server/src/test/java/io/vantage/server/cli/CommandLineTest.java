@@ -20,7 +20,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.Drain;
 import io.vantage.network.NetworkCommand;
-import io.vantage.network.NetworkCommand.DisconnectDevice;
+import io.vantage.network.NetworkCommand.DisconnectSwitch;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.rest.TestApi;
@@ -64,7 +64,7 @@ class CommandLineTest {
       strings = {
         "replicas",
         "partitions",
-        "devices",
+        "switches",
         "ports",
         "alarms",
         "links",
@@ -193,14 +193,14 @@ class CommandLineTest {
     Run all = run("counters");
     assertThat(all.out())
         .containsPattern(
-            "(?m)^DEVICE +PORT +LINK TO +RX PACKETS .*\\R0+1 +1 +- +\\d+ +\\d+000000 +\\d\\.\\d\\d .* 3/4 +1/2$")
+            "(?m)^DPID +PORT +LINK TO +RX PACKETS .*\\R0+1 +1 +- +\\d+ +\\d+000000 +\\d\\.\\d\\d .* 3/4 +1/2$")
         .containsPattern("(?m)^0+1 +2 +0+2/1 .* -/- +-/-$");
     assertThat(all.err()).contains("no answer from 0000000000000002");
     assertThat(run("counters", "1", "--csv").out().lines())
         .hasSize(3)
         .first()
         .asString()
-        .startsWith("time,device,port,");
+        .startsWith("time,dpid,port,");
     assertThat(run("alarms").out())
         .containsPattern("0{15}1 +2 +flaps +1970-01-01T00:00:01Z +7 changes within 60 s");
   }
@@ -209,7 +209,7 @@ class CommandLineTest {
   void shouldTellThroughWhichReplicaASwitchIsReached() {
     api.reachBy(List.of("r2"), List.of(), Optional.of("r2"));
 
-    assertThat(run("devices").out()).contains("r1 via r2");
+    assertThat(run("switches").out()).contains("r1 via r2");
     String transfers =
         run("leader", "transfer", "p1", "r1").out() + run("leader", "transfer", "p2", "r1").out();
     assertThat(transfers).contains("r1 reaches", "of its switches only through other replicas");
@@ -218,7 +218,7 @@ class CommandLineTest {
 
   @Test
   void shouldRaiseAnAlarmForASwitchThatHasGone() {
-    api.submit(new DisconnectDevice(TestApi.S2));
+    api.submit(new DisconnectSwitch(TestApi.S2));
 
     assertThat(run("alarms").out())
         .containsPattern("0{15}2 +- +unreachable +- +not connected to any replica");
@@ -242,7 +242,7 @@ class CommandLineTest {
   void shouldSayWhatToDoWhenTheOnlyReplicaThatASwitchKnowsHasDied() {
     api.reachBy(List.of(), List.of("r2"), Optional.empty());
 
-    assertThat(run("devices").out())
+    assertThat(run("switches").out())
         .containsPattern("0{15}1 +no ")
         .contains("connected only to r2, which is down", "BRIDGE tcp:127.0.0.1:6600");
     assertThat(run("alarms").out())
@@ -301,8 +301,8 @@ class CommandLineTest {
 
   @Test
   void shouldMoveASwitchAndSayHowLongChangesWaited() {
-    Run moved = run("device", "move", "1", "p2");
-    Run there = run("device", "move", "1", "p2");
+    Run moved = run("switch", "move", "1", "p2");
+    Run there = run("switch", "move", "1", "p2");
 
     assertThat(moved.code()).as(moved.toString()).isZero();
     assertThat(moved.out())
@@ -316,15 +316,15 @@ class CommandLineTest {
     CommandLine line = Main.commandLine();
     line.setOut(new PrintWriter(out));
     Thread watcher =
-        new Thread(() -> line.execute("devices", "--watch", "0.1", "--url", api.url()));
+        new Thread(() -> line.execute("switches", "--watch", "0.1", "--url", api.url()));
     watcher.start();
-    await().until(() -> out.toString().split("DEVICE +CONNECTED", -1).length > 3);
+    await().until(() -> out.toString().split("DPID +CONNECTED", -1).length > 3);
     watcher.interrupt();
     watcher.join(20_000);
 
     assertThat(watcher.isAlive()).isFalse();
-    assertThat(run("devices", "--watch", "0.01").code()).isEqualTo(ExitCode.USAGE);
-    assertThat(run("devices", "--watch", "NaN").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("switches", "--watch", "0.01").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("switches", "--watch", "NaN").code()).isEqualTo(ExitCode.USAGE);
   }
 
   @Test
@@ -635,7 +635,7 @@ class CommandLineTest {
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(added.out()).startsWith("intent far installed");
     assertThat(shown.path("avoidLinks")).hasSize(2);
-    assertThat(shown.at("/avoidLinks/0/to/device").asText()).isEqualTo(TestApi.S2.toString());
+    assertThat(shown.at("/avoidLinks/0/to/dpid").asText()).isEqualTo(TestApi.S2.toString());
     assertThat(failed.code()).isEqualTo(ExitCode.FAILED);
     assertThat(failed.err()).contains("intent far failed: ");
     assertThat(late.code()).isEqualTo(ExitCode.TIMEOUT);
@@ -669,11 +669,11 @@ class CommandLineTest {
         "intent add web --from 1/1 --to 2/2 --match in_port=3 | 2 | --match: must not contain"
             + " in_port, which follows from the ingress ports",
         "intent add web --from 1/1 --to 2/2 --bandwidth -1 | 2 | --bandwidth: must be a whole",
-        "intent add web --from 1/1 --to 2 | 2 | --to: must be DEVICE/PORT, for example 1/2, got 2",
+        "intent add web --from 1/1 --to 2 | 2 | --to: must be DPID/PORT, for example 1/2, got 2",
         "intent add web --from 1/1 --to 2/2 --avoid-link 1/2 | 2 | --avoid-link: must be"
-            + " DEVICE/PORT-DEVICE/PORT, for example 1/2-2/1, got 1/2",
+            + " DPID/PORT-DPID/PORT, for example 1/2-2/1, got 1/2",
         "intent add web --from 1/1 --to 2/2 --avoid-link 1/2-2 | 2 | --avoid-link: must be"
-            + " DEVICE/PORT",
+            + " DPID/PORT",
         "intent show web | 3 | no intent web; there are none",
         "intent remove web | 3 | no intent web",
         "flow remove 1 --priority 4711 | 3 | has no rule with table 0, priority 4711",
@@ -687,12 +687,12 @@ class CommandLineTest {
         "seer --url=x strategy off | 2 | --url must follow strategy",
         "leader transfer 1 r1 | 3 | no partition 1; names are like p1",
         "leader transfer p9 r1 | 3 | no partition p9; known: system, p1, p2",
-        "device move 1 p9 | 3 | no partition p9; known: system, p1, p2",
-        "device move 99 p1 | 3 | no switch 0000000000000063",
+        "switch move 1 p9 | 3 | no partition p9; known: system, p1, p2",
+        "switch move 99 p1 | 3 | no switch 0000000000000063",
         "leader transfer p1 r9 | 3 | no replica r9; known: r1",
-        "devices --min-index p1 | 2 | --min-index: must be PARTITION:INDEX",
+        "switches --min-index p1 | 2 | --min-index: must be PARTITION:INDEX",
         "flow list | 2 | 'vantage flows' lists all flows",
-        "device list | 2 | 'vantage devices' lists all devices",
+        "switch list | 2 | 'vantage switches' lists all switches",
       })
   void shouldEndWithOneLineAndItsExitCode(String line, int code, String message) {
     Run run = run(line.strip().split(" "));
@@ -710,7 +710,7 @@ class CommandLineTest {
       port = socket.getLocalPort();
     }
 
-    Run run = Run.execute("devices", "--url", "http://127.0.0.1:" + port);
+    Run run = Run.execute("switches", "--url", "http://127.0.0.1:" + port);
 
     assertThat(run.code()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(run.err()).contains("no replica answers at http://127.0.0.1:" + port);

@@ -92,7 +92,7 @@ class EventsCommandTest {
   void shouldFollowWhatHappensFromNowOn() throws Exception {
     CompletableFuture<Run> run =
         CompletableFuture.supplyAsync(
-            () -> events("--device", "2", "--types", "flow-changed", "--count", "1"));
+            () -> events("--switch", "2", "--types", "flow-changed", "--count", "1"));
     int[] priority = {10_000}; // all start with 10, however long the command takes to connect
     await()
         .until(
@@ -152,10 +152,10 @@ class EventsCommandTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "--types flow-chanegd | types: must be one of device-changed,",
+        "--types flow-chanegd | types: must be one of switch-changed,",
         "--types flow-chanegd | did you mean flow-changed?",
         "--partition p9 | partition: no partition 'p9'; known: system, p1, p2",
-        "--device zz | device: 'zz' is not a datapath id",
+        "--switch zz | dpid: 'zz' is not a datapath id",
         "--from p1 | from: must be PARTITION:INDEX.NUMBER",
         "--count 0 | --count must be at least 1",
         "--type flow-changed | did you mean",

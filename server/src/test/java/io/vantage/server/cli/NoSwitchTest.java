@@ -3,7 +3,7 @@ package io.vantage.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.DatapathId;
-import io.vantage.network.NetworkCommand.DisconnectDevice;
+import io.vantage.network.NetworkCommand.DisconnectSwitch;
 import io.vantage.server.rest.TestApi;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,14 +12,14 @@ class NoSwitchTest {
   @Test
   void shouldForgetSwitchesAndSayWhyTablesAreEmpty() {
     try (TestApi api = new TestApi()) {
-      for (DatapathId device : List.of(TestApi.S1, TestApi.S2)) {
-        api.submit(new DisconnectDevice(device));
-        assertThat(Run.execute("devices", "--url", api.url()).out()).contains("device forget ID");
-        String which = device.equals(TestApi.S1) ? device.toString() : "--all";
-        Run forget = Run.execute("device", "forget", which, "--url", api.url());
-        assertThat(forget.out()).as(forget.err()).startsWith(device + " is forgotten");
+      for (DatapathId dpid : List.of(TestApi.S1, TestApi.S2)) {
+        api.submit(new DisconnectSwitch(dpid));
+        assertThat(Run.execute("switches", "--url", api.url()).out()).contains("switch forget ID");
+        String which = dpid.equals(TestApi.S1) ? dpid.toString() : "--all";
+        Run forget = Run.execute("switch", "forget", which, "--url", api.url());
+        assertThat(forget.out()).as(forget.err()).startsWith(dpid + " is forgotten");
       }
-      assertThat(Run.execute("devices", "--url", api.url()).out()).contains("vantage doctor");
+      assertThat(Run.execute("switches", "--url", api.url()).out()).contains("vantage doctor");
       assertThat(Run.execute("hosts", "--url", api.url()).out()).contains("when it sends a packet");
     }
   }

@@ -64,7 +64,7 @@ class SupportCommandTest {
       Map<String, String> files = packed(api.url());
 
       assertThat(files.get("replicas/r1/settings.json")).contains("77", "password", "ours", "acl");
-      assertThat(files.get("replicas/r1/devices.json")).contains("0000000000000001");
+      assertThat(files.get("replicas/r1/switches.json")).contains("0000000000000001");
       assertThat(files.get("files" + folder + "/logs/r1.log")).contains("with (removed)");
     }
   }

@@ -53,7 +53,7 @@ class SettingsReaderTest {
         .isEqualTo(Assignment.HASH);
     String listed =
         "vantage { partitions = 2, assignment { policy = static, fallback = hash,"
-            + " static = [{ device = 0xa, partition = p2 }] } }";
+            + " static = [{ dpid = 0xa, partition = p2 }] } }";
     assertThat(SettingsReader.read(file(listed)).assignment())
         .isEqualTo(new Assignment(Map.of(new DatapathId(10), PartitionId.data(2)), false));
   }
@@ -131,14 +131,14 @@ class SettingsReaderTest {
             + " static",
         "vantage.assignment.fallback = static | vantage.assignment.fallback | one of regional,"
             + " hash",
-        "vantage.assignment.static = [{device=x,partition=p1}] |"
-            + " vantage.assignment.static[0].device | a datapath ID",
-        "vantage.assignment.static = [{device=1,partition=p2}] |"
+        "vantage.assignment.static = [{dpid=x,partition=p1}] |"
+            + " vantage.assignment.static[0].dpid | a datapath ID",
+        "vantage.assignment.static = [{dpid=1,partition=p2}] |"
             + " vantage.assignment.static[0].partition | must be one of p1 to p1",
-        "vantage.assignment.static = [{device=1,partition=p1,port=2}] |"
+        "vantage.assignment.static = [{dpid=1,partition=p1,port=2}] |"
             + " vantage.assignment.static[0].port | unknown key",
-        "'vantage.assignment.static = [{device=1,partition=p1},{device=0x1,partition=p1}]' |"
-            + " vantage.assignment.static[1].device | is listed twice",
+        "'vantage.assignment.static = [{dpid=1,partition=p1},{dpid=0x1,partition=p1}]' |"
+            + " vantage.assignment.static[1].dpid | is listed twice",
         "'vantage.apps = [a, a]' | vantage.apps | lists an app twice",
         "vantge.http.port = 1 | vantge | did you mean vantage?",
         "vantage = 3 | vantage | must be an object",

@@ -134,14 +134,14 @@ class AccessTest {
   void shouldNotBeGotAroundByOtherSpellingsOfARequest() {
     for (String path :
         List.of(
-            "/api/v1/devices/",
-            "/api/v1//devices",
-            "/health/../api/v1/devices",
+            "/api/v1/switches/",
+            "/api/v1//switches",
+            "/health/../api/v1/switches",
             "/api/v1/%64evices",
-            "/page/..%2fapi/v1/devices")) {
+            "/page/..%2fapi/v1/switches")) {
       assertThat(send("", "GET", path).status()).as(path).isIn(400, 401, 404);
     }
-    assertThat(send("", "HEAD", "/api/v1/devices").status()).isEqualTo(401);
+    assertThat(send("", "HEAD", "/api/v1/switches").status()).isEqualTo(401);
     assertThat(send("", "HEAD", "/api/v1/events").status()).isEqualTo(401);
     assertThat(send("", "GET", "/").status()).isEqualTo(200);
   }
@@ -179,7 +179,7 @@ class AccessTest {
 
     assertThat(
             status(
-                "/api/v1/devices",
+                "/api/v1/switches",
                 headers + (origin.isEmpty() ? "" : "Origin: " + origin + "\r\n")))
         .isEqualTo(status);
   }
@@ -229,8 +229,8 @@ class AccessTest {
       assertThat(api.send("DELETE", "/api/v1/tokens/ann", "").body().path("revoked").asInt())
           .isEqualTo(2);
 
-      assertThat(send(secret, "GET", "/api/v1/devices").status()).isEqualTo(401);
-      assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(401);
+      assertThat(send(secret, "GET", "/api/v1/switches").status()).isEqualTo(401);
+      assertThat(send(session, "GET", "/api/v1/switches").status()).isEqualTo(401);
       InputStream rest = events.getInputStream();
       assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(rest::readAllBytes)))
           .succeedsWithin(TIMEOUT);
@@ -266,7 +266,7 @@ class AccessTest {
   @Test
   void shouldLetALinkLogInOnceWithTheRoleOfItsMaker() {
     String link = link(token("ann", "viewer", ""));
-    assertThat(send(link, "GET", "/api/v1/devices").status()).isEqualTo(401);
+    assertThat(send(link, "GET", "/api/v1/switches").status()).isEqualTo(401);
 
     List<Answer> tries =
         IntStream.range(0, 4)
@@ -277,10 +277,10 @@ class AccessTest {
 
     assertThat(tries).hasSize(1);
     String session = tries.get(0).body().path("token").asText();
-    assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(200);
-    assertThat(send(session, "DELETE", "/api/v1/devices/1").status()).isEqualTo(403);
+    assertThat(send(session, "GET", "/api/v1/switches").status()).isEqualTo(200);
+    assertThat(send(session, "DELETE", "/api/v1/switches/1").status()).isEqualTo(403);
     assertThat(send(session, "DELETE", "/api/v1/session").status()).isEqualTo(200);
-    assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(401);
+    assertThat(send(session, "GET", "/api/v1/switches").status()).isEqualTo(401);
   }
 
   @Test
@@ -300,7 +300,7 @@ class AccessTest {
 
     api.submit(new NetworkCommand.RemoveConfiguration(Tokens.KEY_PREFIX + Tokens.hash(secret)));
 
-    assertThat(send(session, "GET", "/api/v1/devices").status()).isEqualTo(401);
+    assertThat(send(session, "GET", "/api/v1/switches").status()).isEqualTo(401);
   }
 
   @ParameterizedTest
@@ -342,7 +342,7 @@ class AccessTest {
     api.send("GET", "/api/v1/configuration/a", "", ann);
     api.send("DELETE", "/api/v1/configuration/b", "", ann);
     api.send("GET", "/api/v1/tokens", "", ann);
-    IntStream.range(0, 100).forEach(i -> send("", "DELETE", "/api/v1/devices/1"));
+    IntStream.range(0, 100).forEach(i -> send("", "DELETE", "/api/v1/switches/1"));
 
     assertThat(api.get("/api/v1/audit?user=ann").path("entries"))
         .extracting(

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiTest {
-  private static final String FLOWS = "/api/v1/devices/1/flows";
+  private static final String FLOWS = "/api/v1/switches/1/flows";
   private static final String RULE =
       """
       {"priority":200,"match":{"in_port":1,"eth_type":"0x0800","ip_dst":"10.0.0.2"},
@@ -52,31 +52,31 @@ class ApiTest {
 
   @Test
   void shouldShowSwitchesPortsLinksAndHosts() {
-    JsonNode device = api.get("/api/v1/devices").path("devices").get(0);
-    assertThat(device.path("id").asText()).isEqualTo("0000000000000001");
-    assertThat(device.path("partition").asText()).isEqualTo("p1");
-    assertThat(device.path("master").asText()).isEqualTo("r1");
+    JsonNode sw = api.get("/api/v1/switches").path("switches").get(0);
+    assertThat(sw.path("id").asText()).isEqualTo("0000000000000001");
+    assertThat(sw.path("partition").asText()).isEqualTo("p1");
+    assertThat(sw.path("master").asText()).isEqualTo("r1");
     assertThat(api.get("/api/v1/ports").path("ports")).hasSize(4);
-    assertThat(api.get("/api/v1/devices/0x2/ports").path("ports")).hasSize(2);
+    assertThat(api.get("/api/v1/switches/0x2/ports").path("ports")).hasSize(2);
     assertThat(api.get("/api/v1/links").path("links")).hasSize(2);
     JsonNode host = api.get("/api/v1/hosts").path("hosts").get(0);
     assertThat(host.path("mac").asText()).isEqualTo("00:00:00:00:00:0a");
     assertThat(host.path("location").path("port").asInt()).isEqualTo(1);
-    assertThat(api.get("/api/v1/topology").path("devices")).hasSize(2);
+    assertThat(api.get("/api/v1/topology").path("switches")).hasSize(2);
   }
 
   @Test
   void shouldForgetASwitchWithAllItsLinksAndNameItNoMore() {
-    api.network.submit(new NetworkCommand.DisconnectDevice(TestApi.S2)).join();
+    api.network.submit(new NetworkCommand.DisconnectSwitch(TestApi.S2)).join();
 
-    assertThat(api.send("DELETE", "/api/v1/devices/2", "").status()).isEqualTo(200);
+    assertThat(api.send("DELETE", "/api/v1/switches/2", "").status()).isEqualTo(200);
 
     assertThat(api.get("/api/v1/links").path("links")).isEmpty();
     assertThat(api.get("/api/v1/partitions/p2").path("switches").asInt()).isZero();
-    assertThat(api.send("GET", "/api/v1/devices/3", "").body().path("detail").asText())
+    assertThat(api.send("GET", "/api/v1/switches/3", "").body().path("detail").asText())
         .endsWith("known: 0000000000000001");
     api.reachBy(List.of(), List.of("r2"), Optional.empty());
-    assertThat(api.get("/api/v1/alarms").path("alarms").findValuesAsText("device"))
+    assertThat(api.get("/api/v1/alarms").path("alarms").findValuesAsText("dpid"))
         .containsExactly("0000000000000001");
   }
 
@@ -184,7 +184,10 @@ class ApiTest {
             "switch 0000000000000001 has no rule that leads to table 44");
     String group = "{\"type\":\"all\",\"buckets\":[{\"actions\":\"output:98\"}]}";
     assertThat(
-            api.send("PUT", "/api/v1/devices/1/groups/5", group).body().path("warnings").toString())
+            api.send("PUT", "/api/v1/switches/1/groups/5", group)
+                .body()
+                .path("warnings")
+                .toString())
         .isEqualTo("[\"switch 0000000000000001 has no port 98\"]");
     assertThat(api.send("POST", FLOWS, RULE.replace("output:2", "group:5")).body().path("warnings"))
         .isEmpty();
@@ -301,7 +304,7 @@ class ApiTest {
 
   @Test
   void shouldGiveUpReadingAnIndexThatDoesNotComeByTheDeadline() {
-    Answer answer = api.send("GET", "/api/v1/devices?minIndex=p1:999999&timeoutMs=50", "");
+    Answer answer = api.send("GET", "/api/v1/switches?minIndex=p1:999999&timeoutMs=50", "");
 
     assertThat(answer.status()).isEqualTo(504);
   }
@@ -325,7 +328,7 @@ class ApiTest {
         {"type":"select",
          "buckets":[{"actions":["output:1"]},{"weight":3,"actions":["output:2"]}]}
         """;
-    String path = "/api/v1/devices/1/groups/2147483649"; // the ID of the first intent's group
+    String path = "/api/v1/switches/1/groups/2147483649"; // the ID of the first intent's group
     assertThat(api.send("PUT", path, body).status()).isEqualTo(200);
 
     JsonNode listed = api.get("/api/v1/groups").path("groups").get(0);
@@ -340,7 +343,7 @@ class ApiTest {
     Answer group =
         api.send(
             "PUT",
-            "/api/v1/devices/1/groups/7",
+            "/api/v1/switches/1/groups/7",
             """
             {"type":"fast-failover",
              "buckets":[{"watchPort":1,"actions":["output:1"]},{"watchPort":2,"actions":["output:2"]}]}
@@ -350,14 +353,14 @@ class ApiTest {
     assertThat(shown.path("id").asInt()).isEqualTo(7);
     assertThat(shown.path("type").asText()).isEqualTo("fast-failover");
     assertThat(shown.path("buckets").get(1).path("watchPort").asInt()).isEqualTo(2);
-    assertThat(api.send("DELETE", "/api/v1/devices/1/groups/7", "").status()).isEqualTo(200);
+    assertThat(api.send("DELETE", "/api/v1/switches/1/groups/7", "").status()).isEqualTo(200);
 
     Answer meter =
-        api.send("PUT", "/api/v1/devices/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
+        api.send("PUT", "/api/v1/switches/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
     assertThat(meter.status()).as(meter.toString()).isEqualTo(200);
-    JsonNode meters = api.get("/api/v1/devices/2/meters").path("meters");
+    JsonNode meters = api.get("/api/v1/switches/2/meters").path("meters");
     assertThat(meters.get(0).path("rate").asInt()).isEqualTo(1000);
-    assertThat(api.send("DELETE", "/api/v1/devices/2/meters/3", "").status()).isEqualTo(200);
+    assertThat(api.send("DELETE", "/api/v1/switches/2/meters/3", "").status()).isEqualTo(200);
   }
 
   @Test
@@ -437,23 +440,23 @@ class ApiTest {
   void shouldMoveASwitchToAnotherPartitionWithItsRules() {
     api.send("POST", FLOWS, RULE);
 
-    Answer answer = api.send("PUT", "/api/v1/devices/1/partition", "{\"partition\":\"p2\"}");
+    Answer answer = api.send("PUT", "/api/v1/switches/1/partition", "{\"partition\":\"p2\"}");
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertThat(answer.body().path("outcome").asText()).isEqualTo("moved");
     assertThat(answer.body().path("from").asText()).isEqualTo("p1");
     assertThat(answer.body().path("pauseMs").asDouble()).isPositive();
-    assertThat(api.get("/api/v1/devices/1").path("partition").asText()).isEqualTo("p2");
+    assertThat(api.get("/api/v1/switches/1").path("partition").asText()).isEqualTo("p2");
     assertThat(api.get(FLOWS).path("flows")).hasSize(1);
     Answer next = api.send("POST", FLOWS, RULE.replace("200", "201"));
     assertThat(next.body().path("partition").asText()).isEqualTo("p2");
-    Answer again = api.send("PUT", "/api/v1/devices/1/partition", "{\"partition\":\"p2\"}");
+    Answer again = api.send("PUT", "/api/v1/switches/1/partition", "{\"partition\":\"p2\"}");
     assertThat(again.body().path("outcome").asText()).isEqualTo("already-there");
   }
 
   @Test
   void shouldSayWhyASwitchCannotBeMoved() {
-    String path = "/api/v1/devices/1/partition";
+    String path = "/api/v1/switches/1/partition";
 
     assertThat(api.send("PUT", path, "{}").body().path("detail").asText()).contains("partition");
     Answer unknown = api.send("PUT", path, "{\"partition\":\"p9\"}");
@@ -462,7 +465,7 @@ class ApiTest {
     Answer system = api.send("PUT", path, "{\"partition\":\"system\"}");
     assertThat(system.status()).isEqualTo(409);
     assertThat(system.body().path("detail").asText()).contains("cannot belong to");
-    assertThat(api.send("PUT", "/api/v1/devices/77/partition", "{\"partition\":\"p2\"}").status())
+    assertThat(api.send("PUT", "/api/v1/switches/77/partition", "{\"partition\":\"p2\"}").status())
         .isEqualTo(404);
   }
 
@@ -484,7 +487,7 @@ class ApiTest {
     api.cluster.lead(new PartitionId("p1"), Optional.empty());
 
     assertThat(api.get("/api/v1/partitions/p1").path("leader").isNull()).isTrue();
-    assertThat(api.get("/api/v1/devices/1").path("master").isNull()).isTrue();
+    assertThat(api.get("/api/v1/switches/1").path("master").isNull()).isTrue();
   }
 
   private static FlowKey key() {
@@ -499,8 +502,8 @@ class ApiTest {
             "POST",
             "/api/v1/flows",
             """
-            [{"device":"1","priority":7,"match":{"in_port":1},"actions":["output:2"]},
-             {"device":"0000000000000002","priority":7,"match":{"in_port":1},"actions":[]}]
+            [{"dpid":"1","priority":7,"match":{"in_port":1},"actions":["output:2"]},
+             {"dpid":"0000000000000002","priority":7,"match":{"in_port":1},"actions":[]}]
             """);
 
     assertThat(answer.status()).isEqualTo(200);
@@ -509,8 +512,8 @@ class ApiTest {
       String index = commit.path("partition").asText() + ":" + commit.path("index").asText();
       assertThat(api.get("/api/v1/flows?minIndex=" + index).path("flows")).isNotEmpty();
     }
-    assertThat(api.get("/api/v1/devices/1/flows").path("flows")).hasSize(1);
-    assertThat(api.get("/api/v1/devices/2/flows").path("flows")).hasSize(1);
+    assertThat(api.get("/api/v1/switches/1/flows").path("flows")).hasSize(1);
+    assertThat(api.get("/api/v1/switches/2/flows").path("flows")).hasSize(1);
   }
 
   @Test
@@ -520,14 +523,14 @@ class ApiTest {
             "POST",
             "/api/v1/flows",
             """
-            [{"device":"1","priority":7,"match":{"in_port":1},"actions":[]},
-             {"device":"77","priority":7,"match":{"in_port":1},"actions":[]},
+            [{"dpid":"1","priority":7,"match":{"in_port":1},"actions":[]},
+             {"dpid":"77","priority":7,"match":{"in_port":1},"actions":[]},
              {"priority":7,"match":{"in_port":1},"actions":[]}]
             """);
 
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.body().path("errors").findValuesAsText("field"))
-        .containsExactly("[1].device", "[2].device");
+        .containsExactly("[1].dpid", "[2].dpid");
     assertThat(api.get("/api/v1/flows").path("flows")).isEmpty();
   }
 }

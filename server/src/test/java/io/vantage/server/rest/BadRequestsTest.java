@@ -32,110 +32,110 @@ class BadRequestsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          POST   | devices/1/flows | {"actions":["output:1"]                       | 400 | body           | is not JSON at line 1
-          POST   | devices/1/flows | {"actions":[]} trailing                       | 400 | body           | is not JSON
-          POST   | devices/1/flows | {"actions":[],"actions":[]}                   | 400 | body           | Duplicate
-          POST   | devices/1/flows | 7                                             | 400 | body           | must be a JSON object
-          POST   | devices/1/flows | []                                            | 400 | body           | must list 1 to
-          POST   | devices/1/flows | {}                                            | 400 | actions        | is missing
-          POST   | devices/1/flows | {"actions":[],"prority":1}                    | 400 | prority        | did you mean priority?
-          POST   | devices/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field; known: actions, cookie, device, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, table
-          POST   | devices/1/flows | {"actions":[],"priority":65536}               | 400 | priority       | whole number from 0 to 65535, got 65536
-          POST   | devices/1/flows | {"actions":[],"priority":"high"}              | 400 | priority       | whole number
-          POST   | devices/1/flows | {"actions":[],"priority":1.5}                 | 400 | priority       | whole number
-          POST   | devices/1/flows | {"actions":[],"table":255}                    | 400 | table          | from 0 to 254
-          POST   | devices/1/flows | {"actions":[],"idleTimeoutSeconds":-1}        | 400 | idleTimeoutSeconds | from 0 to 65535
-          POST   | devices/1/flows | {"actions":[],"cookie":"0x1ffffffffffff"}     | 400 | cookie         | 48-bit number
-          POST   | devices/1/flows | {"actions":[],"owner":3}                      | 400 | owner          | must be a string
-          POST   | devices/1/flows | {"actions":[],"gotoTable":0}                  | 400 | gotoTable      | from 1 to 254
-          POST   | devices/1/flows | {"actions":[],"table":3,"gotoTable":2}        | 400 | gotoTable      | must be greater than table 3
-          POST   | devices/1/flows | {"actions":["fly"]}                           | 400 | actions        | unknown; known: output
-          POST   | devices/1/flows | {"actions":["output:x"]}                      | 400 | actions        | is not a port
-          POST   | devices/1/flows | {"actions":7}                                 | 400 | actions        | list of strings
-          POST   | devices/1/flows | {"actions":[],"match":[]}                     | 400 | match          | object of fields or a string
-          POST   | devices/1/flows | {"actions":[],"match":{"ip_dts":"10.0.0.1"}}  | 400 | match          | did you mean ip_dst?
-          POST   | devices/1/flows | {"actions":[],"match":{"ip_dst":"10.0.0.1"}}  | 400 | match          | ip_dst=10.0.0.1 needs eth_type=0x0800
-          POST   | devices/1/flows | {"actions":[],"match":{"eth_dst":"zz"}}       | 400 | match          | not a MAC address
-          POST   | devices/1/flows | {"actions":[],"match":{"vlan_vid":[1]}}       | 400 | match          | vlan_vid
-          POST   | devices/1/flows | {"actions":[],"device":"2"}                   | 400 | device         | as in the path
-          POST   | devices/1/flows | [{"actions":[]},{"actions":[],"table":999}]   | 400 | [1].table      | from 0 to 254
-          POST   | devices/1/flows?wait=SOON   | {"actions":[]}                    | 400 | wait           | must be ADDED
-          POST   | devices/1/flows?wait=ADDED&timeoutMs=0 | {"actions":[]}         | 400 | timeoutMs      | from 1 to 120000
-          POST   | devices/1/flows?timeoutMs=50 | {"actions":[]}                   | 400 | timeoutMs      | only with wait=ADDED
-          POST   | devices/1/flows?minIndex=p1:1 | {"actions":[]}                  | 400 | minIndex       | unknown query parameter
-          DELETE | devices/1/flows?priority=9&timeoutMs=50 |                       | 400 | timeoutMs      | unknown query parameter
-          DELETE | devices/1?minIndex=p1:1 |                                       | 400 | minIndex       | unknown query parameter; this operation has none
-          PUT    | devices/1/groups/1?timeoutMs=50 | {"type":"all","buckets":[]}   | 400 | timeoutMs      | unknown query parameter
-          DELETE | devices/1/meters/1?minIndex=p1:1 |                              | 400 | minIndex       | unknown query parameter
+          POST   | switches/1/flows | {"actions":["output:1"]                       | 400 | body           | is not JSON at line 1
+          POST   | switches/1/flows | {"actions":[]} trailing                       | 400 | body           | is not JSON
+          POST   | switches/1/flows | {"actions":[],"actions":[]}                   | 400 | body           | Duplicate
+          POST   | switches/1/flows | 7                                             | 400 | body           | must be a JSON object
+          POST   | switches/1/flows | []                                            | 400 | body           | must list 1 to
+          POST   | switches/1/flows | {}                                            | 400 | actions        | is missing
+          POST   | switches/1/flows | {"actions":[],"prority":1}                    | 400 | prority        | did you mean priority?
+          POST   | switches/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field; known: actions, cookie, dpid, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, table
+          POST   | switches/1/flows | {"actions":[],"priority":65536}               | 400 | priority       | whole number from 0 to 65535, got 65536
+          POST   | switches/1/flows | {"actions":[],"priority":"high"}              | 400 | priority       | whole number
+          POST   | switches/1/flows | {"actions":[],"priority":1.5}                 | 400 | priority       | whole number
+          POST   | switches/1/flows | {"actions":[],"table":255}                    | 400 | table          | from 0 to 254
+          POST   | switches/1/flows | {"actions":[],"idleTimeoutSeconds":-1}        | 400 | idleTimeoutSeconds | from 0 to 65535
+          POST   | switches/1/flows | {"actions":[],"cookie":"0x1ffffffffffff"}     | 400 | cookie         | 48-bit number
+          POST   | switches/1/flows | {"actions":[],"owner":3}                      | 400 | owner          | must be a string
+          POST   | switches/1/flows | {"actions":[],"gotoTable":0}                  | 400 | gotoTable      | from 1 to 254
+          POST   | switches/1/flows | {"actions":[],"table":3,"gotoTable":2}        | 400 | gotoTable      | must be greater than table 3
+          POST   | switches/1/flows | {"actions":["fly"]}                           | 400 | actions        | unknown; known: output
+          POST   | switches/1/flows | {"actions":["output:x"]}                      | 400 | actions        | is not a port
+          POST   | switches/1/flows | {"actions":7}                                 | 400 | actions        | list of strings
+          POST   | switches/1/flows | {"actions":[],"match":[]}                     | 400 | match          | object of fields or a string
+          POST   | switches/1/flows | {"actions":[],"match":{"ip_dts":"10.0.0.1"}}  | 400 | match          | did you mean ip_dst?
+          POST   | switches/1/flows | {"actions":[],"match":{"ip_dst":"10.0.0.1"}}  | 400 | match          | ip_dst=10.0.0.1 needs eth_type=0x0800
+          POST   | switches/1/flows | {"actions":[],"match":{"eth_dst":"zz"}}       | 400 | match          | not a MAC address
+          POST   | switches/1/flows | {"actions":[],"match":{"vlan_vid":[1]}}       | 400 | match          | vlan_vid
+          POST   | switches/1/flows | {"actions":[],"dpid":"2"}                   | 400 | dpid         | as in the path
+          POST   | switches/1/flows | [{"actions":[]},{"actions":[],"table":999}]   | 400 | [1].table      | from 0 to 254
+          POST   | switches/1/flows?wait=SOON   | {"actions":[]}                    | 400 | wait           | must be ADDED
+          POST   | switches/1/flows?wait=ADDED&timeoutMs=0 | {"actions":[]}         | 400 | timeoutMs      | from 1 to 120000
+          POST   | switches/1/flows?timeoutMs=50 | {"actions":[]}                   | 400 | timeoutMs      | only with wait=ADDED
+          POST   | switches/1/flows?minIndex=p1:1 | {"actions":[]}                  | 400 | minIndex       | unknown query parameter
+          DELETE | switches/1/flows?priority=9&timeoutMs=50 |                       | 400 | timeoutMs      | unknown query parameter
+          DELETE | switches/1?minIndex=p1:1 |                                       | 400 | minIndex       | unknown query parameter; this operation has none
+          PUT    | switches/1/groups/1?timeoutMs=50 | {"type":"all","buckets":[]}   | 400 | timeoutMs      | unknown query parameter
+          DELETE | switches/1/meters/1?minIndex=p1:1 |                              | 400 | minIndex       | unknown query parameter
           POST   | partitions/p1/leader?timeoutMs=50 | {"replica":"r1"}            | 400 | timeoutMs      | unknown query parameter
-          POST   | devices/1/flows?wiat=ADDED  | {"actions":[]}                    | 400 | wiat           | did you mean wait?
-          DELETE | devices/1/flows | {"table":0}                                   | 400 | priority       | is missing
-          DELETE | devices/1/flows?priority=9x |                                   | 400 | priority       | whole number
-          DELETE | devices/1/flows?priority=9&match=in_port |                      | 400 | match          | not a condition
-          GET    | devices/zz      |                                               | 400 | device         | is not a datapath id
-          GET    | devices?minIndex=1 |                                            | 400 | minIndex       | PARTITION:INDEX
-          GET    | devices?minIndex=p1:x |                                         | 400 | minIndex       | PARTITION:INDEX
+          POST   | switches/1/flows?wiat=ADDED  | {"actions":[]}                    | 400 | wiat           | did you mean wait?
+          DELETE | switches/1/flows | {"table":0}                                   | 400 | priority       | is missing
+          DELETE | switches/1/flows?priority=9x |                                   | 400 | priority       | whole number
+          DELETE | switches/1/flows?priority=9&match=in_port |                      | 400 | match          | not a condition
+          GET    | switches/zz      |                                               | 400 | dpid         | is not a datapath id
+          GET    | switches?minIndex=1 |                                            | 400 | minIndex       | PARTITION:INDEX
+          GET    | switches?minIndex=p1:x |                                         | 400 | minIndex       | PARTITION:INDEX
           GET    | flows?state=ODD |                                               | 400 | state          | must be one of
           GET    | links?color=red |                                               | 400 | color          | unknown query parameter
           POST   | partitions/p1/leader | {}                                       | 400 | replica        | is missing
           POST   | partitions/p1/leader | {"replica":1}                            | 400 | replica        | must be a string
           POST   | partitions/p1/leader | {"replica":"r1","timeoutMs":0}           | 400 | timeoutMs      | from 1 to 60000
-          PUT    | devices/1/groups/1 | {"type":"odd","buckets":[]}                | 400 | type           | all, select, indirect, fast-failover
-          PUT    | devices/1/groups/1 | {"type":"all","buckets":[{"weigth":1,"actions":[]}]} | 400 | buckets[0].weigth | did you mean weight?
-          PUT    | devices/1/groups/-1 | {"type":"all","buckets":[]}               | 400 | group          | whole number from 0
-          PUT    | devices/1/meters/1 | {"unit":"kbps"}                            | 400 | rate           | is missing
-          PUT    | devices/1/meters/0 | {"unit":"kbps","rate":1}                   | 400 | meter          | whole number from 1
-          GET    | devices?limit=0 |                                               | 400 | limit          | whole number from 1 to 10000, got 0
+          PUT    | switches/1/groups/1 | {"type":"odd","buckets":[]}                | 400 | type           | all, select, indirect, fast-failover
+          PUT    | switches/1/groups/1 | {"type":"all","buckets":[{"weigth":1,"actions":[]}]} | 400 | buckets[0].weigth | did you mean weight?
+          PUT    | switches/1/groups/-1 | {"type":"all","buckets":[]}               | 400 | group          | whole number from 0
+          PUT    | switches/1/meters/1 | {"unit":"kbps"}                            | 400 | rate           | is missing
+          PUT    | switches/1/meters/0 | {"unit":"kbps","rate":1}                   | 400 | meter          | whole number from 1
+          GET    | switches?limit=0 |                                               | 400 | limit          | whole number from 1 to 10000, got 0
           GET    | flows?limit=many |                                              | 400 | limit          | whole number
           GET    | flows?limit= |                                                  | 400 | limit          | whole number
           GET    | hosts?offset=-1 |                                               | 400 | offset         | whole number from 0
           GET    | flows?limit=1&limit=2 |                                         | 400 | limit          | must be given once, got 2 values
           GET    | flows?limt=1 |                                                  | 400 | limt           | did you mean limit?
-          GET    | ports?device=zz |                                               | 400 | device         | is not a datapath id
-          GET    | devices/1/ports?device=2 |                                      | 400 | device         | unknown query parameter
-          GET    | devices/1/ports/counters?seconds=0 |                            | 400 | seconds        | whole number from 1 to 60, got 0
-          GET    | alarms?device=zz |                                              | 400 | device         | is not a datapath id
+          GET    | ports?dpid=zz |                                               | 400 | dpid         | is not a datapath id
+          GET    | switches/1/ports?dpid=2 |                                      | 400 | dpid         | unknown query parameter
+          GET    | switches/1/ports/counters?seconds=0 |                            | 400 | seconds        | whole number from 1 to 60, got 0
+          GET    | alarms?dpid=zz |                                              | 400 | dpid         | is not a datapath id
           GET    | flows?table=255 |                                               | 400 | table          | from 0 to 254
           GET    | flows?owner= |                                                  | 400 | owner          | 1 to 64 characters
           GET    | groups?state=up |                                               | 400 | state          | must be one of PENDING_ADD, ADDED, PENDING_REMOVE, FAILED, got "up"
           GET    | meters?table=1 |                                                | 400 | table          | unknown query parameter
           GET    | topology?limit=1 |                                              | 400 | limit          | unknown query parameter
-          GET    | devices?timeoutMs=0 |                                           | 400 | timeoutMs      | from 1 to 120000
+          GET    | switches?timeoutMs=0 |                                           | 400 | timeoutMs      | from 1 to 120000
           GET    | hosts/00:00:00:00:00 |                                          | 400 | mac            | is not a MAC address
           GET    | hosts/00:00:00:00:00:0a?vlan=4095 |                             | 400 | vlan           | from 0 to 4094
           GET    | paths |                                                         | 400 | from           | is missing
           GET    | paths?from=1 |                                                  | 400 | to             | is missing
           GET    | paths?from=1&to=nowhere |                                       | 400 | to             | a MAC address, an IP address or a datapath ID, got nowhere
           GET    | paths?from=10.0.0.0/24&to=1 |                                   | 400 | from           | a MAC address, an IP address or a datapath ID
-          GET    | devices/1/groups/x |                                            | 400 | group          | whole number from 0
-          GET    | devices/1/meters/0 |                                            | 400 | meter          | whole number from 1
-          POST   | flows?wait=SOON | {"device":"1","actions":[]}                   | 400 | wait           | must be ADDED
-          POST   | flows?timeoutMs=50 | {"device":"1","actions":[]}                | 400 | timeoutMs      | only with wait=ADDED
-          POST   | flows | {"actions":[]}                                          | 400 | device         | is missing
-          POST   | flows | [{"device":"1","actions":[]},{"device":"x","actions":[]}] | 400 | [1].device   | is not a datapath id
+          GET    | switches/1/groups/x |                                            | 400 | group          | whole number from 0
+          GET    | switches/1/meters/0 |                                            | 400 | meter          | whole number from 1
+          POST   | flows?wait=SOON | {"dpid":"1","actions":[]}                   | 400 | wait           | must be ADDED
+          POST   | flows?timeoutMs=50 | {"dpid":"1","actions":[]}                | 400 | timeoutMs      | only with wait=ADDED
+          POST   | flows | {"actions":[]}                                          | 400 | dpid         | is missing
+          POST   | flows | [{"dpid":"1","actions":[]},{"dpid":"x","actions":[]}] | 400 | [1].dpid   | is not a datapath id
           DELETE | flows |                                                         | 400 | body           | is missing
-          DELETE | flows | {"device":"1"}                                          | 400 | priority       | is missing
-          DELETE | flows | {"priority":1}                                          | 400 | device         | is missing
-          DELETE | flows | {"device":"77","priority":1}                            | 400 | device         | no switch 000000000000004d
-          DELETE | flows | {"device":"1","priority":1,"actions":[]}                | 400 | actions        | unknown field
+          DELETE | flows | {"dpid":"1"}                                          | 400 | priority       | is missing
+          DELETE | flows | {"priority":1}                                          | 400 | dpid         | is missing
+          DELETE | flows | {"dpid":"77","priority":1}                            | 400 | dpid         | no switch 000000000000004d
+          DELETE | flows | {"dpid":"1","priority":1,"actions":[]}                | 400 | actions        | unknown field
           PUT    | seer/strategy | {"strategy":"ratt-only"}                        | 400 | strategy       | did you mean rtt-only?
           PUT    | seer/strategy | {"strategy":3}                                  | 400 | strategy       | must be a string
           PUT    | seer/strategy | {}                                              | 400 | strategy       | is missing
           PUT    | seer/strategy | {"name":"native"}                               | 400 | name           | unknown field
           PUT    | seer/strategy?now=true | {"strategy":"native"}                  | 400 | now            | unknown query parameter
           GET    | seer?x=1 |                                                      | 400 | x              | unknown query parameter
-          DELETE | flows?owner=a | {"device":"1","priority":1}                     | 400 | owner          | send no body
+          DELETE | flows?owner=a | {"dpid":"1","priority":1}                     | 400 | owner          | send no body
           DELETE | flows?onwer=a |                                                 | 400 | onwer          | did you mean owner?
-          DELETE | devices/1/flows?match=in_port=1 |                               | 400 | priority       | is missing
+          DELETE | switches/1/flows?match=in_port=1 |                               | 400 | priority       | is missing
           PUT    | configuration/a | {}                                            | 400 | value          | is missing
           PUT    | configuration/a | {"value":1}                                   | 400 | value          | must be a string
           PUT    | configuration/a | {"vlaue":"1"}                                 | 400 | vlaue          | did you mean value?
           PUT    | configuration/a%20b | {"value":"1"}                             | 400 | key            | letters, digits, dots
           PUT    | configuration/seer.strategy | {"value":"ratt-only"}             | 400 | value          | did you mean rtt-only?
-          PUT    | devices/1/partition | {"partition":3}                           | 400 | partition      | must be a string
-          PUT    | devices/1/partition | {"partition":"p2","timeoutMs":0}          | 400 | timeoutMs      | from 1 to 120000
-          PUT    | devices/1/groups/1 | {"type":"all","buckets":[{"actions":["output:1"],"watchPort":"up"}]} | 400 | watchPort | is not a port
-          PUT    | devices/1/meters/1 | {"unit":"kbps","rate":0}                   | 400 | rate           | whole number from 1
+          PUT    | switches/1/partition | {"partition":3}                           | 400 | partition      | must be a string
+          PUT    | switches/1/partition | {"partition":"p2","timeoutMs":0}          | 400 | timeoutMs      | from 1 to 120000
+          PUT    | switches/1/groups/1 | {"type":"all","buckets":[{"actions":["output:1"],"watchPort":"up"}]} | 400 | watchPort | is not a port
+          PUT    | switches/1/meters/1 | {"unit":"kbps","rate":0}                   | 400 | rate           | whole number from 1
           GET    | health?deep=1 |                                                 | 400 | deep           | unknown query parameter
           """)
   void shouldNameFieldAndRule(
@@ -158,27 +158,27 @@ class BadRequestsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          GET    | devices/77           |                    | no switch 000000000000004d, decimal 77; known: 0000000000000001, 0000000000000002
-          POST   | devices/77/flows     | {"actions":[]}     | no switch 000000000000004d
-          GET    | devices/77/groups    |                    | no switch 000000000000004d
+          GET    | switches/77           |                    | no switch 000000000000004d, decimal 77; known: 0000000000000001, 0000000000000002
+          POST   | switches/77/flows     | {"actions":[]}     | no switch 000000000000004d
+          GET    | switches/77/groups    |                    | no switch 000000000000004d
           GET    | partitions/p9        |                    | no partition p9; known: system, p1, p2
-          GET    | devices?minIndex=p9:1 |                   | no partition p9
+          GET    | switches?minIndex=p9:1 |                   | no partition p9
           POST   | partitions/p9/leader | {"replica":"r1"}   | no partition p9
           POST   | partitions/p1/leader | {"replica":"r9"}   | no replica r9; known: r1
-          DELETE | devices/1/flows      | {"priority":4711}  | no rule with table 0, priority 4711 and match ''
-          DELETE | devices/1/groups/5   |                    | has no group 5; there are none
-          DELETE | devices/1/meters/5   |                    | has no meter 5; there are none
+          DELETE | switches/1/flows      | {"priority":4711}  | no rule with table 0, priority 4711 and match ''
+          DELETE | switches/1/groups/5   |                    | has no group 5; there are none
+          DELETE | switches/1/meters/5   |                    | has no meter 5; there are none
           GET    | hosts/00:00:00:00:00:99 |                 | no host 00:00:00:00:00:99; known: 00:00:00:00:00:0a
-          GET    | flows?device=77      |                    | no switch 000000000000004d, decimal 77; known:
-          GET    | alarms?device=77     |                    | no switch 000000000000004d
-          GET    | devices/77/links     |                    | no switch 000000000000004d
-          GET    | devices/1/groups/5   |                    | has no group 5; there are none
-          GET    | devices/1/meters/5   |                    | has no meter 5; there are none
+          GET    | flows?dpid=77      |                    | no switch 000000000000004d, decimal 77; known:
+          GET    | alarms?dpid=77     |                    | no switch 000000000000004d
+          GET    | switches/77/links     |                    | no switch 000000000000004d
+          GET    | switches/1/groups/5   |                    | has no group 5; there are none
+          GET    | switches/1/meters/5   |                    | has no meter 5; there are none
           GET    | configuration/none   |                    | no configuration key none; there are none
           DELETE | configuration/none   |                    | no configuration key none
           GET    | paths?from=s77&to=1  |                    | no switch 000000000000004d
           GET    | paths?from=1&to=10.1.1.1 |                | to: no host 10.1.1.1
-          DELETE | flows                | {"device":"1","priority":4711} | no rule with table 0, priority 4711
+          DELETE | flows                | {"dpid":"1","priority":4711} | no rule with table 0, priority 4711
           GET    | nothing              |                    | no such resource: GET /api/v1/nothing; known: /, /api/v1/alarms, /api/v1/apps
           GET    | seer/partitions/p9   |                    | no partition p9; known: system, p1, p2
           PUT    | wan/ends/r%201       | {"extraMs":20}     | no end r 1
@@ -195,31 +195,31 @@ class BadRequestsTest {
 
   @Test
   void shouldNameThePathWhoseStartIsMissing() {
-    Answer answer = api.send("GET", "/devices", "");
+    Answer answer = api.send("GET", "/switches", "");
 
     assertThat(answer.body().path("title").asText()).isEqualTo("Not found");
-    assertThat(answer.body().path("detail").asText()).endsWith("did you mean /api/v1/devices?");
+    assertThat(answer.body().path("detail").asText()).endsWith("did you mean /api/v1/switches?");
   }
 
   @Test
   void shouldNameTheMethodsOfAResource() {
-    Answer answer = api.send("PUT", "/api/v1/devices", "{}");
+    Answer answer = api.send("PUT", "/api/v1/switches", "{}");
 
     assertThat(answer.status()).isEqualTo(405);
     assertThat(answer.body().path("detail").asText())
-        .isEqualTo("PUT is not possible at /api/v1/devices; possible: GET, HEAD");
+        .isEqualTo("PUT is not possible at /api/v1/switches; possible: GET, HEAD");
   }
 
   @Test
   void shouldRefuseBodiesThatAreTooLarge() {
     String large = "{\"owner\":\"" + "x".repeat(4 << 20) + "\"}";
 
-    assertThat(api.send("POST", "/api/v1/devices/1/flows", large).status()).isEqualTo(413);
+    assertThat(api.send("POST", "/api/v1/switches/1/flows", large).status()).isEqualTo(413);
   }
 
   @Test
   void shouldRefuseWhatIsNotAllowedNow() {
-    Answer answer = api.send("DELETE", "/api/v1/devices/1", "");
+    Answer answer = api.send("DELETE", "/api/v1/switches/1", "");
 
     assertThat(answer.status()).isEqualTo(409);
     assertThat(answer.body().path("detail").asText()).contains("connected");
@@ -228,7 +228,7 @@ class BadRequestsTest {
   @Test
   void shouldListEveryProblemOfARequest() {
     Answer answer =
-        api.send("POST", "/api/v1/devices/1/flows", "{\"table\":999,\"priority\":-1,\"x\":1}");
+        api.send("POST", "/api/v1/switches/1/flows", "{\"table\":999,\"priority\":-1,\"x\":1}");
 
     assertThat(answer.body().path("errors")).hasSize(4);
   }
@@ -249,7 +249,7 @@ class BadRequestsTest {
         api.send(
             "POST",
             "/api/v1/flows",
-            "{\"device\":\"1\",\"actions\":[]}",
+            "{\"dpid\":\"1\",\"actions\":[]}",
             Map.of("Content-Type", type));
 
     assertThat(answer.status()).isEqualTo(415);

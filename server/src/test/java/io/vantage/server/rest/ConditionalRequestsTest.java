@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests entity tags and If-Match, which prevent lost updates. */
 class ConditionalRequestsTest {
-  private static final String GROUP = "/api/v1/devices/1/groups/7";
-  private static final String METER = "/api/v1/devices/1/meters/3";
+  private static final String GROUP = "/api/v1/switches/1/groups/7";
+  private static final String METER = "/api/v1/switches/1/meters/3";
   private static final String VALUE = "/api/v1/configuration/site.mode";
 
   private TestApi api;
@@ -122,7 +122,7 @@ class ConditionalRequestsTest {
   @Test
   void shouldKeepATagWhenItsSwitchIsMoved() {
     String seen = tag(GROUP);
-    put("/api/v1/devices/1/partition", "{\"partition\":\"p2\"}", Map.of());
+    put("/api/v1/switches/1/partition", "{\"partition\":\"p2\"}", Map.of());
 
     assertThat(tag(GROUP)).isEqualTo(seen);
     assertThat(put(GROUP, body(GROUP, "second"), ifMatch(seen)).status()).isEqualTo(200);

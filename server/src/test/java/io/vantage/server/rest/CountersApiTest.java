@@ -35,14 +35,14 @@ class CountersApiTest {
     assertThat(all.at("/counters/0").has("peer")).isFalse();
     assertThat(all.at("/counters/0").has("sentBitsPerSecond")).isFalse();
     assertThat(all.at("/counters/1/peer"))
-        .hasToString("{\"device\":\"0000000000000002\",\"port\":1}");
+        .hasToString("{\"dpid\":\"0000000000000002\",\"port\":1}");
     assertThat(all.path("missing")).hasToString("[\"0000000000000002\"]");
   }
 
   @Test
   void shouldExportCsv() throws IOException {
     assertThat(API.get("/api/v1/counters.csv").asText())
-        .startsWith("time,device,port,name,speedKbps,peerDevice,peerPort,receivedPackets,")
+        .startsWith("time,dpid,port,name,speedKbps,peerDpid,peerPort,receivedPackets,")
         .endsWith("Z,0000000000000001,2,eth2,10000000,0000000000000002,1,0,0,,,0,0,,,,\n")
         .hasLineCount(3);
 

@@ -280,8 +280,8 @@ class EventCursorTest {
         BEHIND);
   }
 
-  private void link(PartitionId partition, long index, long device) {
-    recent.onEvent(partition, index, linkOf(device));
+  private void link(PartitionId partition, long index, long dpid) {
+    recent.onEvent(partition, index, linkOf(dpid));
   }
 
   private void links(PartitionId partition, int first, int count) {
@@ -290,8 +290,8 @@ class EventCursorTest {
     }
   }
 
-  private static LinkChanged linkOf(long device) {
-    ConnectPoint from = new ConnectPoint(new DatapathId(device), 1);
+  private static LinkChanged linkOf(long dpid) {
+    ConnectPoint from = new ConnectPoint(new DatapathId(dpid), 1);
     return new LinkChanged(Change.PUT, new Link(from, new ConnectPoint(new DatapathId(99), 1)));
   }
 

@@ -63,13 +63,13 @@ class EventsApiTest {
     EventTap tap = tap("", "");
 
     rule(7);
-    api.send("PUT", "/api/v1/devices/1/groups/7", "{\"type\":\"all\",\"buckets\":[]}");
-    api.send("PUT", "/api/v1/devices/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
+    api.send("PUT", "/api/v1/switches/1/groups/7", "{\"type\":\"all\",\"buckets\":[]}");
+    api.send("PUT", "/api/v1/switches/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
     api.submit(new RemoveLink(LINK));
 
     await().untilAsserted(() -> assertThat(types(tap)).contains("link-changed", "meter-changed"));
     Told flow = first(tap, "flow-changed");
-    JsonNode shown = api.get("/api/v1/devices/1/flows").path("flows").get(0);
+    JsonNode shown = api.get("/api/v1/switches/1/flows").path("flows").get(0);
     assertThat(flow.data().path("change").asText()).isEqualTo("put");
     assertThat(flow.data().path("flow")).isEqualTo(shown);
     JsonNode group = first(tap, "group-changed").data().path("group");
@@ -93,7 +93,7 @@ class EventsApiTest {
     List<EventPosition> places =
         tap.told().stream().map(t -> EventPosition.parse(t.place().substring(3))).toList();
     assertThat(places).isSortedAccordingTo(EventPosition.LOG_ORDER).doesNotHaveDuplicates();
-    assertThat(tap.told().get(0).type()).isEqualTo("device-changed");
+    assertThat(tap.told().get(0).type()).isEqualTo("switch-changed");
   }
 
   @Test
@@ -194,29 +194,29 @@ class EventsApiTest {
   void shouldTellThoseWhoFollowASwitchThatAHostHasLeftIt() {
     DatapathId third = new DatapathId(3);
     api.connect(third, "p1");
-    EventTap left = tap("?device=1&types=host-changed", "");
+    EventTap left = tap("?dpid=1&types=host-changed", "");
     Host host = api.view.topology().hosts().get(0);
     ConnectPoint place = new ConnectPoint(third, 1);
 
     api.submit(new UpdateHost(new Host(host.mac(), host.vlan(), host.addresses(), place, 2_000)));
 
     JsonNode told = left.await(1).get(0).data();
-    assertThat(told.at("/host/location/device").asText()).isEqualTo(third.toString());
+    assertThat(told.at("/host/location/dpid").asText()).isEqualTo(third.toString());
   }
 
   @Test
   void shouldPassOnlyWhatIsWanted() {
     EventTap types = tap("?types=port-changed,meter-changed", "");
     EventTap partition = tap("?partition=p2", "");
-    EventTap device = tap("?device=2&types=flow-changed", "");
+    EventTap sw = tap("?dpid=2&types=flow-changed", "");
 
     rule(1);
     api.submit(new AddFlows(TestApi.S2, List.of(FlowRule.on(TestApi.S2).priority(2).build())));
-    api.send("PUT", "/api/v1/devices/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
+    api.send("PUT", "/api/v1/switches/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
 
     assertThat(types(partition.await(2))).containsExactly("flow-changed", "meter-changed");
     assertThat(types(types.await(1))).containsExactly("meter-changed");
-    assertThat(priorities(device.await(1))).containsExactly(2);
+    assertThat(priorities(sw.await(1))).containsExactly(2);
   }
 
   @Test

@@ -12,15 +12,15 @@ import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.LocalView;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.AssignSwitch;
-import io.vantage.network.NetworkCommand.ConnectDevice;
+import io.vantage.network.NetworkCommand.ConnectSwitch;
 import io.vantage.network.Receipt;
 import io.vantage.network.ReplicatedNetwork;
 import io.vantage.path.Paths;
@@ -94,10 +94,10 @@ class EventsClusterTest {
     List<CompletableFuture<Void>> starts =
         nodes.stream().map(node -> node.cluster().start()).toList();
     starts.forEach(EventsClusterTest::get);
-    for (DatapathId device : SWITCHES) {
-      PartitionId partition = PartitionId.data(device.value() == 2 ? 2 : 1);
-      everywhere(new AssignSwitch(device, partition));
-      everywhere(new ConnectDevice(description(device), List.of()));
+    for (DatapathId dpid : SWITCHES) {
+      PartitionId partition = PartitionId.data(dpid.value() == 2 ? 2 : 1);
+      everywhere(new AssignSwitch(dpid, partition));
+      everywhere(new ConnectSwitch(description(dpid), List.of()));
     }
   }
 
@@ -140,13 +140,13 @@ class EventsClusterTest {
             cluster,
             network,
             () -> new Health(List.of()),
-            device -> CompletableFuture.completedFuture(List.of()),
-            device -> CompletableFuture.completedFuture(List.of()),
+            dpid -> CompletableFuture.completedFuture(List.of()),
+            dpid -> CompletableFuture.completedFuture(List.of()),
             new SwitchRequests(
-                cluster.messaging(), device -> Optional.empty(), device -> Optional.empty()),
+                cluster.messaging(), dpid -> Optional.empty(), dpid -> Optional.empty()),
             new Queues(
-                cluster.messaging(), device -> List.of(), device -> Optional.empty(), Path.of("")),
-            device ->
+                cluster.messaging(), dpid -> List.of(), dpid -> Optional.empty(), Path.of("")),
+            dpid ->
                 new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty()),
             drained -> false,
             seer,
@@ -171,8 +171,8 @@ class EventsClusterTest {
         cluster, network, dispatcher.apps(), Set.of(), directory, Optional.empty());
   }
 
-  private static Device description(DatapathId device) {
-    return new Device(device, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 5, true);
+  private static SwitchInfo description(DatapathId dpid) {
+    return new SwitchInfo(dpid, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 5, true);
   }
 
   private static <T> T get(CompletableFuture<T> future) {
@@ -188,13 +188,13 @@ class EventsClusterTest {
   }
 
   private void write(int replica, int number, int first) {
-    DatapathId device = SWITCHES.get(number);
+    DatapathId dpid = SWITCHES.get(number);
     for (int i = first; i < first + RULES; i += 3) {
       List<FlowRule> rules =
           IntStream.range(i, i + 3)
-              .mapToObj(priority -> FlowRule.on(device).priority(priority).build())
+              .mapToObj(priority -> FlowRule.on(dpid).priority(priority).build())
               .toList();
-      nodes.get(replica).submit(new AddFlows(device, rules));
+      nodes.get(replica).submit(new AddFlows(dpid, rules));
     }
   }
 
@@ -220,13 +220,13 @@ class EventsClusterTest {
   @Test
   void shouldTellAllEventsOfAnAddedPartitionAlsoToWhoWasAwayMeanwhile() {
     PartitionId added = PartitionId.data(3);
-    DatapathId device = new DatapathId(4);
+    DatapathId dpid = new DatapathId(4);
     try (EventTap staying = nodes.get(1).tap(START)) {
       staying.await(1);
       nodes.forEach(node -> get(node.cluster().addPartition(added)));
-      everywhere(new AssignSwitch(device, added));
-      everywhere(new ConnectDevice(description(device), List.of()));
-      everywhere(new AddFlows(device, List.of(FlowRule.on(device).build())));
+      everywhere(new AssignSwitch(dpid, added));
+      everywhere(new ConnectSwitch(description(dpid), List.of()));
+      everywhere(new AddFlows(dpid, List.of(FlowRule.on(dpid).build())));
 
       try (EventTap returning = nodes.get(2).tap(START)) {
         await().until(() -> flows(of(added, staying.told())) == 1);

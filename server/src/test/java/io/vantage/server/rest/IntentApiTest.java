@@ -155,7 +155,7 @@ class IntentApiTest {
         "{'type':'point-to-point','ingress':['1/1'],'egress':['2/local'],'match':'tcp,tcp_dst=80',"
             + "'avoidSwitches':[3,'4'],'bandwidthMbps':5,'maxLatencyMillis':0.1}",
         "{'type':'multi-point','ingress':['1/1','1/2'],'egress':['2/1'],'avoidLinks':"
-            + "[{'from':{'device':'1','port':3},'to':{'device':'2','port':3}}]}"
+            + "[{'from':{'dpid':'1','port':3},'to':{'dpid':'2','port':3}}]}"
       })
   void shouldTakeBackWhatItShows(String body) {
     JsonNode shown = put("one", body.replace('\'', '"'));
@@ -182,7 +182,7 @@ class IntentApiTest {
             + " allowed in an intent",
         "{'type':'point-to-point','ingress':['1/1'],'egress':['1/1']} | egress | differ from the ingress port",
         "{'type':'point-to-point','ingress':['1/1','1/2'],'egress':['2/1']} | ingress | 1 to 1",
-        "{'type':'point-to-point','ingress':['1/1'],'egress':['2']} | egress[0] | DEVICE/PORT",
+        "{'type':'point-to-point','ingress':['1/1'],'egress':['2']} | egress[0] | DPID/PORT",
         "{'type':'point-to-point','ingress':['1/1'],'egress':['2/1'],'match':'in_port=1'} | match |"
             + " in_port",
         "{'type':'point-to-point','ingress':['1/1'],'egress':['2/1'],'a':'0:0:0:0:0:1'} | a | not allowed in"

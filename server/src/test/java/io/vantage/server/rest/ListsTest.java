@@ -7,7 +7,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.network.NetworkCommand.DisconnectDevice;
+import io.vantage.network.NetworkCommand.DisconnectSwitch;
 import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.server.rest.TestApi.Answer;
 import java.util.ArrayList;
@@ -34,15 +34,15 @@ class ListsTest {
             "POST",
             FLOWS,
             """
-            [{"device":"1","priority":3,"actions":[],"owner":"a"},
-             {"device":"1","priority":2,"actions":[],"owner":"b"},
-             {"device":"1","table":4,"priority":1,"actions":[],"owner":"a"},
-             {"device":"2","priority":5,"actions":[],"owner":"a"}]
+            [{"dpid":"1","priority":3,"actions":[],"owner":"a"},
+             {"dpid":"1","priority":2,"actions":[],"owner":"b"},
+             {"dpid":"1","table":4,"priority":1,"actions":[],"owner":"a"},
+             {"dpid":"2","priority":5,"actions":[],"owner":"a"}]
             """);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    api.send("PUT", "/api/v1/devices/1/groups/1", "{\"type\":\"all\",\"owner\":\"a\"}");
-    api.send("PUT", "/api/v1/devices/2/groups/2", "{\"type\":\"all\",\"owner\":\"b\"}");
-    api.send("PUT", "/api/v1/devices/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1}");
+    api.send("PUT", "/api/v1/switches/1/groups/1", "{\"type\":\"all\",\"owner\":\"a\"}");
+    api.send("PUT", "/api/v1/switches/2/groups/2", "{\"type\":\"all\",\"owner\":\"b\"}");
+    api.send("PUT", "/api/v1/switches/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1}");
   }
 
   @AfterAll
@@ -73,13 +73,13 @@ class ListsTest {
   @Test
   void shouldSelectRulesBySwitchOwnerTableAndState() {
     assertThat(priorities("")).containsExactly(3, 2, 1, 5);
-    assertThat(priorities("?device=1")).containsExactly(3, 2, 1);
+    assertThat(priorities("?dpid=1")).containsExactly(3, 2, 1);
     assertThat(priorities("?owner=a")).containsExactly(3, 1, 5);
     assertThat(priorities("?table=4")).containsExactly(1);
-    assertThat(priorities("?device=1&owner=a&table=0")).containsExactly(3);
+    assertThat(priorities("?dpid=1&owner=a&table=0")).containsExactly(3);
     assertThat(priorities("?state=pending_add")).hasSize(4);
     assertThat(priorities("?state=FAILED")).isEmpty();
-    assertThat(api.get("/api/v1/devices/1/flows?owner=b&table=0").path("total").asInt())
+    assertThat(api.get("/api/v1/switches/1/flows?owner=b&table=0").path("total").asInt())
         .isEqualTo(1);
   }
 
@@ -90,23 +90,23 @@ class ListsTest {
     assertThat(priorities("?offset=9")).isEmpty();
     assertThat(priorities("?owner=a&limit=1&offset=1")).containsExactly(1);
     assertThat(api.get(FLOWS + "?owner=a&limit=1").path("total").asInt()).isEqualTo(3);
-    JsonNode devices = api.get("/api/v1/devices?limit=1&offset=1");
-    assertThat(devices.path("devices").get(0).path("id").asText()).endsWith("2");
-    assertThat(devices.path("total").asInt()).isEqualTo(2);
+    JsonNode switches = api.get("/api/v1/switches?limit=1&offset=1");
+    assertThat(switches.path("switches").get(0).path("id").asText()).endsWith("2");
+    assertThat(switches.path("total").asInt()).isEqualTo(2);
   }
 
   @Test
   void shouldSelectWhatIsAtASwitch() {
-    assertThat(api.get("/api/v1/ports?device=2").path("total").asInt()).isEqualTo(2);
-    assertThat(api.get("/api/v1/links?device=2").path("total").asInt()).isEqualTo(2);
-    assertThat(api.get("/api/v1/devices/1/links").path("total").asInt()).isEqualTo(2);
-    assertThat(api.get("/api/v1/hosts?device=2").path("total").asInt()).isEqualTo(2);
-    assertThat(api.get("/api/v1/devices/1/hosts").path("hosts").findValuesAsText("mac"))
+    assertThat(api.get("/api/v1/ports?dpid=2").path("total").asInt()).isEqualTo(2);
+    assertThat(api.get("/api/v1/links?dpid=2").path("total").asInt()).isEqualTo(2);
+    assertThat(api.get("/api/v1/switches/1/links").path("total").asInt()).isEqualTo(2);
+    assertThat(api.get("/api/v1/hosts?dpid=2").path("total").asInt()).isEqualTo(2);
+    assertThat(api.get("/api/v1/switches/1/hosts").path("hosts").findValuesAsText("mac"))
         .containsExactly("00:00:00:00:00:0a", "00:00:00:00:00:0c");
-    assertThat(api.get("/api/v1/groups?device=1").path("total").asInt()).isEqualTo(1);
+    assertThat(api.get("/api/v1/groups?dpid=1").path("total").asInt()).isEqualTo(1);
     assertThat(api.get("/api/v1/groups?owner=b").path("groups").get(0).path("id").asInt())
         .isEqualTo(2);
-    assertThat(api.get("/api/v1/meters?device=1").path("total").asInt()).isZero();
+    assertThat(api.get("/api/v1/meters?dpid=1").path("total").asInt()).isZero();
     assertThat(api.get("/api/v1/meters?state=PENDING_ADD").path("total").asInt()).isEqualTo(1);
   }
 
@@ -134,10 +134,10 @@ class ListsTest {
     assertThat(path.path("from").path("port").asInt()).isEqualTo(1);
     assertThat(path.path("to").path("host").asText()).isEqualTo("00:00:00:00:00:0b");
     assertThat(path.path("links").get(0).path("from").path("port").asInt()).isEqualTo(2);
-    assertThat(path.path("links").get(0).path("to").path("device").asText()).endsWith("2");
+    assertThat(path.path("links").get(0).path("to").path("dpid").asText()).endsWith("2");
     assertThat(api.get("/api/v1/paths?from=0x2&to=1").path("hops").asInt()).isEqualTo(1);
     assertThat(api.get("/api/v1/paths?from=of:0000000000000001&to=1").path("links")).isEmpty();
-    assertThat(api.get("/api/v1/paths?from=1&to=00:00:00:00:00:0c").at("/to/device").asText())
+    assertThat(api.get("/api/v1/paths?from=1&to=00:00:00:00:00:0c").at("/to/dpid").asText())
         .as("where it was learned last")
         .endsWith("2");
   }
@@ -150,7 +150,7 @@ class ListsTest {
 
     TestApi split = new TestApi();
     try (split) {
-      split.submit(new DisconnectDevice(TestApi.S2));
+      split.submit(new DisconnectSwitch(TestApi.S2));
       Answer answer = split.send("GET", "/api/v1/paths?from=1&to=2", "");
       assertThat(answer.status()).isEqualTo(404);
       assertThat(answer.body().path("detail").asText())

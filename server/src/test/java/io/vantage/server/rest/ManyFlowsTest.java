@@ -20,8 +20,8 @@ class ManyFlowsTest {
   private static final String FLOWS = "/api/v1/flows";
   private static final String TWO =
       """
-      [{"device":"1","priority":7,"actions":["output:2"],"owner":"me"},
-       {"device":"2","priority":7,"actions":[],"owner":"you"}]
+      [{"dpid":"1","priority":7,"actions":["output:2"],"owner":"me"},
+       {"dpid":"2","priority":7,"actions":[],"owner":"you"}]
       """;
 
   private TestApi api;
@@ -40,13 +40,13 @@ class ManyFlowsTest {
     return IntStream.range(0, count)
         .mapToObj(
             n ->
-                "{\"device\":\"%d\",\"priority\":%d,\"actions\":\"output:1\"}"
+                "{\"dpid\":\"%d\",\"priority\":%d,\"actions\":\"output:1\"}"
                     .formatted(1 + n % 2, n))
         .collect(Collectors.joining(",", "[", "]"));
   }
 
-  private static FlowKey key(DatapathId device) {
-    return new FlowKey(device, 0, 7, Match.ANY);
+  private static FlowKey key(DatapathId dpid) {
+    return new FlowKey(dpid, 0, 7, Match.ANY);
   }
 
   @Test
@@ -93,8 +93,7 @@ class ManyFlowsTest {
     api.send("POST", FLOWS, TWO);
 
     Answer answer =
-        api.send(
-            "DELETE", FLOWS, "[{\"device\":\"1\",\"priority\":7},{\"device\":2,\"priority\":7}]");
+        api.send("DELETE", FLOWS, "[{\"dpid\":\"1\",\"priority\":7},{\"dpid\":2,\"priority\":7}]");
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertThat(answer.body().path("rules").asInt()).isEqualTo(2);
@@ -108,9 +107,7 @@ class ManyFlowsTest {
 
     Answer answer =
         api.send(
-            "DELETE",
-            FLOWS,
-            "[{\"device\":\"1\",\"priority\":7},{\"device\":\"2\",\"priority\":8}]");
+            "DELETE", FLOWS, "[{\"dpid\":\"1\",\"priority\":7},{\"dpid\":\"2\",\"priority\":8}]");
 
     assertThat(answer.status()).isEqualTo(404);
     assertThat(answer.body().path("detail").asText()).contains("0000000000000002 has no rule");

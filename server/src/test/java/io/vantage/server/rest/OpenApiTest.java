@@ -71,33 +71,33 @@ class OpenApiTest {
       changeMembers        | 400 | PUT    /api/v1/members/change | {}
       cancelMemberChange   | 200 | DELETE /api/v1/members/change
       transferLeadership   | 404 | POST   /api/v1/partitions/p1/leader | {"replica":"r9"}
-      listDevices          | 200 | GET    /api/v1/devices?limit=1
-      listDevices          | 504 | GET    /api/v1/devices?minIndex=p1:999999&timeoutMs=20
-      getDevice            | 200 | GET    /api/v1/devices/1
-      getDevice            | 404 | GET    /api/v1/devices/77
-      listPorts            | 200 | GET    /api/v1/ports?device=1
-      listPorts            | 404 | GET    /api/v1/ports?device=77
-      listPortsOfDevice    | 200 | GET    /api/v1/devices/1/ports
-      setStateOfPort       | 200 | PUT    /api/v1/devices/1/ports/1/state | {"enabled":true}
-      listQueues           | 409 | GET    /api/v1/devices/1/queues
-      putQueue             | 409 | PUT    /api/v1/devices/1/ports/1/queues/1 | {"maxKbps":1000}
-      putQueue             | 400 | PUT    /api/v1/devices/1/ports/1/queues/1 | {"minKbps":2000,"maxKbps":1000}
-      removeQueue          | 409 | DELETE /api/v1/devices/1/ports/1/queues/1
-      setStateOfPort       | 404 | PUT    /api/v1/devices/1/ports/9/state | {"enabled":true}
-      setStateOfPort       | 409 | PUT    /api/v1/devices/1/ports/2/state | {"enabled":true}
-      setStateOfPort       | 503 | PUT    /api/v1/devices/2/ports/1/state | {"enabled":true}
-      getCountersOfDevice  | 200 | GET    /api/v1/devices/1/ports/counters
-      getCountersOfDevice  | 200 | GET    /api/v1/devices/1/ports/counters?seconds=1
-      getCountersOfDevice  | 404 | GET    /api/v1/devices/77/ports/counters
-      getCountersOfDevice  | 503 | GET    /api/v1/devices/2/ports/counters
+      listSwitches          | 200 | GET    /api/v1/switches?limit=1
+      listSwitches          | 504 | GET    /api/v1/switches?minIndex=p1:999999&timeoutMs=20
+      getSwitch            | 200 | GET    /api/v1/switches/1
+      getSwitch            | 404 | GET    /api/v1/switches/77
+      listPorts            | 200 | GET    /api/v1/ports?dpid=1
+      listPorts            | 404 | GET    /api/v1/ports?dpid=77
+      listPortsOfSwitch    | 200 | GET    /api/v1/switches/1/ports
+      setStateOfPort       | 200 | PUT    /api/v1/switches/1/ports/1/state | {"enabled":true}
+      listQueues           | 409 | GET    /api/v1/switches/1/queues
+      putQueue             | 409 | PUT    /api/v1/switches/1/ports/1/queues/1 | {"maxKbps":1000}
+      putQueue             | 400 | PUT    /api/v1/switches/1/ports/1/queues/1 | {"minKbps":2000,"maxKbps":1000}
+      removeQueue          | 409 | DELETE /api/v1/switches/1/ports/1/queues/1
+      setStateOfPort       | 404 | PUT    /api/v1/switches/1/ports/9/state | {"enabled":true}
+      setStateOfPort       | 409 | PUT    /api/v1/switches/1/ports/2/state | {"enabled":true}
+      setStateOfPort       | 503 | PUT    /api/v1/switches/2/ports/1/state | {"enabled":true}
+      getCountersOfSwitch  | 200 | GET    /api/v1/switches/1/ports/counters
+      getCountersOfSwitch  | 200 | GET    /api/v1/switches/1/ports/counters?seconds=1
+      getCountersOfSwitch  | 404 | GET    /api/v1/switches/77/ports/counters
+      getCountersOfSwitch  | 503 | GET    /api/v1/switches/2/ports/counters
       getCounters          | 200 | GET    /api/v1/counters
-      exportCounters       | 200 | GET    /api/v1/counters.csv?device=1
-      followCounters       | 404 | GET    /api/v1/counters/stream?device=77
-      listAlarms           | 200 | GET    /api/v1/alarms?device=1
+      exportCounters       | 200 | GET    /api/v1/counters.csv?dpid=1
+      followCounters       | 404 | GET    /api/v1/counters/stream?dpid=77
+      listAlarms           | 200 | GET    /api/v1/alarms?dpid=1
       listLinks            | 200 | GET    /api/v1/links
-      listLinksOfDevice    | 200 | GET    /api/v1/devices/1/links
+      listLinksOfSwitch    | 200 | GET    /api/v1/switches/1/links
       listHosts            | 200 | GET    /api/v1/hosts
-      listHostsOfDevice    | 200 | GET    /api/v1/devices/1/hosts
+      listHostsOfSwitch    | 200 | GET    /api/v1/switches/1/hosts
       getHost              | 200 | GET    /api/v1/hosts/00:00:00:00:00:0a
       getHost              | 404 | GET    /api/v1/hosts/00:00:00:00:00:0b
       getTopology          | 200 | GET    /api/v1/topology
@@ -105,38 +105,38 @@ class OpenApiTest {
       getPath              | 200 | GET    /api/v1/paths?from=2&to=127.0.0.1
       getPath              | 404 | GET    /api/v1/paths?from=1&to=10.9.9.9
       getPath              | 404 | GET    /api/v1/paths?from=1&to=3
-      addFlows             | 200 | POST   /api/v1/flows?wait=ADDED | [{"device":"1","actions":["output:2"],"owner":"a"},{"device":"2","actions":[]}]
-      addFlows             | 200 | POST   /api/v1/flows | {"device":"2","priority":9,"match":"in_port=1","actions":["drop"],"owner":"a"}
-      addFlowsOfDevice     | 200 | POST   /api/v1/devices/1/flows | {"priority":8,"match":{"in_port":1,"eth_type":"0x0800","ip_dst":"10.0.0.2"},"actions":["output:local"],"gotoTable":1,"meter":3,"cookie":7}
-      addFlowsOfDevice     | 200 | POST   /api/v1/devices/1/flows?wait=ADDED&timeoutMs=5000 | [{"priority":7,"actions":[]},{"priority":6,"actions":[]}]
-      addFlowsOfDevice     | 404 | POST   /api/v1/devices/77/flows | {"actions":[]}
+      addFlows             | 200 | POST   /api/v1/flows?wait=ADDED | [{"dpid":"1","actions":["output:2"],"owner":"a"},{"dpid":"2","actions":[]}]
+      addFlows             | 200 | POST   /api/v1/flows | {"dpid":"2","priority":9,"match":"in_port=1","actions":["drop"],"owner":"a"}
+      addFlowsOfSwitch     | 200 | POST   /api/v1/switches/1/flows | {"priority":8,"match":{"in_port":1,"eth_type":"0x0800","ip_dst":"10.0.0.2"},"actions":["output:local"],"gotoTable":1,"meter":3,"cookie":7}
+      addFlowsOfSwitch     | 200 | POST   /api/v1/switches/1/flows?wait=ADDED&timeoutMs=5000 | [{"priority":7,"actions":[]},{"priority":6,"actions":[]}]
+      addFlowsOfSwitch     | 404 | POST   /api/v1/switches/77/flows | {"actions":[]}
       listFlows            | 200 | GET    /api/v1/flows?state=ADDED&table=0
-      listFlowsOfDevice    | 200 | GET    /api/v1/devices/1/flows?owner=rest
-      removeFlowsOfDevice  | 200 | DELETE /api/v1/devices/1/flows?priority=7
-      removeFlowsOfDevice  | 200 | DELETE /api/v1/devices/1/flows | {"priority":6}
-      removeFlowsOfDevice  | 404 | DELETE /api/v1/devices/1/flows | {"priority":4711}
-      removeFlowsOfDevice  | 400 | DELETE /api/v1/devices/1/flows?priority=7 | {"priority":6}
-      removeFlows          | 200 | DELETE /api/v1/flows | [{"device":"1","priority":8,"match":"in_port=1,ip,ip_dst=10.0.0.2"},{"device":"2","priority":100}]
+      listFlowsOfSwitch    | 200 | GET    /api/v1/switches/1/flows?owner=rest
+      removeFlowsOfSwitch  | 200 | DELETE /api/v1/switches/1/flows?priority=7
+      removeFlowsOfSwitch  | 200 | DELETE /api/v1/switches/1/flows | {"priority":6}
+      removeFlowsOfSwitch  | 404 | DELETE /api/v1/switches/1/flows | {"priority":4711}
+      removeFlowsOfSwitch  | 400 | DELETE /api/v1/switches/1/flows?priority=7 | {"priority":6}
+      removeFlows          | 200 | DELETE /api/v1/flows | [{"dpid":"1","priority":8,"match":"in_port=1,ip,ip_dst=10.0.0.2"},{"dpid":"2","priority":100}]
       removeFlows          | 200 | DELETE /api/v1/flows?owner=a
-      removeFlows          | 404 | DELETE /api/v1/flows | {"device":"1","priority":4711}
-      putGroup             | 200 | PUT    /api/v1/devices/1/groups/7 | {"type":"fast-failover","buckets":[{"watchPort":1,"actions":["output:1"]},{"watchPort":"local","actions":"drop"}]}
-      putGroup             | 412 | PUT    /api/v1/devices/1/groups/8 | {"type":"all"} | "99"
-      putGroup             | 404 | PUT    /api/v1/devices/77/groups/8 | {"type":"all"}
-      getGroup             | 200 | GET    /api/v1/devices/1/groups/7
-      getGroup             | 404 | GET    /api/v1/devices/1/groups/8
-      listGroups           | 200 | GET    /api/v1/groups?device=1&state=PENDING_ADD
-      listGroupsOfDevice   | 200 | GET    /api/v1/devices/1/groups?owner=rest
-      removeGroup          | 412 | DELETE /api/v1/devices/1/groups/7 | | "99"
-      removeGroup          | 200 | DELETE /api/v1/devices/1/groups/7 | | *
-      putMeter             | 200 | PUT    /api/v1/devices/1/meters/3 | {"unit":"kbps","rate":1000,"burst":10}
-      putMeter             | 412 | PUT    /api/v1/devices/1/meters/3 | {"unit":"kbps","rate":1} | "99"
-      getMeter             | 200 | GET    /api/v1/devices/1/meters/3
+      removeFlows          | 404 | DELETE /api/v1/flows | {"dpid":"1","priority":4711}
+      putGroup             | 200 | PUT    /api/v1/switches/1/groups/7 | {"type":"fast-failover","buckets":[{"watchPort":1,"actions":["output:1"]},{"watchPort":"local","actions":"drop"}]}
+      putGroup             | 412 | PUT    /api/v1/switches/1/groups/8 | {"type":"all"} | "99"
+      putGroup             | 404 | PUT    /api/v1/switches/77/groups/8 | {"type":"all"}
+      getGroup             | 200 | GET    /api/v1/switches/1/groups/7
+      getGroup             | 404 | GET    /api/v1/switches/1/groups/8
+      listGroups           | 200 | GET    /api/v1/groups?dpid=1&state=PENDING_ADD
+      listGroupsOfSwitch   | 200 | GET    /api/v1/switches/1/groups?owner=rest
+      removeGroup          | 412 | DELETE /api/v1/switches/1/groups/7 | | "99"
+      removeGroup          | 200 | DELETE /api/v1/switches/1/groups/7 | | *
+      putMeter             | 200 | PUT    /api/v1/switches/1/meters/3 | {"unit":"kbps","rate":1000,"burst":10}
+      putMeter             | 412 | PUT    /api/v1/switches/1/meters/3 | {"unit":"kbps","rate":1} | "99"
+      getMeter             | 200 | GET    /api/v1/switches/1/meters/3
       listMeters           | 200 | GET    /api/v1/meters?limit=5
-      listMetersOfDevice   | 200 | GET    /api/v1/devices/1/meters
-      removeMeter          | 200 | DELETE /api/v1/devices/1/meters/3
-      removeMeter          | 404 | DELETE /api/v1/devices/1/meters/9
-      putIntent            | 200 | PUT    /api/v1/intents/web | {"type":"host-to-host","a":"00:00:00:00:00:0a","b":"00:00:00:00:00:0b","protect":true,"avoidSwitches":["7"],"avoidLinks":[{"from":{"device":"1","port":2},"to":{"device":"2","port":1}}],"bandwidthMbps":10,"maxLatencyMillis":2.5}
-      putIntent            | 200 | PUT    /api/v1/intents/web | {"type":"multi-point","ingress":["1/1"],"egress":["2/2",{"device":2,"port":"3"}],"match":{"eth_type":"0x0800"}}
+      listMetersOfSwitch   | 200 | GET    /api/v1/switches/1/meters
+      removeMeter          | 200 | DELETE /api/v1/switches/1/meters/3
+      removeMeter          | 404 | DELETE /api/v1/switches/1/meters/9
+      putIntent            | 200 | PUT    /api/v1/intents/web | {"type":"host-to-host","a":"00:00:00:00:00:0a","b":"00:00:00:00:00:0b","protect":true,"avoidSwitches":["7"],"avoidLinks":[{"from":{"dpid":"1","port":2},"to":{"dpid":"2","port":1}}],"bandwidthMbps":10,"maxLatencyMillis":2.5}
+      putIntent            | 200 | PUT    /api/v1/intents/web | {"type":"multi-point","ingress":["1/1"],"egress":["2/2",{"dpid":2,"port":"3"}],"match":{"eth_type":"0x0800"}}
       putIntent            | 400 | PUT    /api/v1/intents/web | {"type":"point-to-point","ingress":["1/1"],"egress":["1/1"]}
       addIntent            | 200 | POST   /api/v1/intents | {"type":"point-to-point","ingress":["1/1"],"egress":["2/2"],"match":"ip,ip_dst=10.0.0.2"}
       getIntent            | 200 | GET    /api/v1/intents/web
@@ -156,11 +156,11 @@ class OpenApiTest {
       explainPartition     | 200 | GET    /api/v1/seer/partitions/p1
       explainPartition     | 404 | GET    /api/v1/seer/partitions/system
       chooseStrategy       | 200 | PUT    /api/v1/seer/strategy | {"strategy":"rtt-only"}
-      moveDevice           | 200 | PUT    /api/v1/devices/1/partition | {"partition":"p2"}
-      moveDevice           | 200 | PUT    /api/v1/devices/1/partition | {"partition":"p2"}
-      moveDevice           | 409 | PUT    /api/v1/devices/1/partition | {"partition":"system"}
-      forgetDevice         | 409 | DELETE /api/v1/devices/1
-      forgetDevice         | 200 | DELETE /api/v1/devices/3
+      moveSwitch           | 200 | PUT    /api/v1/switches/1/partition | {"partition":"p2"}
+      moveSwitch           | 200 | PUT    /api/v1/switches/1/partition | {"partition":"p2"}
+      moveSwitch           | 409 | PUT    /api/v1/switches/1/partition | {"partition":"system"}
+      forgetSwitch         | 409 | DELETE /api/v1/switches/1
+      forgetSwitch         | 200 | DELETE /api/v1/switches/3
       listApps             | 200 | GET    /api/v1/apps
       installApp           | 200 | POST   /api/v1/apps | @mine
       installApp           | 400 | POST   /api/v1/apps | @forwarding
@@ -299,7 +299,7 @@ class OpenApiTest {
     DatapathId third = new DatapathId(3);
     api.submit(new NetworkCommand.AssignSwitch(third, PartitionId.data(1)));
     api.submit(TestNetwork.connectCommand(third, 1));
-    api.submit(new NetworkCommand.DisconnectDevice(third));
+    api.submit(new NetworkCommand.DisconnectSwitch(third));
     api.submit(new NetworkCommand.SetConfiguration(Drain.KEY, "r1="));
     api.raiseAlarm("flaps");
     api.confirmAll();

@@ -146,11 +146,11 @@ class PacketSocketTest {
     assertThat(client.ask("[7]")).contains("type: unknown");
     assertThat(client.ask("{'type':'anser'}")).contains("did you mean answer");
     assertThat(client.ask("{'type':'answer','id':1,'actions':'up'}")).contains("action 'up'");
-    assertThat(client.ask("{'type':'clear-flows','device':'9'}")).contains("no switch");
-    assertThat(client.ask("{'type':'add-flow','actions':[]}")).contains("device: is missing");
-    assertThat(client.ask("{'type':'packet-out','device':'1','actions':[],'data':'AA=='}"))
+    assertThat(client.ask("{'type':'clear-flows','dpid':'9'}")).contains("no switch");
+    assertThat(client.ask("{'type':'add-flow','actions':[]}")).contains("dpid: is missing");
+    assertThat(client.ask("{'type':'packet-out','dpid':'1','actions':[],'data':'AA=='}"))
         .contains("got 1 bytes");
-    assertThat(client.ask("{'type':'add-flow','device':'1','actions':[]}"))
+    assertThat(client.ask("{'type':'add-flow','dpid':'1','actions':[]}"))
         .contains("warning", "lost");
   }
 }

@@ -15,7 +15,6 @@ import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.FlowCounters;
@@ -29,13 +28,14 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.Assignment;
 import io.vantage.network.LocalView;
 import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AssignSwitch;
-import io.vantage.network.NetworkCommand.ConnectDevice;
+import io.vantage.network.NetworkCommand.ConnectSwitch;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
@@ -226,19 +226,19 @@ public final class TestApi implements AutoCloseable {
             cluster,
             observed(),
             () -> health,
-            device ->
+            dpid ->
                 silent.get()
                     ? new CompletableFuture<>()
-                    : completedFuture(onSwitches.getOrDefault(device, List.of())),
+                    : completedFuture(onSwitches.getOrDefault(dpid, List.of())),
             this::portCounters,
             new SwitchRequests(
-                cluster.messaging(), device -> Optional.of(cluster.local()), this::channel),
+                cluster.messaging(), dpid -> Optional.of(cluster.local()), this::channel),
             new Queues(
                 cluster.messaging(),
-                device -> List.of(cluster.local()),
-                device -> Optional.empty(),
+                dpid -> List.of(cluster.local()),
+                dpid -> Optional.empty(),
                 jars.resolve("db.sock")),
-            device -> ways,
+            dpid -> ways,
             deadReplicas::contains,
             seer,
             apps,
@@ -291,7 +291,7 @@ public final class TestApi implements AutoCloseable {
   }
 
   /** Only the first switch is connected. It counts for ID 7, and refuses to touch port 2. */
-  private Optional<SwitchChannel> channel(DatapathId device) {
+  private Optional<SwitchChannel> channel(DatapathId dpid) {
     InvocationHandler answers =
         (proxy, method, arguments) -> {
           if (!method.getName().equals("sendAndConfirm")) {
@@ -306,12 +306,12 @@ public final class TestApi implements AutoCloseable {
     Class<?>[] type = {SwitchChannel.class};
     return Optional.of(
             (SwitchChannel) Proxy.newProxyInstance(getClass().getClassLoader(), type, answers))
-        .filter(any -> device.equals(S1));
+        .filter(any -> dpid.equals(S1));
   }
 
   /** Simulates port counters: the first switch receives 1 MB between two reads. */
-  private CompletableFuture<List<PortCounters>> portCounters(DatapathId device) {
-    if (!device.equals(S1)) {
+  private CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid) {
+    if (!dpid.equals(S1)) {
       return CompletableFuture.failedFuture(new SwitchGoneException("not connected here"));
     }
     int before = questions.getAndIncrement();
@@ -366,17 +366,17 @@ public final class TestApi implements AutoCloseable {
   }
 
   /** Connects a switch with two ports. */
-  public void connect(DatapathId device, String partition) {
-    submit(new AssignSwitch(device, new PartitionId(partition)));
-    List<Port> ports = List.of(port(device, 1), port(device, 2));
-    Device description =
-        new Device(device, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 5, true);
-    submit(new ConnectDevice(description, ports));
+  public void connect(DatapathId dpid, String partition) {
+    submit(new AssignSwitch(dpid, new PartitionId(partition)));
+    List<Port> ports = List.of(port(dpid, 1), port(dpid, 2));
+    SwitchInfo description =
+        new SwitchInfo(dpid, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 5, true);
+    submit(new ConnectSwitch(description, ports));
   }
 
-  private static Port port(DatapathId device, int number) {
-    MacAddress mac = new MacAddress(device.value() * 256 + number);
-    return new Port(device, number, "eth" + number, mac, true, 10_000_000);
+  private static Port port(DatapathId dpid, int number) {
+    MacAddress mac = new MacAddress(dpid.value() * 256 + number);
+    return new Port(dpid, number, "eth" + number, mac, true, 10_000_000);
   }
 
   public void submit(NetworkCommand command) {
@@ -406,7 +406,7 @@ public final class TestApi implements AutoCloseable {
   public void report(FlowKey key, FlowState state, String reason) {
     long revision = network.view().flow(key).orElseThrow().revision();
     Report<FlowKey> report = new Report<>(key, revision, false, state, reason);
-    submit(new ReportFlows(key.device(), List.of(report)));
+    submit(new ReportFlows(key.dpid(), List.of(report)));
   }
 
   /** Confirms all rules like their switches. */
@@ -427,7 +427,7 @@ public final class TestApi implements AutoCloseable {
   private void confirm(FlowEntry entry) {
     FlowKey key = entry.rule().key();
     Report<FlowKey> report = Report.added(key, entry.revision());
-    network.submit(new ReportFlows(key.device(), List.of(report)));
+    network.submit(new ReportFlows(key.dpid(), List.of(report)));
   }
 
   /** Returns the number of event subscribers. */

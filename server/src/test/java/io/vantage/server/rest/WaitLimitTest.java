@@ -31,7 +31,7 @@ class WaitLimitTest {
   @Test
   void shouldStayHealthyWhileManyReadsWait() {
     long next = api.cluster.partition(PartitionId.data(1)).appliedIndex() + 1;
-    String late = "/api/v1/devices?timeoutMs=60000&minIndex=p1:" + next;
+    String late = "/api/v1/switches?timeoutMs=60000&minIndex=p1:" + next;
     for (int i = 0; i < REQUESTS; i++) {
       clients.execute(() -> answers.add(api.send("GET", late, "")));
     }
@@ -46,7 +46,7 @@ class WaitLimitTest {
     await().until(() -> answers.size() == REQUESTS);
     assertThat(answers).filteredOn(a -> a.status() == 200).hasSize(Api.MAX_PATIENT);
     for (int i = 0; i <= Api.MAX_WAITING; i++) {
-      api.get("/api/v1/devices?minIndex=p1:0");
+      api.get("/api/v1/switches?minIndex=p1:0");
     }
   }
 }

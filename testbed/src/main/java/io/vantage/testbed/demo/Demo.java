@@ -138,12 +138,12 @@ final class Demo {
             list("hosts").stream().filter(host -> ipv4(host).isPresent()).count()
                 >= network.size().hosts());
     Map<String, List<String>> switches =
-        list("devices").stream()
+        list("switches").stream()
             .collect(
                 groupingBy(
-                    device -> device.path("partition").asText(),
+                    sw -> sw.path("partition").asText(),
                     TreeMap::new,
-                    mapping(device -> device.path("id").asText(), toList())));
+                    mapping(sw -> sw.path("id").asText(), toList())));
     List<JsonNode> hosts = list("hosts");
     List<Region> regions = new ArrayList<>();
     switches.forEach((partition, ids) -> regions.add(new Region(partition, ids, at(ids, hosts))));
@@ -152,7 +152,7 @@ final class Demo {
 
   private static List<InetAddress> at(List<String> switches, List<JsonNode> hosts) {
     return hosts.stream()
-        .filter(host -> switches.contains(host.at("/location/device").asText()))
+        .filter(host -> switches.contains(host.at("/location/dpid").asText()))
         .flatMap(host -> ipv4(host).stream())
         .toList();
   }

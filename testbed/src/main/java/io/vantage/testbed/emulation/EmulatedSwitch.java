@@ -59,7 +59,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
   final EventLoop loop;
   final Datapath datapath;
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final Duration patience;
 
   /** Those that have said hello on their present connection. */
@@ -76,20 +76,20 @@ final class EmulatedSwitch implements Datapath.Outlet {
    * @param wires receives frames that leave a port, on the event loop
    */
   public EmulatedSwitch(
-      DatapathId device,
+      DatapathId dpid,
       String name,
       Duration patience,
       List<Port> ports,
       EventLoop loop,
       BiConsumer<Integer, Frame> wires) {
-    this.device = device;
+    this.dpid = dpid;
     this.patience = patience;
     this.loop = loop;
     this.wires = wires;
-    this.datapath = new Datapath(device, ports, System::nanoTime, this);
+    this.datapath = new Datapath(dpid, ports, System::nanoTime, this);
     this.description =
         new SwitchDescription(
-            "Vantage", "Emulated switch", "testbed", Long.toString(device.value()), name);
+            "Vantage", "Emulated switch", "testbed", Long.toString(dpid.value()), name);
     loop.scheduleWithFixedDelay(
         datapath::expire, EXPIRY_PERIOD_MILLIS, EXPIRY_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -240,7 +240,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
-      LOG.debug("Switch {}: a connection failed", device, cause);
+      LOG.debug("Switch {}: a connection failed", dpid, cause);
       failed.close();
     }
 
@@ -273,7 +273,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
     }
 
     private void refuse(SwitchError error, ByteBuf message) {
-      LOG.debug("Switch {} refuses message {}: {}", device, MessageType.of(message), error);
+      LOG.debug("Switch {} refuses message {}: {}", dpid, MessageType.of(message), error);
       send(out -> Errors.write(error, message, out));
     }
 
@@ -287,7 +287,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
         case MessageType.ECHO_REQUEST, MessageType.BARRIER_REQUEST ->
             send(message.copy().setByte(1, message.getByte(1) + 1));
         case MessageType.FEATURES_REQUEST -> {
-          Setup.Features features = new Setup.Features(device, Datapath.TABLES, 0, List.of());
+          Setup.Features features = new Setup.Features(dpid, Datapath.TABLES, 0, List.of());
           send(out -> Setup.write(VERSION, features, xid, out));
         }
         case MessageType.MULTIPART_REQUEST -> answer(message, channel.alloc()).forEach(this::send);
@@ -302,7 +302,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
           if (controllers.isSlave(this)) {
             throw new SwitchRefusedException(Errors.named("OFPBRC_IS_SLAVE"));
           }
-          datapath.execute(Commands.read(message, device));
+          datapath.execute(Commands.read(message, dpid));
         }
       }
     }

@@ -100,8 +100,8 @@ record Cell(
       for (double millis = exponential(mean, random);
           millis < drawn.endSeconds() * 1e3;
           millis += exponential(mean, random)) {
-        int device = random.nextInt(sites.size());
-        int partition = partitions() == 1 ? 0 : nearest(delays[replicas() + device]);
+        int dpid = random.nextInt(sites.size());
+        int partition = partitions() == 1 ? 0 : nearest(delays[replicas() + dpid]);
         requests.add(new Request((long) (millis * 1e6), source, partition));
       }
     }

@@ -131,8 +131,8 @@ final class ExperimentRunCommand extends PlacingCommand {
             new ClusterProcesses(files.path(), plan, NodeProcess.QUICK_COMPILER);
         EmulatedNetwork network =
             new EmulatedNetwork(cell.sites().topology(), emulator::controllers)) {
-      List<String> devices = cluster.awaitNetwork(network.size());
-      LiveRunner runner = new LiveRunner(cluster, devices, emulator.wan());
+      List<String> switches = cluster.awaitNetwork(network.size());
+      LiveRunner runner = new LiveRunner(cluster, switches, emulator.wan());
       runner.warmUp(cell, cell.experiment(seed).trace().endSeconds());
       return Trial.run(cell, seed, runner.showing(new ProgressLine(err()), cell.runs()));
     }

@@ -27,9 +27,9 @@ import org.apache.commons.math3.stat.StatUtils;
  * Runs experiments with injected delays on a cluster of processes with one partition. A request
  * adds a rule to a switch, through the API of its replica. Not thread-safe.
  *
- * @param devices datapath IDs of the switches, which must be connected
+ * @param switches datapath IDs of the switches, which must be connected
  */
-record LiveRunner(ClusterProcesses cluster, List<String> devices, Wan wan) implements Runner {
+record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) implements Runner {
   private static final PartitionId PARTITION = PartitionId.data(1);
 
   private static final int MOST_ROUNDS = 6;
@@ -158,7 +158,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> devices, Wan wan) imple
     /** Sends a request until it is answered; its delay includes all attempts. */
     private void request(int number) {
       Experiment.Request request = experiment.requests().get(number);
-      String path = "/api/v1/devices/" + devices.get(number % devices.size()) + "/flows";
+      String path = "/api/v1/switches/" + switches.get(number % switches.size()) + "/flows";
       String match = "eth_dst=" + new MacAddress(FIRST_ADDRESS + number % ADDRESSES);
       Map<String, Object> rule = Map.of("priority", 78, "match", match, "actions", "drop");
       while (!Thread.currentThread().isInterrupted()) {

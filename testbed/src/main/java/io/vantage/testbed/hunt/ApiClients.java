@@ -206,23 +206,23 @@ final class ApiClients {
   }
 
   private void changeResource(SimulatedReplica replica, int number, boolean add, int variant) {
-    DatapathId device = world.switches.get(number % world.switches.size()).id();
+    DatapathId dpid = world.switches.get(number % world.switches.size()).id();
     String owner = InvariantChecker.APP;
     List<Action> output = List.of(new Action.Output(1 + variant % 2));
     List<Group.Bucket> buckets = List.of(new Group.Bucket(0, PortNumbers.ANY, output));
-    Group group = new Group(device, 1, Group.Type.ALL, buckets, owner);
-    Meter meter = new Meter(device, 1, Meter.Unit.KBPS, 1000 + variant, 0, owner);
+    Group group = new Group(dpid, 1, Group.Type.ALL, buckets, owner);
+    Meter meter = new Meter(dpid, 1, Meter.Unit.KBPS, 1000 + variant, 0, owner);
     NetworkCommand command =
         number < RESOURCES / 2
-            ? add ? new NetworkCommand.PutGroup(group) : new NetworkCommand.RemoveGroup(device, 1)
-            : add ? new NetworkCommand.PutMeter(meter) : new NetworkCommand.RemoveMeter(device, 1);
+            ? add ? new NetworkCommand.PutGroup(group) : new NetworkCommand.RemoveGroup(dpid, 1)
+            : add ? new NetworkCommand.PutMeter(meter) : new NetworkCommand.RemoveMeter(dpid, 1);
     var unused = replica.controller().network().submit(command);
   }
 
   private void change(SimulatedReplica replica, int number, boolean add) {
-    DatapathId device = world.switches.get(number % world.switches.size()).id();
+    DatapathId dpid = world.switches.get(number % world.switches.size()).id();
     FlowRule rule =
-        FlowRule.on(device)
+        FlowRule.on(dpid)
             .priority(1000)
             .match(Field.ETH_DST.is(new MacAddress(number + 1)))
             .actions(
@@ -231,8 +231,8 @@ final class ApiClients {
             .build();
     NetworkCommand command =
         add
-            ? new NetworkCommand.AddFlows(device, List.of(rule))
-            : new NetworkCommand.RemoveFlows(device, List.of(rule.key()));
+            ? new NetworkCommand.AddFlows(dpid, List.of(rule))
+            : new NetworkCommand.RemoveFlows(dpid, List.of(rule.key()));
     int change = changes.merge(rule.key(), 1, Integer::sum);
     wanted.remove(rule.key());
     CompletableFuture<?> answer = replica.controller().network().submit(command);

@@ -72,8 +72,7 @@ final class BackupChecks {
           BackupFile file = BackupFile.of(replica.controller().backups().backup(false).toBytes());
           DesiredState state = file.state();
           List<String> wrong = new ArrayList<>();
-          List<DatapathId> switches =
-              state.switches().stream().map(it -> it.device().id()).toList();
+          List<DatapathId> switches = state.switches().stream().map(it -> it.sw().id()).toList();
           if (!switches.equals(world.switches.stream().map(it -> it.id()).toList())) {
             wrong.add("has the switches " + switches);
           }
@@ -115,10 +114,10 @@ final class BackupChecks {
     List<FlowRule> rules = new ArrayList<>();
     Map<StateKey, String> entries = new TreeMap<>();
     for (int i = variant % 5; i < MAX_ITEMS; i += 1 + variant % 2) {
-      DatapathId device = world.switches.get(i % world.switches.size()).id();
+      DatapathId dpid = world.switches.get(i % world.switches.size()).id();
       Match match = Match.of(Field.ETH_DST.is(new MacAddress(i + 1)));
       rules.add(
-          FlowRule.on(device).priority(900).match(match).cookie(variant % 3).owner(OWNER).build());
+          FlowRule.on(dpid).priority(900).match(match).cookie(variant % 3).owner(OWNER).build());
       entries.put(new StateKey(OWNER, StateKey.ofMap("m"), "k" + i), "v" + variant % 3);
     }
     DesiredState state =
@@ -179,8 +178,7 @@ final class BackupChecks {
   private void compare(SimulatedReplica replica, BackupFile file, String owner) {
     NetworkView view = replica.controller().network().view();
     Set<Object> shown = new HashSet<>();
-    world.switches.forEach(
-        device -> shown.addAll(DesiredRules.present(view, device.id(), owner).rules()));
+    world.switches.forEach(sw -> shown.addAll(DesiredRules.present(view, sw.id(), owner).rules()));
     Stream.of("m", ApiClients.MAP)
         .flatMap(map -> view.states(owner, StateKey.ofMap(map)).values().stream())
         .forEach(entry -> shown.add(Map.entry(entry.key(), entry.value())));

@@ -60,7 +60,7 @@ final class Faults {
     ReplicaId other = cluster.ids().get(fault.other() % cluster.ids().size());
     PartitionId partition = partition(fault.other());
     int number = fault.one() % world.switches.size();
-    FaultySwitch device = world.switches.get(number);
+    FaultySwitch sw = world.switches.get(number);
     Disk disks = simulation.disk();
     switch (fault.kind()) {
       case KILL, LOSE_POWER -> kill(one, fault, fault.kind());
@@ -154,27 +154,24 @@ final class Faults {
           atReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
       case ADD_PARTITION -> addPartition(one, fault);
       case RESTART_SWITCH -> {
-        story.tell(fault.kind(), device.id().toString());
+        story.tell(fault.kind(), sw.id().toString());
         world.restartSwitch(number);
       }
-      case PULL_CABLE -> during(fault, "of " + device.id(), on -> world.cable(number, !on));
-      case SLOW_SWITCH -> during(fault, device, Defect.SLOW);
-      case LATE_BARRIERS -> during(fault, device, Defect.LATE_BARRIERS);
-      case DEAF_SWITCH -> during(fault, device, Defect.DEAF);
-      case FORGETFUL_SWITCH -> during(fault, device, Defect.FORGETFUL);
+      case PULL_CABLE -> during(fault, "of " + sw.id(), on -> world.cable(number, !on));
+      case SLOW_SWITCH -> during(fault, sw, Defect.SLOW);
+      case LATE_BARRIERS -> during(fault, sw, Defect.LATE_BARRIERS);
+      case DEAF_SWITCH -> during(fault, sw, Defect.DEAF);
+      case FORGETFUL_SWITCH -> during(fault, sw, Defect.FORGETFUL);
       case SILENT_LINK ->
-          during(
-              fault,
-              "from " + device.id(),
-              on -> world.silence(number, fault.other() % 2 == 0, on));
+          during(fault, "from " + sw.id(), on -> world.silence(number, fault.other() % 2 == 0, on));
       case FLAP -> flap(fault, number);
       case MOVE_HOST -> {
-        story.tell(fault.kind(), "to switch " + device.id());
+        story.tell(fault.kind(), "to switch " + sw.id());
         world.hosts.move(fault.other(), fault.one());
       }
       case MOVE_SWITCH -> {
-        story.tell(fault.kind(), device.id() + " to " + partition);
-        NetworkCommand move = new NetworkCommand.BeginMove(device.id(), partition);
+        story.tell(fault.kind(), sw.id() + " to " + partition);
+        NetworkCommand move = new NetworkCommand.BeginMove(sw.id(), partition);
         call(one, it -> it.network().submit(move));
       }
     }
@@ -187,8 +184,8 @@ final class Faults {
     endLater(fault, () -> change.accept(false));
   }
 
-  private void during(Fault fault, FaultySwitch device, Defect defect) {
-    during(fault, device.id().toString(), on -> device.set(defect, on));
+  private void during(Fault fault, FaultySwitch sw, Defect defect) {
+    during(fault, sw.id().toString(), on -> sw.set(defect, on));
   }
 
   private void flap(Fault fault, int number) {
@@ -264,7 +261,7 @@ final class Faults {
 
   private void addPartition(ReplicaId at, Fault fault) {
     PartitionId added = PartitionId.data(partitions + 1);
-    DatapathId device = world.switches.get(fault.other() % world.switches.size()).id();
+    DatapathId dpid = world.switches.get(fault.other() % world.switches.size()).id();
     Consumer<Controller> add =
         api ->
             api.cluster()
@@ -272,13 +269,13 @@ final class Faults {
                 .thenCompose(
                     done -> {
                       partitions = Math.max(partitions, added.number());
-                      return api.network().submit(new NetworkCommand.BeginMove(device, added));
+                      return api.network().submit(new NetworkCommand.BeginMove(dpid, added));
                     })
                 .whenComplete(
                     (moving, error) ->
                         story.tell(
                             error == null
-                                ? added + " serves, and " + device + " moves there"
+                                ? added + " serves, and " + dpid + " moves there"
                                 : "using " + added + " fails: " + Throwables.getRootCause(error)));
     if (partitions < MOST_PARTITIONS && call(at, add)) {
       story.tell(fault.kind(), added + " at " + at);

@@ -50,7 +50,7 @@ final class Hosts {
     this.switches = switches;
     this.random = random;
     this.places = new ArrayList<>(switches);
-    switches.forEach(device -> device.tap(PORT, frame -> hear(device, frame)));
+    switches.forEach(sw -> sw.tap(PORT, frame -> hear(sw, frame)));
   }
 
   /** Answers requests for the addresses of hosts. */
@@ -128,14 +128,14 @@ final class Hosts {
 
   /** Attaches another host to each switch, which speaks once. */
   void join() {
-    for (PlainSwitch device : switches) {
-      places.add(device);
+    for (PlainSwitch sw : switches) {
+      places.add(sw);
       speak(places.size() - 1);
     }
   }
 
-  void move(int host, int device) {
-    places.set(host % places.size(), switches.get(device % switches.size()));
+  void move(int host, int dpid) {
+    places.set(host % places.size(), switches.get(dpid % switches.size()));
     speak(host % places.size());
   }
 

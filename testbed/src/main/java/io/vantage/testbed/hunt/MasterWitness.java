@@ -38,16 +38,14 @@ final class MasterWitness implements FaultySwitch.Witness {
     }
   }
 
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final Function<SwitchListener, Controller> replicas;
   private final Consumer<String> violations;
   private Optional<Claim> master = Optional.empty();
 
   MasterWitness(
-      DatapathId device,
-      Function<SwitchListener, Controller> replicas,
-      Consumer<String> violations) {
-    this.device = device;
+      DatapathId dpid, Function<SwitchListener, Controller> replicas, Consumer<String> violations) {
+    this.dpid = dpid;
     this.replicas = replicas;
     this.violations = violations;
   }
@@ -61,7 +59,7 @@ final class MasterWitness implements FaultySwitch.Witness {
   public Runnable claims(SwitchListener replica) {
     Cluster cluster = replicas.apply(replica).cluster();
     PartitionId partition =
-        replicas.apply(replica).network().view().partitionOf(device).orElseThrow();
+        replicas.apply(replica).network().view().partitionOf(dpid).orElseThrow();
     Claim claim =
         new Claim(
             cluster.local(),
@@ -70,7 +68,7 @@ final class MasterWitness implements FaultySwitch.Witness {
     return () -> {
       if (!claim.leadership.isLedBy(claim.replica)
           || master.filter(claim::isDeposedBy).isPresent()) {
-        violations.accept("switch %s takes %s as master after %s".formatted(device, claim, master));
+        violations.accept("switch %s takes %s as master after %s".formatted(dpid, claim, master));
       }
       master = Optional.of(claim);
     };
@@ -86,7 +84,7 @@ final class MasterWitness implements FaultySwitch.Witness {
     if (role != Role.MASTER && !isBaseRule) {
       violations.accept(
           "switch %s accepts a change from %s, which is not its master: %s"
-              .formatted(device, replicas.apply(replica).cluster().local(), change));
+              .formatted(dpid, replicas.apply(replica).cluster().local(), change));
     }
   }
 }

@@ -55,9 +55,9 @@ final class ServiceChecks {
     }
     if (gaps.isEmpty()) {
       NetworkView view = world.cluster.running().iterator().next().controller().network().view();
-      for (FaultySwitch device : world.switches) {
-        wrongMaster(device, view, world).ifPresent(gaps::add);
-        differences(device, view).forEach(what -> gaps.add("switch " + device.id() + ": " + what));
+      for (FaultySwitch sw : world.switches) {
+        wrongMaster(sw, view, world).ifPresent(gaps::add);
+        differences(sw, view).forEach(what -> gaps.add("switch " + sw.id() + ": " + what));
       }
       difference("links", world.links(), view.topology().links()).ifPresent(gaps::add);
       gaps.addAll(world.hosts.misplaced(view));
@@ -75,7 +75,7 @@ final class ServiceChecks {
 
   private static List<Object> state(World world, NetworkView view) {
     return List.of(
-        view.topology().devices(),
+        view.topology().switches(),
         view.topology().ports(),
         view.topology().links(),
         view.topology().hosts(),
@@ -83,33 +83,32 @@ final class ServiceChecks {
         view.configuration(),
         view.assignments(),
         view.states(InvariantChecker.APP, StateKey.ofMap(ApiClients.MAP)),
-        world.switches.stream().map(device -> entries(device.id(), view)).toList());
+        world.switches.stream().map(sw -> entries(sw.id(), view)).toList());
   }
 
-  private static List<DesiredEntry> entries(DatapathId device, NetworkView view) {
+  private static List<DesiredEntry> entries(DatapathId dpid, NetworkView view) {
     return ImmutableList.copyOf(
-        Iterables.concat(view.flows(device), view.groups(device), view.meters(device)));
+        Iterables.concat(view.flows(dpid), view.groups(dpid), view.meters(dpid)));
   }
 
   /** The leader of its partition must be the master, and every other replica a slave. */
-  private static Optional<String> wrongMaster(FaultySwitch device, NetworkView view, World world) {
-    Optional<ReplicaId> leader = view.partitionOf(device.id()).flatMap(world.cluster::leader);
+  private static Optional<String> wrongMaster(FaultySwitch sw, NetworkView view, World world) {
+    Optional<ReplicaId> leader = view.partitionOf(sw.id()).flatMap(world.cluster::leader);
     Map<ReplicaId, Role> roles = new TreeMap<>();
     for (SimulatedReplica replica : world.cluster.running()) {
-      Optional.ofNullable(device.controlledBy().get(replica.controller().southbound()))
+      Optional.ofNullable(sw.controlledBy().get(replica.controller().southbound()))
           .ifPresent(role -> roles.put(replica.id(), role));
     }
     if (leader.isEmpty() || !roles.equals(Map.of(leader.get(), Role.MASTER))) {
-      return Optional.of(
-          "switch %s obeys %s; its leader is %s".formatted(device.id(), roles, leader));
+      return Optional.of("switch %s obeys %s; its leader is %s".formatted(sw.id(), roles, leader));
     }
-    return view.topology().connected().contains(device.id())
+    return view.topology().connected().contains(sw.id())
         ? Optional.empty()
-        : Optional.of("switch " + device.id() + " is not shown as connected");
+        : Optional.of("switch " + sw.id() + " is not shown as connected");
   }
 
-  private static List<String> differences(FaultySwitch device, NetworkView view) {
-    DatapathId id = device.id();
+  private static List<String> differences(FaultySwitch sw, NetworkView view) {
+    DatapathId id = sw.id();
     Set<Object> resources = new HashSet<>();
     view.groups(id).forEach(entry -> resources.add(entry.group()));
     view.meters(id).forEach(entry -> resources.add(entry.meter()));
@@ -124,9 +123,9 @@ final class ServiceChecks {
     }
     open.removeIf(entry -> entry.state() == FlowState.ADDED);
     return Stream.of(
-            difference("rules", device.flows().values(), rules),
-            difference("groups and meters", device.resources(), resources),
-            difference("ports", device.ports(), view.topology().portsOf(id)),
+            difference("rules", sw.flows().values(), rules),
+            difference("groups and meters", sw.resources(), resources),
+            difference("ports", sw.ports(), view.topology().portsOf(id)),
             open.stream().findFirst().map(entry -> "not confirmed: " + entry))
         .flatMap(Optional::stream)
         .toList();
@@ -137,7 +136,7 @@ final class ServiceChecks {
         .anyMatch(
             action ->
                 action instanceof Action.ToGroup to
-                    && view.groups(rule.device()).stream()
+                    && view.groups(rule.dpid()).stream()
                         .noneMatch(entry -> entry.group().id() == to.group()));
   }
 

@@ -205,8 +205,7 @@ final class World {
   private void begun(SimulatedReplica replica) {
     witness.watch(replica);
     controllers.put(replica.controller().southbound(), replica.controller());
-    switches.forEach(
-        device -> device.connect(replica.controller().southbound(), replica.switchLoop()));
+    switches.forEach(sw -> sw.connect(replica.controller().southbound(), replica.switchLoop()));
   }
 
   /** Returns whether a process is running, and a majority would be without it. */
@@ -252,7 +251,7 @@ final class World {
     SimulatedReplica replica = cluster.kill(id);
     if (replica.controller() != null) {
       Southbound southbound = replica.controller().southbound();
-      switches.forEach(device -> device.disconnect(southbound));
+      switches.forEach(sw -> sw.disconnect(southbound));
       controllers.remove(southbound);
     }
     if (announced) {

@@ -157,9 +157,9 @@ public final class ClusterProcesses implements AutoCloseable {
           () -> {
             JsonNode found = rest.get(replica, "/api/v1/topology");
             ids.clear();
-            for (JsonNode device : found.path("devices")) {
-              if (device.path("connected").asBoolean()) {
-                ids.add(device.path("id").asText());
+            for (JsonNode sw : found.path("switches")) {
+              if (sw.path("connected").asBoolean()) {
+                ids.add(sw.path("id").asText());
               }
             }
             return ids.size() == size.switches() && found.path("links").size() == 2 * size.links();

@@ -35,7 +35,7 @@ public final class CommandLoad implements AutoCloseable {
   /** Also reaches a replica that has just returned. */
   private final RestClient rest;
 
-  private final List<String> devices;
+  private final List<String> switches;
   private final List<Thread> clients = new ArrayList<>();
   private final AtomicInteger retries = new AtomicInteger();
   private final List<LongestGap> gaps = new ArrayList<>();
@@ -43,18 +43,18 @@ public final class CommandLoad implements AutoCloseable {
   private volatile boolean running = true;
 
   /** A rule that the cluster has acknowledged. */
-  public record Acknowledged(String device, String ethDst) {}
+  public record Acknowledged(String dpid, String ethDst) {}
 
   /**
    * Starts the load.
    *
-   * @param devices switches that get the rules, in turn
+   * @param switches switches that get the rules, in turn
    * @param clients number of concurrent clients
    * @param pause pause of each client between two requests
    */
-  public CommandLoad(RestClient rest, List<String> devices, int clients, Duration pause) {
+  public CommandLoad(RestClient rest, List<String> switches, int clients, Duration pause) {
     this.rest = rest;
-    this.devices = List.copyOf(devices);
+    this.switches = List.copyOf(switches);
     for (int i = 0; i < clients; i++) {
       int first = i;
       LongestGap gap = new LongestGap();
@@ -70,12 +70,12 @@ public final class CommandLoad implements AutoCloseable {
     while (running) {
       int number = SEQUENCE.incrementAndGet();
       String address = new MacAddress(FIRST_ADDRESS + number).toString();
-      Acknowledged rule = new Acknowledged(devices.get(number % devices.size()), address);
+      Acknowledged rule = new Acknowledged(switches.get(number % switches.size()), address);
       Map<String, Object> match = Map.of("eth_dst", rule.ethDst());
       Object body = List.of(Map.of("priority", PRIORITY, "match", match, "actions", List.of()));
       while (running) {
         try {
-          rest.post(replica, "/api/v1/devices/" + rule.device() + "/flows", body);
+          rest.post(replica, "/api/v1/switches/" + rule.dpid() + "/flows", body);
           acknowledged.add(rule);
           gap.answered();
           break;
@@ -143,10 +143,10 @@ public final class CommandLoad implements AutoCloseable {
 
   private Set<Acknowledged> missingAt(RestClient api, int replica) throws IOException {
     Set<Acknowledged> missing = new HashSet<>(acknowledged);
-    for (String device : devices) {
-      String path = "/api/v1/devices/" + device + "/flows";
+    for (String dpid : switches) {
+      String path = "/api/v1/switches/" + dpid + "/flows";
       for (JsonNode flow : api.get(replica, path).path("flows")) {
-        missing.remove(new Acknowledged(device, flow.at("/match/eth_dst").asText()));
+        missing.remove(new Acknowledged(dpid, flow.at("/match/eth_dst").asText()));
       }
     }
     return missing;

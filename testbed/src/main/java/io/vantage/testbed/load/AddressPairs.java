@@ -46,9 +46,9 @@ final class AddressPairs {
     while (frame.hasRemaining()) {
       frame.put((byte) frame.position());
     }
-    DatapathId device = new DatapathId(0); // not part of the message
+    DatapathId dpid = new DatapathId(0); // not part of the message
     PacketIn packet =
-        new PacketIn(device, inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, 0, frame.array());
+        new PacketIn(dpid, inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, 0, frame.array());
     ByteBuf message = Unpooled.buffer();
     Events.write(version, packet, message);
     return ByteBufUtil.getBytes(message);

@@ -83,10 +83,10 @@ final class BenchFailoverCommand extends LocalCommand {
             new ClusterProcesses(directory == null ? scratch.path() : directory, plan);
         EmulatedNetwork network =
             new EmulatedNetwork(Topologies.of("ring,6"), cluster.controllers())) {
-      List<String> devices = cluster.awaitNetwork(network.size());
+      List<String> switches = cluster.awaitNetwork(network.size());
       err().println("ping loss before: " + network.pingAll().lossPercent() + " %");
       ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-      try (CommandLoad load = new CommandLoad(cluster.rest(), devices, CLIENTS, PAUSE)) {
+      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, CLIENTS, PAUSE)) {
         List<LongestGap> gaps = startInquiries(network.hosts(), timer);
         for (int i = 0; i < rounds; i++) {
           kill(i, cluster, load, gaps);

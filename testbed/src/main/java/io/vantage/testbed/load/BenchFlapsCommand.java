@@ -102,7 +102,7 @@ final class BenchFlapsCommand extends LocalCommand {
         .map(
             port ->
                 new End(
-                    DatapathId.parse(port.path("device").asText()).value(),
+                    DatapathId.parse(port.path("dpid").asText()).value(),
                     port.path("port").asInt()))
         .collect(Collectors.toSet());
   }

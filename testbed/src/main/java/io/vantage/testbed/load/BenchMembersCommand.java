@@ -43,7 +43,7 @@ final class BenchMembersCommand extends LocalCommand {
 
   private final List<CommandLoad> loads = new ArrayList<>();
   private List<LocalReplica> all;
-  private List<String> devices;
+  private List<String> switches;
   private long longestMillis;
 
   @Override
@@ -59,7 +59,7 @@ final class BenchMembersCommand extends LocalCommand {
       try (ClusterProcesses cluster =
               new ClusterProcesses(scratch.path(), plan, NodeProcess.QUICK_COMPILER);
           EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,6"), controllers)) {
-        devices = cluster.awaitNetwork(network.size());
+        switches = cluster.awaitNetwork(network.size());
         return measure(cluster);
       } finally {
         loads.forEach(CommandLoad::close);
@@ -102,7 +102,7 @@ final class BenchMembersCommand extends LocalCommand {
   }
 
   private CommandLoad load(List<LocalReplica> at) {
-    CommandLoad load = new CommandLoad(api(at), devices, 2, PAUSE);
+    CommandLoad load = new CommandLoad(api(at), switches, 2, PAUSE);
     loads.add(load);
     return load;
   }

@@ -60,9 +60,9 @@ final class BenchPlacementCommand extends LocalCommand {
             new EmulatedNetwork(
                 sites.topology(),
                 node -> wan ? emulator.controllers(node) : cluster.controllers())) {
-      List<String> devices = cluster.awaitNetwork(network.size());
+      List<String> switches = cluster.awaitNetwork(network.size());
       cluster.setStrategy("vantage");
-      try (CommandLoad load = new CommandLoad(cluster.rest(), devices, REPLICAS, PAUSE)) {
+      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, REPLICAS, PAUSE)) {
         TimeUnit.SECONDS.sleep(seconds);
         JsonNode status = cluster.rest().get(0, "/api/v1/seer");
         out()

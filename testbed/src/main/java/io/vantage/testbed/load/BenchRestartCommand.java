@@ -69,9 +69,9 @@ final class BenchRestartCommand extends LocalCommand {
             new ClusterProcesses(directory == null ? scratch.path() : directory, plan);
         EmulatedNetwork network =
             new EmulatedNetwork(Topologies.of("ring,30"), cluster.controllers())) {
-      List<String> devices = cluster.awaitNetwork(network.size());
+      List<String> switches = cluster.awaitNetwork(network.size());
       double start = restart(cluster, 0, "no rules");
-      addRules(cluster, devices);
+      addRules(cluster, switches);
       double most = 0;
       for (int replica = 0; replica < REPLICAS; replica++) {
         most = Math.max(most, restart(cluster, replica, rules + " rules"));
@@ -85,18 +85,18 @@ final class BenchRestartCommand extends LocalCommand {
   }
 
   /** Returns when the switches have confirmed the rules. */
-  private void addRules(ClusterProcesses cluster, List<String> devices) {
+  private void addRules(ClusterProcesses cluster, List<String> switches) {
     for (int first = 0; first < rules; first += batch) {
       List<?> body =
           IntStream.range(first, Math.min(first + batch, rules))
               .mapToObj(BenchRestartCommand::rule)
               .toList();
-      String path = "/api/v1/devices/" + devices.get(first / batch % devices.size()) + "/flows";
+      String path = "/api/v1/switches/" + switches.get(first / batch % switches.size()) + "/flows";
       ClusterProcesses.await(
           "rules to be taken", PATIENCE, () -> cluster.rest().post(0, path, body) != null);
     }
-    for (String device : devices) {
-      String pending = "/api/v1/devices/" + device + "/flows?state=PENDING_ADD";
+    for (String dpid : switches) {
+      String pending = "/api/v1/switches/" + dpid + "/flows?state=PENDING_ADD";
       ClusterProcesses.await(
           "rules to be confirmed",
           PATIENCE,

@@ -200,7 +200,7 @@ final class BenchScaleCommand extends LocalCommand {
     Callable<Void> client =
         () -> {
           for (int i = next.getAndIncrement(); i * each < rules; i = next.getAndIncrement()) {
-            String path = "/api/v1/devices/" + (i % switches + 1) + "/flows?wait=ADDED";
+            String path = "/api/v1/switches/" + (i % switches + 1) + "/flows?wait=ADDED";
             List<?> body =
                 IntStream.range(i * each, Math.min((i + 1) * each, rules))
                     .mapToObj(BenchRestartCommand::rule)

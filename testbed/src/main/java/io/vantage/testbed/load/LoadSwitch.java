@@ -31,7 +31,7 @@ final class LoadSwitch {
 
   private final LoadOptions options;
   private final OpenFlowVersion version;
-  final DatapathId device;
+  final DatapathId dpid;
   private final AddressPairs pairs;
   private final LoadReport report;
   final SocketChannel channel;
@@ -56,7 +56,7 @@ final class LoadSwitch {
       throws IOException {
     this.options = options;
     this.version = options.version();
-    this.device = new DatapathId(options.firstDatapathId + index);
+    this.dpid = new DatapathId(options.firstDatapathId + index);
     this.pairs = new AddressPairs(version, index);
     this.order = order;
     this.report = report;
@@ -189,7 +189,7 @@ final class LoadSwitch {
           reply.writeBytes(request.slice()).setByte(1, request.getByte(1) + 1);
       case MessageType.FEATURES_REQUEST -> {
         List<Port> ports = version == OpenFlowVersion.OF_1_0 ? ports() : List.of();
-        Setup.write(version, new Setup.Features(device, 1, 0, ports), xid, reply);
+        Setup.write(version, new Setup.Features(dpid, 1, 0, ports), xid, reply);
         ready = true;
       }
       case GET_CONFIG_REQUEST -> {
@@ -222,14 +222,14 @@ final class LoadSwitch {
 
   private SwitchDescription description() {
     return new SwitchDescription(
-        "Vantage", "Load generator", "testbed", Long.toString(device.value()), "load switch");
+        "Vantage", "Load generator", "testbed", Long.toString(dpid.value()), "load switch");
   }
 
   private List<Port> ports() {
-    long firstMac = 0x0a00_0000_0000L | (device.value() & 0xffff) << 16;
+    long firstMac = 0x0a00_0000_0000L | (dpid.value() & 0xffff) << 16;
     return IntStream.rangeClosed(1, PORTS)
         .mapToObj(
-            port -> new Port(device, port, "eth" + port, new MacAddress(firstMac | port), true, 0))
+            port -> new Port(dpid, port, "eth" + port, new MacAddress(firstMac | port), true, 0))
         .toList();
   }
 }

@@ -131,7 +131,7 @@ final class PacketInLoad {
       step.run();
     } catch (IOException e) {
       report.failure =
-          Optional.of("connection of switch " + each.device.value() + ": " + e.getMessage());
+          Optional.of("connection of switch " + each.dpid.value() + ": " + e.getMessage());
     }
   }
 

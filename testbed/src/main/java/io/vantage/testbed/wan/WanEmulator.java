@@ -69,8 +69,8 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     }
   }
 
-  private static String name(SwitchNode device) {
-    return new DatapathId(device.datapathId()).toString();
+  private static String name(SwitchNode sw) {
+    return new DatapathId(sw.datapathId()).toString();
   }
 
   private List<Relay.Route> routes() {
@@ -93,7 +93,7 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     return wan.isReplica(from)
         ? new InetSocketAddress(RelayAddresses.replica(from + 1, to + 1), LocalReplica.RAFT_PORT)
         : new InetSocketAddress(
-            RelayAddresses.device(DatapathId.parse(names.get(from)), to + 1),
+            RelayAddresses.dpid(DatapathId.parse(names.get(from)), to + 1),
             LocalReplica.OPENFLOW_PORT);
   }
 
@@ -107,8 +107,8 @@ public final class WanEmulator implements WideArea, AutoCloseable {
   }
 
   /** Returns the addresses at which a switch reaches the replicas, by their number. */
-  public List<InetSocketAddress> controllers(SwitchNode device) {
-    int from = end(name(device));
+  public List<InetSocketAddress> controllers(SwitchNode sw) {
+    int from = end(name(sw));
     return IntStream.range(0, places.length).mapToObj(to -> address(from, to)).toList();
   }
 
@@ -186,14 +186,14 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     }
     paths.addAll(toSwitches);
     List<WideAreaSwitchAnswer> switches = new ArrayList<>();
-    for (int device = replicas; device < names.size(); device++) {
-      int end = device;
+    for (int dpid = replicas; dpid < names.size(); dpid++) {
+      int end = dpid;
       List<Double> rtts = IntStream.range(0, replicas).mapToObj(r -> rttMillis(end, r)).toList();
-      String place = sites.label(device - replicas);
-      Optional<Coordinates> at = sites.topology().switches().get(device - replicas).coordinates();
+      String place = sites.label(dpid - replicas);
+      Optional<Coordinates> at = sites.topology().switches().get(dpid - replicas).coordinates();
       switches.add(
           new WideAreaSwitchAnswer(
-              names.get(device),
+              names.get(dpid),
               place,
               at.map(Coordinates::latitude),
               at.map(Coordinates::longitude),

@@ -63,7 +63,7 @@ class DocsCommandTest {
                 # Page
                 ```sh
                 cd x && ../vantage flow add 1 --prioritaet 200 --actions drop   # a comment
-                sudo ./vantage devices | grep 'vantage nothing'
+                sudo ./vantage switches | grep 'vantage nothing'
                 ```
                 ```
                 vantage cluster begin         starts it

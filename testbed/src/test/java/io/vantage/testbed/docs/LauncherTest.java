@@ -100,7 +100,7 @@ class LauncherTest {
       Files.createSymbolicLink(programs.resolve("java"), old.resolve("bin/java"));
     }
     Path recent = java("recent", "21.0.2");
-    assertThat(run("JAVA_HOME=" + recent + " " + clone.resolve("vantage") + " devices"))
+    assertThat(run("JAVA_HOME=" + recent + " " + clone.resolve("vantage") + " switches"))
         .isEqualTo("recent\n");
   }
 

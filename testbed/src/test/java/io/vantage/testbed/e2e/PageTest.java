@@ -234,7 +234,7 @@ class PageTest {
 
     Map<String, String> rule =
         Map.of("match", "tcp,tcp_dst=80", "actions", "drop", "owner", "wall");
-    cluster.rest().post(1, "/api/v1/devices/6/flows", rule);
+    cluster.rest().post(1, "/api/v1/switches/6/flows", rule);
     try {
       awaitText("trace-verdict", "The packet is lost at Denver");
       awaitText(
@@ -538,8 +538,8 @@ class PageTest {
     // Without a load: what a busy machine adds is no distance.
     awaitRtt(2 * sites.delaysTo(places)[0][1]);
 
-    List<String> devices = List.of("0000000000000001", "0000000000000002", "0000000000000003");
-    try (CommandLoad load = new CommandLoad(cluster.rest(), devices, 3, Duration.ofMillis(40))) {
+    List<String> switches = List.of("0000000000000001", "0000000000000002", "0000000000000003");
+    try (CommandLoad load = new CommandLoad(cluster.rest(), switches, 3, Duration.ofMillis(40))) {
       int delayed = cluster.leaderOf("p1", 0);
       emulator.wan().delay(delayed, 150);
       ClusterProcesses.await(

@@ -37,7 +37,7 @@ class EmulatedNetworkTest {
     for (int i = 0; i < network.size().switches(); i++) {
       SwitchChannel channel = controller.next(SwitchChannel.class);
       TestController.install(
-          channel, FlowRule.on(channel.device()).output(PortNumbers.FLOOD).build());
+          channel, FlowRule.on(channel.dpid()).output(PortNumbers.FLOOD).build());
     }
     return network;
   }
@@ -70,12 +70,12 @@ class EmulatedNetworkTest {
     try (EmulatedNetwork network =
         new EmulatedNetwork(
             Topologies.of("linear,1000"), patience, node -> controller.addresses())) {
-      Set<Object> devices = new HashSet<>();
+      Set<Object> switches = new HashSet<>();
       for (int i = 0; i < 1_000; i++) {
-        devices.add(controller.next(SwitchChannel.class).device());
+        switches.add(controller.next(SwitchChannel.class).dpid());
       }
 
-      assertThat(devices).hasSize(1_000);
+      assertThat(switches).hasSize(1_000);
       assertThat(network.size().switches()).isEqualTo(1_000);
       assertThat(Thread.getAllStackTraces().keySet())
           .filteredOn(thread -> thread.getName().startsWith("emulation"))

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Everything a channel can do, with an emulated switch of four ports. */
 class EmulatedSwitchTest {
-  private static final DatapathId DEVICE = new DatapathId(42);
+  private static final DatapathId DPID = new DatapathId(42);
   private static final byte[] FRAME = new byte[60];
 
   private final NioEventLoopGroup loops = new NioEventLoopGroup(1);
@@ -67,11 +67,11 @@ class EmulatedSwitchTest {
   private void connect() throws Exception {
     List<Port> ports =
         IntStream.rangeClosed(1, 4)
-            .mapToObj(port -> new Port(DEVICE, port, "eth" + port, new MacAddress(port), true, 9))
+            .mapToObj(port -> new Port(DPID, port, "eth" + port, new MacAddress(port), true, 9))
             .toList();
     tested =
         new EmulatedSwitch(
-            DEVICE,
+            DPID,
             "s42",
             Duration.ofMinutes(5),
             ports,
@@ -79,7 +79,7 @@ class EmulatedSwitchTest {
             (port, frame) -> sent.add(port));
     tested.connect(controller.addresses());
     channel = controller.next(SwitchChannel.class);
-    assertThat(channel.device()).isEqualTo(DEVICE);
+    assertThat(channel.dpid()).isEqualTo(DPID);
   }
 
   private void receive(int port) {
@@ -87,7 +87,7 @@ class EmulatedSwitchTest {
   }
 
   private static FlowRule.Builder rule(int priority) {
-    return FlowRule.on(DEVICE).priority(priority).cookie(priority);
+    return FlowRule.on(DPID).priority(priority).cookie(priority);
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -167,14 +167,14 @@ class EmulatedSwitchTest {
     connect();
     Group group =
         new Group(
-            DEVICE,
+            DPID,
             9,
             Group.Type.FAST_FAILOVER,
             List.of(
                 new Group.Bucket(0, 5, List.of(new Action.Output(1))),
                 new Group.Bucket(0, 2, List.of(new Action.Output(2)))),
             "");
-    Meter meter = new Meter(DEVICE, 3, Meter.Unit.KBPS, 1000, 100, "");
+    Meter meter = new Meter(DPID, 3, Meter.Unit.KBPS, 1000, 100, "");
     FlowRule rule = rule(5).meter(3).actions(new Action.ToGroup(9)).build();
     assertThat(refusal(add(rule))).endsWith("UNKNOWN_METER");
     assertThat(refusal(new SwitchMessage.MeterMod(Command.MODIFY, meter)))

@@ -197,7 +197,7 @@ class ClusterCommandsTest {
     assertThat(type("ann", "cluster", "start", "--replicas=1", PATIENCE).code()).isZero();
     try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("linear,2"), List.of(FIRST))) {
       String last = "s" + network.size().switches();
-      await().until(() -> type("ann", "devices", "--json").text().contains(last));
+      await().until(() -> type("ann", "switches", "--json").text().contains(last));
 
       assertThat(type("ann", "member", "add", PATIENCE).text())
           .contains("2 of 2 switches are not connected to r2")

@@ -70,7 +70,7 @@ class OverloadTest {
 
   private static ClusterProcesses cluster;
   private static EmulatedNetwork network;
-  private static List<String> devices;
+  private static List<String> switches;
   private static Credentials credentials;
 
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -87,11 +87,11 @@ class OverloadTest {
     cluster =
         new ClusterProcesses(directory, plan, List.of("-Xmx512m", "-XX:MaxDirectMemorySize=2g"));
     network = new EmulatedNetwork(Topologies.of("ring,30"), cluster.controllers());
-    devices = cluster.awaitNetwork(network.size());
+    switches = cluster.awaitNetwork(network.size());
     for (int first = 0; first < RULES; first += 1000) {
       List<?> body =
           IntStream.range(first, first + 1000).mapToObj(BenchRestartCommand::rule).toList();
-      String path = "/api/v1/devices/" + devices.get(first / 1000 % devices.size()) + "/flows";
+      String path = "/api/v1/switches/" + switches.get(first / 1000 % switches.size()) + "/flows";
       ClusterProcesses.await("rules", TIMEOUT, () -> cluster.rest().post(0, path, body) != null);
     }
   }
@@ -105,7 +105,7 @@ class OverloadTest {
   @BeforeEach
   void startOthers() {
     RestClient attacked = new RestClient(cluster.rest().urls().subList(0, 1), TIMEOUT);
-    others = new CommandLoad(attacked, devices, 1, Duration.ofMillis(20));
+    others = new CommandLoad(attacked, switches, 1, Duration.ofMillis(20));
   }
 
   private void awaitUpdates(int count) {
@@ -168,7 +168,7 @@ class OverloadTest {
   }
 
   private int post(String body) throws IOException {
-    Socket socket = send("POST /api/v1/devices/1/flows", body.length());
+    Socket socket = send("POST /api/v1/switches/1/flows", body.length());
     socket.getOutputStream().write(body.getBytes(UTF_8));
     return status(socket);
   }
@@ -304,18 +304,18 @@ class OverloadTest {
   @Test
   void shouldNotKeepSixThousandUnreadAnswers() throws Exception {
     String subject = "user/listed-rules"; // each answer has thousands
-    String device =
+    String dpid =
         cluster
             .rest()
-            .get(0, "/api/v1/devices")
-            .path("devices")
+            .get(0, "/api/v1/switches")
+            .path("switches")
             .valueStream()
             .filter(it -> it.path("master").asText().equals("r1"))
             .findFirst()
-            .orElse(cluster.rest().get(0, "/api/v1/devices/1"))
+            .orElse(cluster.rest().get(0, "/api/v1/switches/1"))
             .path("id")
             .asText();
-    byte[] question = RecordCodec.forMessages(DatapathId.class).encode(DatapathId.parse(device));
+    byte[] question = RecordCodec.forMessages(DatapathId.class).encode(DatapathId.parse(dpid));
     DataOutputStream peer = peer();
     for (int id = 0; id < 6000; id++) {
       peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);

@@ -249,7 +249,7 @@ final class DatapathSwitch implements Datapath.Outlet {
     }
 
     @Override
-    public DatapathId device() {
+    public DatapathId dpid() {
       return id;
     }
 

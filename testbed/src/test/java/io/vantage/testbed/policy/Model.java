@@ -43,7 +43,7 @@ final class Model {
       return number < 8 ? 0 : TRUNK_VLAN;
     }
 
-    int device() {
+    int dpid() {
       return number < 8 ? 1 + number / 2 : 2 * number - 15;
     }
 
@@ -52,7 +52,7 @@ final class Model {
     }
 
     ConnectPoint place() {
-      return new ConnectPoint(new DatapathId(device()), port());
+      return new ConnectPoint(new DatapathId(dpid()), port());
     }
 
     MacAddress mac() {
@@ -197,14 +197,14 @@ final class Model {
     }
 
     /** The limit of a host is at its switch, all others are at every switch. */
-    boolean admitsAt(int device, Header packet) {
+    boolean admitsAt(int dpid, Header packet) {
       return first(
           lines.stream()
               .filter(
                   line ->
                       !line.traffic.either
                           || !line.traffic.src.orElseThrow().isHost()
-                          || line.traffic.src.orElseThrow().station.device() == device),
+                          || line.traffic.src.orElseThrow().station.dpid() == dpid),
           packet);
     }
 
@@ -285,7 +285,7 @@ final class Model {
     }
 
     List<String> asLines() {
-      Function<Station, String> port = station -> station.device() + "/" + station.port();
+      Function<Station, String> port = station -> station.dpid() + "/" + station.port();
       List<String> lines = new ArrayList<>();
       for (int vlan : IDS.subList(1, IDS.size())) {
         List<Station> members = STATIONS.stream().filter(station -> of(station) == vlan).toList();

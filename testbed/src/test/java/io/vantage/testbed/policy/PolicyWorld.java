@@ -118,11 +118,11 @@ final class PolicyWorld {
                   cluster.network().delay(one, other, Duration.ofMillis(random.nextInt(1, 15))));
     }
     for (int number = 1; number <= Model.SWITCHES; number++) {
-      int device = number;
+      int dpid = number;
       long ruleNanos = pick(random, List.of(100_000L, 1_000_000L, 5_000_000L));
       switches.add(
           new DatapathSwitch(
-              device, 5, time, ruleNanos, (port, frame) -> carry(device, port, frame), this::send));
+              dpid, 5, time, ruleNanos, (port, frame) -> carry(dpid, port, frame), this::send));
     }
     tell("apps: " + apps);
   }
@@ -284,8 +284,8 @@ final class PolicyWorld {
           NetworkView view = view();
           boolean isBusy =
               Segments.isChanging(view)
-                  || view.topology().devices().keySet().stream()
-                      .flatMap(device -> view.flows(device).stream())
+                  || view.topology().switches().keySet().stream()
+                      .flatMap(dpid -> view.flows(dpid).stream())
                       .anyMatch(
                           entry -> entry.state() != FlowState.ADDED && !entry.rule().isTimed());
           busyNanos[0] = isBusy ? simulation.now() : busyNanos[0];
@@ -334,7 +334,7 @@ final class PolicyWorld {
   }
 
   private void inject(Station from, byte[] frame) {
-    time.execute(() -> enter(from.device(), from.port(), Frame.of(frame)));
+    time.execute(() -> enter(from.dpid(), from.port(), Frame.of(frame)));
   }
 
   private Optional<Packet> seen(Frame frame) {
@@ -343,20 +343,20 @@ final class PolicyWorld {
     return packet;
   }
 
-  private void enter(int device, int port, Frame frame) {
-    seen(frame).ifPresent(packet -> packet.switches.add(device));
-    switches.get(device - 1).datapath.receive(port, frame);
+  private void enter(int dpid, int port, Frame frame) {
+    seen(frame).ifPresent(packet -> packet.switches.add(dpid));
+    switches.get(dpid - 1).datapath.receive(port, frame);
   }
 
-  private void carry(int device, int port, Frame frame) {
+  private void carry(int dpid, int port, Frame frame) {
     if (frame.exhausted()) {
       throw new AssertionError("a frame loops");
     } else if (port == EAST || port == WEST) {
-      int next = 1 + Math.floorMod(device - 1 + (port == EAST ? 1 : -1), Model.SWITCHES);
+      int next = 1 + Math.floorMod(dpid - 1 + (port == EAST ? 1 : -1), Model.SWITCHES);
       time.schedule(() -> enter(next, EAST + WEST - port, frame.crossed()), 1, MILLISECONDS);
     }
     for (Station station : Model.STATIONS) {
-      if (station.device() == device && station.port() == port) {
+      if (station.dpid() == dpid && station.port() == port) {
         seen(frame)
             .ifPresentOrElse(
                 packet -> packet.arrive(station, frame.bytes()),

@@ -34,7 +34,7 @@ record Verdict(
         return Optional.of("left its segment, or has the wrong tag, at " + at);
       } else if (acls.stream().noneMatch(acl -> acl.allows(header))) {
         return Optional.of("passed the access list");
-      } else if (isAlwaysOverLimit(header.from().device(), header)) {
+      } else if (isAlwaysOverLimit(header.from().dpid(), header)) {
         return Optional.of("passed a limit at its first switch");
       } else if (isServedBy(at) && services.stream().noneMatch(backends -> backends.contains(at))) {
         return Optional.of("went to a host that is no backend");
@@ -52,8 +52,7 @@ record Verdict(
     }
     // The controller sends the first packets of a pair past the tables of the last switch.
     return taker
-        .filter(
-            to -> packet.switches.contains(to.device()) && isAlwaysOverLimit(to.device(), header))
+        .filter(to -> packet.switches.contains(to.dpid()) && isAlwaysOverLimit(to.dpid(), header))
         .map(to -> "passed a limit at its last switch");
   }
 
@@ -72,8 +71,8 @@ record Verdict(
         .map(station -> "arrived twice at " + station);
   }
 
-  private boolean isAlwaysOverLimit(int device, Header header) {
-    return limits.stream().noneMatch(lines -> lines.admitsAt(device, header));
+  private boolean isAlwaysOverLimit(int dpid, Header header) {
+    return limits.stream().noneMatch(lines -> lines.admitsAt(dpid, header));
   }
 
   /** Returns whom the packet has missed, although all versions let it arrive. */
@@ -123,8 +122,7 @@ record Verdict(
     return acls.stream().allMatch(acl -> acl.allows(header))
         && limits.stream()
             .allMatch(
-                lines ->
-                    packet.switches.stream().allMatch(device -> lines.admitsAt(device, header)));
+                lines -> packet.switches.stream().allMatch(dpid -> lines.admitsAt(dpid, header)));
   }
 
   /** One of some stations must have the packet, if it may reach each of them. */

@@ -169,13 +169,13 @@ class LinkFaultsTest {
   void shouldNoticeASilentLinkWithinASecond(int delayMillis) {
     start(4, 2, delayMillis);
     for (int i = 0; i < 8; i++) {
-      FaultySwitch device = switches.get(i % 4);
+      FaultySwitch sw = switches.get(i % 4);
       int port = 1 + i / 4;
       pause(1, 300);
-      device.silence(port, true);
+      sw.silence(port, true);
       within(SECOND, () -> everywhere(view -> links(view) == 7));
-      assertThat(isSettled(device.at(port))).as("may pass for an edge").isFalse();
-      device.silence(port, false);
+      assertThat(isSettled(sw.at(port))).as("may pass for an edge").isFalse();
+      sw.silence(port, false);
       within(SECOND, () -> everywhere(view -> links(view) == 8));
     }
   }
@@ -209,16 +209,16 @@ class LinkFaultsTest {
     start(4, 2, delayMillis);
     for (int i = 0; i < 30; i++) {
       Machine machine = cluster.machine(anyReplica());
-      FaultySwitch device = switches.get(random.nextInt(switches.size()));
+      FaultySwitch sw = switches.get(random.nextInt(switches.size()));
       PartitionId partition = PartitionId.data(1 + random.nextInt(PARTITIONS));
       Consumer<Boolean> fault =
           switch (i % 6) {
             case 0 -> machine::freeze;
             case 1 -> on -> machine.contention(on ? 0.98 : 0);
-            case 2 -> on -> device.set(Defect.DEAF, on);
+            case 2 -> on -> sw.set(Defect.DEAF, on);
             case 3 -> on -> moveLeader(partition);
             case 4 -> on -> packetInsLost = on ? 0.9 : 0;
-            default -> on -> device.restart();
+            default -> on -> sw.restart();
           };
       fault.accept(true);
       pause(500, 2000);
@@ -232,8 +232,8 @@ class LinkFaultsTest {
   @ValueSource(booleans = {false, true})
   void shouldHoldBackAFlappingLinkWithAnAlarmThoughLeadersMove(boolean silently) {
     start(4, 2, 1);
-    FaultySwitch device = switches.get(0);
-    Consumer<Boolean> works = silently ? up -> device.silence(1, !up) : up -> device.setPort(1, up);
+    FaultySwitch sw = switches.get(0);
+    Consumer<Boolean> works = silently ? up -> sw.silence(1, !up) : up -> sw.setPort(1, up);
     for (int i = 1; i <= 10; i++) {
       works.accept(false);
       pause(900, 1000);
@@ -241,10 +241,10 @@ class LinkFaultsTest {
       pause(700, 800);
       boolean flaps = i >= 5;
       assertThat(everywhere(view -> links(view) == (flaps ? 6 : 8))).as("flap %d", i).isTrue();
-      List<ConnectPoint> alarms = flaps ? List.of(device.at(1)) : List.of();
+      List<ConnectPoint> alarms = flaps ? List.of(sw.at(1)) : List.of();
       assertThat(everywhere(view -> damped(view).equals(alarms))).as("flap %d", i).isTrue();
       if (flaps) {
-        assertThat(isSettled(device.at(1)) || isSettled(switches.get(1).at(2)))
+        assertThat(isSettled(sw.at(1)) || isSettled(switches.get(1).at(2)))
             .as("an edge after flap %d", i)
             .isFalse();
       }
@@ -255,16 +255,16 @@ class LinkFaultsTest {
     within(
         Duration.ofSeconds(6),
         () -> everywhere(view -> links(view) == 8 && damped(view).isEmpty()));
-    within(SECOND, () -> isSettled(device.at(1)) && isSettled(switches.get(1).at(2)));
+    within(SECOND, () -> isSettled(sw.at(1)) && isSettled(switches.get(1).at(2)));
   }
 
   @Test
   void shouldShowWhatTheSwitchesHaveTwoSecondsAfterTwoHundredPortsHaveFlappedForAMinute() {
     start(10, 20, 1);
     for (long end = simulation.now() + 60_000_000_000L; simulation.now() < end; pause(1, 20)) {
-      FaultySwitch device = switches.get(random.nextInt(10));
-      Port port = device.ports().get(random.nextInt(20));
-      device.setPort(port.number(), !port.up());
+      FaultySwitch sw = switches.get(random.nextInt(10));
+      Port port = sw.ports().get(random.nextInt(20));
+      sw.setPort(port.number(), !port.up());
     }
     simulation.sleep(SECOND.multipliedBy(2));
 

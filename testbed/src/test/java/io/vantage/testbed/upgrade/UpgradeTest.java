@@ -56,8 +56,8 @@ class UpgradeTest {
             .map(replica -> new InetSocketAddress(replica.host(), LocalReplica.OPENFLOW_PORT))
             .toList();
     try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4"), controllers)) {
-      ClusterProcesses.await("switches", TIMEOUT, () -> devices().size() == 4);
-      try (CommandLoad load = new CommandLoad(rest, devices(), 2, Duration.ofMillis(20))) {
+      ClusterProcesses.await("switches", TIMEOUT, () -> switches().size() == 4);
+      try (CommandLoad load = new CommandLoad(rest, switches(), 2, Duration.ofMillis(20))) {
         replace(0, CURRENT, load);
         assertThatThrownBy(() -> rest.post(0, "/api/v1/upgrade/finish", Map.of()))
             .hasMessageContainingAll("409", "r2 still runs an older release");
@@ -86,8 +86,8 @@ class UpgradeTest {
     }
   }
 
-  private List<String> devices() throws IOException {
-    return rest.get(0, "/api/v1/devices").path("devices").findValuesAsText("id");
+  private List<String> switches() throws IOException {
+    return rest.get(0, "/api/v1/switches").path("switches").findValuesAsText("id");
   }
 
   private void replace(int number, Path release, CommandLoad load) throws IOException {

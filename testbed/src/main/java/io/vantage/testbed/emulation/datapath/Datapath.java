@@ -48,7 +48,7 @@ public final class Datapath {
   /** A port with its receive and send counters. */
   private record Socket(Port port, LongSummaryStatistics received, LongSummaryStatistics sent) {}
 
-  private final DatapathId device;
+  private final DatapathId dpid;
   private final LongSupplier clock;
   private final Outlet outlet;
   private final Map<Integer, Socket> sockets = new TreeMap<>();
@@ -59,8 +59,8 @@ public final class Datapath {
   /**
    * @param clock returns nanoseconds and never goes back
    */
-  public Datapath(DatapathId device, List<Port> ports, LongSupplier clock, Outlet outlet) {
-    this.device = device;
+  public Datapath(DatapathId dpid, List<Port> ports, LongSupplier clock, Outlet outlet) {
+    this.dpid = dpid;
     this.clock = clock;
     this.outlet = outlet;
     this.tables = Stream.generate(RuleTable::new).limit(TABLES).toList();
@@ -86,7 +86,7 @@ public final class Datapath {
   /** Brings a port up or down, and returns it. */
   public Port setUp(int number, boolean up) {
     Socket old = sockets.get(number);
-    Port port = new Port(device, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
+    Port port = new Port(dpid, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
     sockets.put(number, new Socket(port, old.received, old.sent));
     return port;
   }
@@ -141,8 +141,7 @@ public final class Datapath {
     public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
       int table = rule.map(FlowRule::table).orElse(0);
       long cookie = rule.map(FlowRule::cookie).orElse(0L);
-      outlet.packetIn(
-          new PacketIn(device, inPort, PacketIn.NO_BUFFER, reason, table, cookie, frame));
+      outlet.packetIn(new PacketIn(dpid, inPort, PacketIn.NO_BUFFER, reason, table, cookie, frame));
     }
   }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FlowsOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String DEVICE = "0000000000000001";
+  private static final String DPID = "0000000000000001";
   private static final int RULES = 1000;
 
   /** One for each rule with a port, and one that has fragments sent to the controller. */
@@ -44,7 +44,7 @@ class FlowsOnOpenVSwitchTest {
       lab.awaitTopology(TIMEOUT);
 
       long start = System.nanoTime();
-      String path = "/api/v1/devices/" + DEVICE + "/flows?wait=ADDED&timeoutMs=120000";
+      String path = "/api/v1/switches/" + DPID + "/flows?wait=ADDED&timeoutMs=120000";
       patient(lab).post(1, path, rules());
       long millis = (System.nanoTime() - start) / 1_000_000;
       System.out.printf("%d rules in one request are ADDED after %d ms%n", RULES, millis);
@@ -196,11 +196,11 @@ class FlowsOnOpenVSwitchTest {
   private static void refuse(Laboratory lab) throws IOException {
     ObjectNode rule = JSON.createObjectNode().put("priority", 1);
     rule.putArray("actions").add("group:99");
-    lab.cluster().rest().post(0, "/api/v1/devices/" + DEVICE + "/flows", rule);
+    lab.cluster().rest().post(0, "/api/v1/switches/" + DPID + "/flows", rule);
     JsonNode failed =
         Awaitility.await("the refused rule to be FAILED")
             .ignoreExceptions()
-            .until(() -> lab.flows(DEVICE, "?state=FAILED"), found -> found.size() == 1);
+            .until(() -> lab.flows(DPID, "?state=FAILED"), found -> found.size() == 1);
     assertThat(failed.path(0).path("reason").asText()).contains("OFPBAC_BAD_OUT_GROUP");
   }
 }

@@ -122,7 +122,7 @@ class HostServicesTest {
   /** What a replica knows of a port of s1. */
   private static JsonNode ofSwitch(Laboratory lab, int replica, String kind, int port)
       throws IOException {
-    JsonNode answer = lab.cluster().rest().get(replica, "/api/v1/devices/1/" + kind);
+    JsonNode answer = lab.cluster().rest().get(replica, "/api/v1/switches/1/" + kind);
     for (JsonNode each : answer.path(kind.replaceFirst(".*/", ""))) {
       if (each.path("port").asInt() == port) {
         return each;
@@ -139,7 +139,7 @@ class HostServicesTest {
         () -> {
           List<String> found = new ArrayList<>();
           for (JsonNode alarm :
-              lab.cluster().rest().get(replica, "/api/v1/alarms?device=1").path("alarms")) {
+              lab.cluster().rest().get(replica, "/api/v1/alarms?dpid=1").path("alarms")) {
             found.add(alarm.path("kind").asText() + " " + alarm.path("port").asInt());
           }
           return found.equals(Stream.of(ports).map(port -> "flaps " + port).toList());
@@ -223,13 +223,13 @@ class HostServicesTest {
     throw new AssertionError("no host " + host);
   }
 
-  private static int leaderOf(Laboratory lab, String device) throws IOException {
+  private static int leaderOf(Laboratory lab, String dpid) throws IOException {
     String[] leader = {""};
     ClusterProcesses.await(
-        "a leader of " + device,
+        "a leader of " + dpid,
         TIMEOUT,
         () -> {
-          leader[0] = lab.get("devices/" + device).path("master").asText("");
+          leader[0] = lab.get("switches/" + dpid).path("master").asText("");
           return leader[0].startsWith("r");
         });
     return Integer.parseInt(leader[0].substring(1)) - 1;

@@ -163,7 +163,7 @@ class IntentTest {
   /** The name in Mininet of the switch of a port. */
   private String name(JsonNode port) {
     for (JsonNode each : lab.network().topology().path("switches")) {
-      if (each.path("dpid").asText().equals(port.path("device").asText())) {
+      if (each.path("dpid").asText().equals(port.path("dpid").asText())) {
         return each.path("name").asText();
       }
     }

@@ -89,8 +89,8 @@ final class Laboratory implements AutoCloseable {
   }
 
   /** Desired rules of a switch. */
-  JsonNode flows(String device, String query) throws IOException {
-    return get("devices/" + device + "/flows" + query).path("flows");
+  JsonNode flows(String dpid, String query) throws IOException {
+    return get("switches/" + dpid + "/flows" + query).path("flows");
   }
 
   /**
@@ -112,8 +112,8 @@ final class Laboratory implements AutoCloseable {
 
   private int connectedSwitches(int replica) throws IOException {
     int connected = 0;
-    for (JsonNode device : list(replica, "devices")) {
-      connected += device.path("connected").asBoolean() ? 1 : 0;
+    for (JsonNode sw : list(replica, "switches")) {
+      connected += sw.path("connected").asBoolean() ? 1 : 0;
     }
     return connected;
   }

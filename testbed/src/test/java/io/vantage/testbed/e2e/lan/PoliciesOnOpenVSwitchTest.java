@@ -155,7 +155,7 @@ class PoliciesOnOpenVSwitchTest {
     awaitLimit(5000);
     assertInForce("with the leader");
 
-    int victim = leadTogether("system", partitionOf(device(1)));
+    int victim = leadTogether("system", partitionOf(dpid(1)));
     lab.cluster().kill(victim);
     witness = (victim + 1) % 3;
     assertThat(answered("h1", "h3", 5)).as("across segments").isZero();
@@ -210,7 +210,7 @@ class PoliciesOnOpenVSwitchTest {
 
   /** Desired rules of s1. */
   private String rules(String query) throws IOException {
-    return get("devices/" + device(1) + "/flows" + query).toString();
+    return get("switches/" + dpid(1) + "/flows" + query).toString();
   }
 
   /** Whatever may explain that a limit is not there. */
@@ -218,8 +218,8 @@ class PoliciesOnOpenVSwitchTest {
     StringBuilder clues = new StringBuilder();
     for (String path :
         new String[] {
-          "devices/" + device(1),
-          "devices/" + device(1) + "/meters",
+          "switches/" + dpid(1),
+          "switches/" + dpid(1) + "/meters",
           "partitions",
           "apps/limits",
           "apps/limits/settings",
@@ -231,7 +231,7 @@ class PoliciesOnOpenVSwitchTest {
   }
 
   private void balance() throws IOException {
-    int victim = leadTogether("system", partitionOf(device(1)));
+    int victim = leadTogether("system", partitionOf(dpid(1)));
     try (WebServers web = new WebServers(lab, directory, "h3", "h5", "h7")) {
       configure("balancer", "services", "dst=" + SERVICE + WEB);
       awaitServers(web, "h3", "h5", "h7");
@@ -345,11 +345,11 @@ class PoliciesOnOpenVSwitchTest {
     return JSON.createObjectNode().put("cmd", name);
   }
 
-  private static String device(int number) {
+  private static String dpid(int number) {
     return "%016x".formatted(number);
   }
 
-  private String partitionOf(String device) throws IOException {
-    return get("devices/" + device).path("partition").asText();
+  private String partitionOf(String dpid) throws IOException {
+    return get("switches/" + dpid).path("partition").asText();
   }
 }

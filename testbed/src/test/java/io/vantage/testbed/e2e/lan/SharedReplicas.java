@@ -149,8 +149,8 @@ final class SharedReplicas {
         "all switches to go",
         deadline,
         () -> {
-          for (JsonNode device : list(cluster, "devices")) {
-            if (device.path("connected").asBoolean()) {
+          for (JsonNode sw : list(cluster, "switches")) {
+            if (sw.path("connected").asBoolean()) {
               return false;
             }
           }
@@ -160,10 +160,10 @@ final class SharedReplicas {
         "nothing to be left of the network",
         deadline,
         () -> {
-          for (JsonNode device : list(cluster, "devices")) {
-            cluster.rest().delete(0, "/api/v1/devices/" + device.path("id").asText());
+          for (JsonNode sw : list(cluster, "switches")) {
+            cluster.rest().delete(0, "/api/v1/switches/" + sw.path("id").asText());
           }
-          return list(cluster, "devices").isEmpty()
+          return list(cluster, "switches").isEmpty()
               && list(cluster, "links").isEmpty()
               && list(cluster, "hosts").isEmpty();
         });

@@ -48,16 +48,16 @@ class SwitchFeaturesTest {
   @Test
   void shouldSwitchPortsOffAndOnInBothVersions() {
     speak("OpenFlow10", "1.0");
-    for (int device = 1; device <= 2; device++) {
-      String host = "h" + device;
+    for (int dpid = 1; dpid <= 2; dpid++) {
+      String host = "h" + dpid;
       awaitPings(host, "h3");
 
-      assertThat(vantage(device, "port disable %d 1")).contains("/1 is disabled");
-      assertThat(root("ovs-ofctl dump-ports-desc s" + device))
+      assertThat(vantage(dpid, "port disable %d 1")).contains("/1 is disabled");
+      assertThat(root("ovs-ofctl dump-ports-desc s" + dpid))
           .containsPattern(" 1\\(.*\n.*PORT_DOWN");
       assertThat(lab.network().ping(host, "h3", 1)).isZero();
 
-      vantage(device, "port enable %1$d s%1$d-eth1");
+      vantage(dpid, "port enable %1$d s%1$d-eth1");
       awaitPings(host, "h3");
     }
     speak("OpenFlow10,OpenFlow13", "1.3");
@@ -79,10 +79,10 @@ class SwitchFeaturesTest {
     awaitPings("h4", "h3");
     List<?> buckets = List.of(Map.of("actions", "drop"), Map.of("actions", "drop"));
     RestClient rest = lab.cluster().rest();
-    rest.put(0, "/api/v1/devices/4/groups/7", Map.of("type", "all", "buckets", buckets));
+    rest.put(0, "/api/v1/switches/4/groups/7", Map.of("type", "all", "buckets", buckets));
     rest.put(
         0,
-        "/api/v1/devices/4/meters/3",
+        "/api/v1/switches/4/meters/3",
         Map.of("unit", "packets-per-second", "rate", 1, "burst", 5));
     vantage(4, "flow add %d --match udp,udp_dst=7 --actions group:7 --wait ADDED");
     vantage(4, "flow add %d --match udp,udp_dst=3 --meter 3 --actions output:1 --wait ADDED");
@@ -135,7 +135,7 @@ class SwitchFeaturesTest {
   }
 
   private static double sentKbps() throws IOException {
-    return lab.get("devices/3/ports/counters?seconds=1")
+    return lab.get("switches/3/ports/counters?seconds=1")
             .at("/counters/0/sentBitsPerSecond")
             .asDouble()
         / 1000;
@@ -146,7 +146,7 @@ class SwitchFeaturesTest {
     root("ovs-vsctl set port s1-eth1 qos=@q -- --id=@q create qos type=linux-htb");
 
     assertThatThrownBy(
-            () -> lab.cluster().rest().put(0, "/api/v1/devices/1/ports/1/queues/1", Map.of()))
+            () -> lab.cluster().rest().put(0, "/api/v1/switches/1/ports/1/queues/1", Map.of()))
         .hasMessageContainingAll("409", "sudo ovs-vsctl clear port s1-eth1 qos");
     root("ovs-vsctl destroy qos s1-eth1 -- clear port s1-eth1 qos");
   }
@@ -157,7 +157,7 @@ class SwitchFeaturesTest {
     String control = "ovs-appctl -t ovsdb-server ovsdb-server/%s-remote ptcp:6640:127.0.0.1";
     Files.move(Path.of(socket), Path.of(socket + ".away"));
     try {
-      assertThatThrownBy(() -> lab.get("devices/1/queues"))
+      assertThatThrownBy(() -> lab.get("switches/1/queues"))
           .hasMessageContaining(control.formatted("add"));
       root(control.formatted("add"));
       eventually(() -> assertThat(vantage(1, "queue list %d")).contains("QUEUE"));
@@ -191,7 +191,8 @@ class SwitchFeaturesTest {
 
   private static void speak(String protocols, String version) {
     root("ovs-vsctl set bridge s2 protocols=" + protocols);
-    eventually(() -> assertThat(lab.get("devices/2").path("openflow").asText()).isEqualTo(version));
+    eventually(
+        () -> assertThat(lab.get("switches/2").path("openflow").asText()).isEqualTo(version));
     lab.awaitTopology(TIMEOUT);
   }
 
@@ -209,13 +210,13 @@ class SwitchFeaturesTest {
   }
 
   /** Runs a command about a switch at a replica that is not its master, and returns the output. */
-  private static String vantage(int device, String command) {
+  private static String vantage(int dpid, String command) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
     try {
-      String master = lab.get("devices/" + device).path("master").asText();
+      String master = lab.get("switches/" + dpid).path("master").asText();
       String url = lab.cluster().replicas().get(master.equals("r1") ? 1 : 0).url();
-      String[] words = (command.formatted(device) + " --url " + url).split(" ");
+      String[] words = (command.formatted(dpid) + " --url " + url).split(" ");
       assertThat(Main.commandLine().setOut(out).setErr(out).execute(words)).as("%s", text).isZero();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -39,12 +39,12 @@ class SwitchMoveTest {
         new EmulatedNetwork(Topologies.of("ring," + SWITCHES), cluster.controllers())) {
       cluster.awaitNetwork(network.size());
       assertThat(network.pingAll().lossPercent()).isZero();
-      List<String> devices = List.of("0000000000000001", "0000000000000002", "0000000000000003");
-      try (CommandLoad load = new CommandLoad(cluster.rest(), devices, 4, PAUSE)) {
+      List<String> switches = List.of("0000000000000001", "0000000000000002", "0000000000000003");
+      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, 4, PAUSE)) {
         EmulatedPings running = new EmulatedPings(network, Duration.ofMillis(20));
         for (int round = 1; round <= 3; round++) {
-          for (int device = 1; device <= SWITCHES; device++) {
-            move(cluster, device, "p" + (1 + (device + round) % 3));
+          for (int dpid = 1; dpid <= SWITCHES; dpid++) {
+            move(cluster, dpid, "p" + (1 + (dpid + round) % 3));
           }
         }
         LabNetwork.PingReport pings = running.stop();
@@ -77,19 +77,19 @@ class SwitchMoveTest {
    * At any replica, to which the answer must then be true. A move is refused while one of the two
    * partitions has no leader: it is asked for again.
    */
-  private static void move(ClusterProcesses cluster, int device, String partition) {
-    int replica = device % 3;
-    String path = "/api/v1/devices/" + device;
+  private static void move(ClusterProcesses cluster, int dpid, String partition) {
+    int replica = dpid % 3;
+    String path = "/api/v1/switches/" + dpid;
     ObjectNode wish = JsonNodeFactory.instance.objectNode().put("partition", partition);
     ClusterProcesses.await(
-        "switch " + device + " to move to " + partition,
+        "switch " + dpid + " to move to " + partition,
         TIMEOUT,
         () -> {
           JsonNode answer = cluster.rest().put(replica, path + "/partition", wish);
           return List.of("moved", "already-there").contains(answer.path("outcome").asText());
         });
     ClusterProcesses.await(
-        "the leader of " + partition + " to be the master of switch " + device,
+        "the leader of " + partition + " to be the master of switch " + dpid,
         TIMEOUT,
         () -> {
           JsonNode seen = cluster.rest().get(replica, path);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tables, groups and timeouts, in virtual time and without a socket. */
 class DatapathTest {
-  private static final DatapathId DEVICE = new DatapathId(1);
+  private static final DatapathId DPID = new DatapathId(1);
   private static final long SECOND = 1_000_000_000L;
   private static final String L2 = "0000000000020000000000010800";
   private static final String UDP =
@@ -35,9 +35,9 @@ class DatapathTest {
   private final List<String> events = new ArrayList<>();
   private final Datapath datapath =
       new Datapath(
-          DEVICE,
+          DPID,
           IntStream.rangeClosed(1, 4)
-              .mapToObj(port -> new Port(DEVICE, port, "eth", MacAddress.ZERO, true, 0))
+              .mapToObj(port -> new Port(DPID, port, "eth", MacAddress.ZERO, true, 0))
               .toList(),
           now::get,
           new Recorder());
@@ -60,7 +60,7 @@ class DatapathTest {
   }
 
   private static FlowRule.Builder rule(int priority) {
-    return FlowRule.on(DEVICE).priority(priority).cookie(priority);
+    return FlowRule.on(DPID).priority(priority).cookie(priority);
   }
 
   private void add(FlowRule.Builder... rules) {
@@ -139,7 +139,7 @@ class DatapathTest {
   }
 
   private void group(Group.Type type, Group.Bucket... buckets) {
-    Group group = new Group(DEVICE, 1, type, List.of(buckets), "");
+    Group group = new Group(DPID, 1, type, List.of(buckets), "");
     datapath.execute(new SwitchMessage.GroupMod(SwitchMessage.Command.ADD, group));
     add(rule(5).actions(new Action.ToGroup(1), output(4)));
   }

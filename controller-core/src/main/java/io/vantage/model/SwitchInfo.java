@@ -8,7 +8,7 @@ import java.util.Set;
  * @param tables number of flow tables
  * @param connected whether the leader of its partition has a connection to it
  */
-public record Device(
+public record SwitchInfo(
     DatapathId id,
     OpenFlowVersion version,
     SwitchDescription description,
@@ -16,8 +16,8 @@ public record Device(
     boolean connected) {
   private static final Set<String> RESUBMITTING = Set.of("Open vSwitch", "Emulated switch");
 
-  public Device withConnected(boolean now) {
-    return new Device(id, version, description, tables, now);
+  public SwitchInfo withConnected(boolean now) {
+    return new SwitchInfo(id, version, description, tables, now);
   }
 
   /**

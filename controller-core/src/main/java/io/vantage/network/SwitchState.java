@@ -4,9 +4,9 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Device;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import java.util.List;
 
 /**
@@ -15,8 +15,8 @@ import java.util.List;
  *
  * @param links those that start here; each at a port of {@code ports} that is up
  */
-record DeviceState(
-    Device device, ImmutableSortedMap<ConnectPoint, Port> ports, ImmutableSortedSet<Link> links) {
+record SwitchState(
+    SwitchInfo sw, ImmutableSortedMap<ConnectPoint, Port> ports, ImmutableSortedSet<Link> links) {
   /** Returns whether the switch has this port and it is up. */
   boolean hasUp(ConnectPoint place) {
     Port port = ports.get(place);
@@ -25,6 +25,6 @@ record DeviceState(
 
   /** Returns the switch, then its ports, then its links; see {@link Snapshots.Loader}. */
   Iterable<Object> items() {
-    return Iterables.concat(List.of(device), ports.values(), links);
+    return Iterables.concat(List.of(sw), ports.values(), links);
   }
 }

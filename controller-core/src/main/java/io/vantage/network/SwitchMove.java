@@ -9,8 +9,8 @@ import io.vantage.model.DatapathId;
  * @param id grows with every move in the cluster and numbers the switch's migration state
  * @param reason why it was aborted, else empty
  */
-public record DeviceMove(
-    DatapathId device, long id, PartitionId from, PartitionId to, Phase phase, String reason) {
+public record SwitchMove(
+    DatapathId dpid, long id, PartitionId from, PartitionId to, Phase phase, String reason) {
   /** The progress of a move; the system partition's decision is final. */
   public enum Phase {
     /** The state is being copied; the old partition owns the switch. */
@@ -21,7 +21,7 @@ public record DeviceMove(
     ABORTED
   }
 
-  DeviceMove decided(Phase decision, String why) {
-    return new DeviceMove(device, id, from, to, decision, why);
+  SwitchMove decided(Phase decision, String why) {
+    return new SwitchMove(dpid, id, from, to, decision, why);
   }
 }

@@ -14,27 +14,27 @@ import picocli.CommandLine.Parameters;
 
 /** Changes switches. */
 @Command(description = "Moves a switch to another partition, or removes it from the cluster.")
-final class DeviceCommand {
-  static final String DEVICE = "Datapath ID, for example 1 or 0000000000000001.";
+final class SwitchCommand {
+  static final String DPID = "Datapath ID, for example 1 or 0000000000000001.";
 
   @Command(description = "Removes disconnected switches from the cluster, with all their state.")
   static void forget(
       @Mixin RequestOptions api,
-      @Parameters(arity = "0..*", paramLabel = "DEVICE", description = DEVICE) List<String> devices,
+      @Parameters(arity = "0..*", paramLabel = "SWITCH", description = DPID) List<String> switches,
       @Option(names = "--all", description = "Removes all disconnected switches.") boolean all) {
-    List<String> forgotten = devices == null ? List.of() : devices;
+    List<String> forgotten = switches == null ? List.of() : switches;
     if (all == !forgotten.isEmpty()) {
       throw api.wrong("needs either switches or --all");
     } else if (all) {
       forgotten =
-          api.get("devices")
-              .path("devices")
+          api.get("switches")
+              .path("switches")
               .valueStream()
-              .filter(device -> !device.path("connected").asBoolean())
-              .map(device -> device.path("id").asText())
+              .filter(sw -> !sw.path("connected").asBoolean())
+              .map(sw -> sw.path("id").asText())
               .toList();
     }
-    forgotten.forEach(device -> api.delete("devices/" + encoded(device), device + " is forgotten"));
+    forgotten.forEach(dpid -> api.delete("switches/" + encoded(dpid), dpid + " is forgotten"));
   }
 
   @Command(
@@ -46,7 +46,7 @@ final class DeviceCommand {
       })
   static void move(
       @Mixin RequestOptions api,
-      @Parameters(paramLabel = "DEVICE", description = DEVICE) String device,
+      @Parameters(paramLabel = "SWITCH", description = DPID) String dpid,
       @Parameters(paramLabel = "PARTITION", description = "Name of the partition, for example p2.")
           String partition,
       @Option(
@@ -55,14 +55,14 @@ final class DeviceCommand {
               description =
                   "How long to wait for the result (default: 15); the move itself continues.")
           Optional<Integer> timeoutSeconds) {
-    String path = "devices/" + encoded(device) + "/partition";
+    String path = "switches/" + encoded(dpid) + "/partition";
     JsonNode answer = api.move("PUT", path, object().put("partition", partition), timeoutSeconds);
     api.print(
         answer,
         fill(
             answer.path("outcome").asText().equals("moved")
-                ? "switch {device} moved from {from} to {to}, changes waited for {pauseMs %.1f} ms"
-                : "switch {device} is already in {to}",
+                ? "switch {dpid} moved from {from} to {to}, changes waited for {pauseMs %.1f} ms"
+                : "switch {dpid} is already in {to}",
             answer));
   }
 }

@@ -4,9 +4,9 @@ import com.google.common.collect.Lists;
 import io.vantage.cluster.Level;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Device;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.UpdatePorts;
 import io.vantage.network.Topology;
@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  * new master can report all it knows. Confined to the switch's event loop.
  *
  * <p>Compares what it knows with the local view and proposes the difference until both agree: the
- * next {@link #check} corrects a lost proposal or a stray DisconnectDevice.
+ * next {@link #check} corrects a lost proposal or a stray DisconnectSwitch.
  */
-public final class DeviceReporter {
-  private static final Logger LOG = LoggerFactory.getLogger(DeviceReporter.class);
+public final class SwitchReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(SwitchReporter.class);
 
   /** Maximum number of ports in one command; a switch may have ten thousand. */
   private static final int PORTS_PER_COMMAND = 500;
@@ -43,7 +43,7 @@ public final class DeviceReporter {
   private static final int LARGE_AT_ONCE = 4;
 
   private final SwitchContext context;
-  private final Device device;
+  private final SwitchInfo sw;
   private final Supplier<Level> level;
   private final List<FlowRule> baseRules;
   private final Map<Integer, Port> ports = new TreeMap<>(Integer::compareUnsigned);
@@ -53,15 +53,15 @@ public final class DeviceReporter {
   private boolean busy;
   private boolean due;
 
-  public DeviceReporter(
+  public SwitchReporter(
       SwitchContext context,
-      Device device,
+      SwitchInfo sw,
       List<Port> ports,
       List<FlowRule> baseRules,
       Supplier<Level> level) {
     this.level = level;
     this.context = context;
-    this.device = device.withConnected(true);
+    this.sw = sw.withConnected(true);
     this.baseRules = baseRules;
     ports.forEach(port -> this.ports.put(port.number(), port));
   }
@@ -128,7 +128,7 @@ public final class DeviceReporter {
           proceed();
         },
         error -> {
-          LOG.warn("Report of switch {} failed: {}", device.id(), error.toString());
+          LOG.warn("Report of switch {} failed: {}", sw.id(), error.toString());
           whole = true;
           context.after(backoff.next(), this::proceed);
         });
@@ -140,13 +140,13 @@ public final class DeviceReporter {
   }
 
   private List<NetworkCommand> changes(Topology topology) {
-    DatapathId id = device.id();
+    DatapathId id = sw.id();
     List<NetworkCommand> changes = new ArrayList<>();
-    boolean known = device.equals(topology.devices().get(id));
+    boolean known = sw.equals(topology.switches().get(id));
     boolean large = ports.size() > PORTS_PER_COMMAND;
     if (!known || (whole && !large)) {
       // The list replaces all ports; without one they stay as they were, until each is reported.
-      changes.add(new NetworkCommand.ConnectDevice(device, large ? List.of() : ports()));
+      changes.add(new NetworkCommand.ConnectSwitch(sw, large ? List.of() : ports()));
     }
     List<FlowRule> missing = BaseRules.missing(context.network().view(), baseRules);
     if (!missing.isEmpty()) {

@@ -1,12 +1,12 @@
 package io.vantage.network;
 
-import io.vantage.model.Device;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.Port;
+import io.vantage.model.SwitchInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,22 +14,22 @@ import java.util.stream.Stream;
 /**
  * All or part of what a partition stores about one switch, except its generation base.
  *
- * @param device empty in all parts but one, and if the switch has never been connected
+ * @param sw empty in all parts but one, and if the switch has never been connected
  */
-public record DeviceImage(
-    Optional<Device> device,
+public record SwitchImage(
+    Optional<SwitchInfo> sw,
     List<Port> ports,
     List<Link> links,
     List<Host> hosts,
     List<FlowEntry> flows,
     List<GroupEntry> groups,
     List<MeterEntry> meters) {
-  static final DeviceImage EMPTY = of(List.of());
+  static final SwitchImage EMPTY = of(List.of());
 
   /** Returns an image of these records, in this order; see {@link PartitionState#items}. */
-  static DeviceImage of(List<?> items) {
-    return new DeviceImage(
-        only(Device.class, items).stream().findFirst(),
+  static SwitchImage of(List<?> items) {
+    return new SwitchImage(
+        only(SwitchInfo.class, items).stream().findFirst(),
         only(Port.class, items),
         only(Link.class, items),
         only(Host.class, items),
@@ -44,7 +44,7 @@ public record DeviceImage(
 
   /** Returns all records, as {@link #of} takes them. */
   Stream<Object> items() {
-    return Stream.of(device.stream().toList(), ports, links, hosts, flows, groups, meters)
+    return Stream.of(sw.stream().toList(), ports, links, hosts, flows, groups, meters)
         .flatMap(List::stream);
   }
 }

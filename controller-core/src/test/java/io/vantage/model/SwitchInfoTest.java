@@ -1,0 +1,42 @@
+package io.vantage.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SwitchInfoTest {
+  private static SwitchInfo switchInfo(OpenFlowVersion version, int tables) {
+    return new SwitchInfo(new DatapathId(1), version, SwitchDescription.UNKNOWN, tables, true);
+  }
+
+  @Test
+  void shouldReadTheNamesThatPeopleWriteForASwitch() {
+    assertThat(
+            Stream.of("16", "s16", "0x10", "of:0000000000000010", "00:00:00:00:00:00:00:10")
+                .map(DatapathId::parse))
+        .containsOnly(new DatapathId(16));
+  }
+
+  @Test
+  void shouldHaveATableForEachStage() {
+    SwitchInfo sw = switchInfo(OpenFlowVersion.OF_1_3, 6);
+
+    assertThat(Arrays.stream(Stage.values()).map(sw::table)).containsExactly(0, 1, 2, 3, 4, 5);
+    assertThat(sw.tableAfter(Stage.ACCESS)).isEqualTo(sw.table(Stage.LIMITS));
+    assertThat(sw.tableAfter(Stage.SERVICES)).isEqualTo(sw.table(Stage.FORWARDING));
+  }
+
+  @Test
+  void shouldKeepOneTableWhereThereAreTooFew() {
+    for (SwitchInfo sw :
+        new SwitchInfo[] {
+          switchInfo(OpenFlowVersion.OF_1_3, 5), switchInfo(OpenFlowVersion.OF_1_0, 254)
+        }) {
+      assertThat(sw.hasStages()).isFalse();
+      assertThat(Arrays.stream(Stage.values()).map(sw::table)).containsOnly(0);
+      assertThat(sw.tableAfter(Stage.ACCESS)).as("a table it cannot have").isEqualTo(5);
+    }
+  }
+}
