@@ -37,7 +37,7 @@ public final class TopologyBuilder {
   public TopologyBuilder(int switches) {
     for (int id = 1; id <= switches; id++) {
       DatapathId dpid = new DatapathId(id);
-      switches.put(dpid, TestNetwork.connectCommand(dpid, 0).description());
+      this.switches.put(dpid, TestNetwork.connectCommand(dpid, 0).description());
       free(dpid);
     }
   }

@@ -35,14 +35,14 @@ final class PlacementSpeed {
             DefaultSettings.LIMITS);
     TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
     for (int p = 0; p < partitions; p++) {
-      Set<DatapathId> switches = new HashSet<>();
+      Set<DatapathId> dpids = new HashSet<>();
       for (int s = p; s < switches; s += partitions) {
-        switches.add(new DatapathId(s + 1));
+        dpids.add(new DatapathId(s + 1));
       }
       led.put(
           PartitionId.data(p + 1),
           new Situation.Led(
-              Optional.of(cluster.replicas.get(p % replicas)), switches, cluster.replicas));
+              Optional.of(cluster.replicas.get(p % replicas)), dpids, cluster.replicas));
     }
     double[][] times = new double[3][ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
