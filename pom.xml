@@ -26,6 +26,7 @@
     <module>apps</module>
     <module>server</module>
     <module>testbed</module>
+    <module>devtools</module>
   </modules>
 
   <properties>
@@ -151,6 +152,11 @@
       <dependency>
         <groupId>io.vantage</groupId>
         <artifactId>server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vantage</groupId>
+        <artifactId>testbed</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -2,11 +2,9 @@ package io.vantage.testbed;
 
 import io.vantage.server.cli.CommandProvider;
 import io.vantage.testbed.demo.DemoCommand;
-import io.vantage.testbed.docs.DocsCommand;
 import io.vantage.testbed.emulation.SimulateCommand;
 import io.vantage.testbed.experiment.EvaluateCommand;
 import io.vantage.testbed.experiment.ExperimentCommand;
-import io.vantage.testbed.hunt.HuntCommand;
 import io.vantage.testbed.load.BenchCommand;
 import io.vantage.testbed.topology.PlacesCommand;
 import io.vantage.testbed.wan.WanCommand;
@@ -18,11 +16,9 @@ public final class TestbedCommands implements CommandProvider {
   public List<Object> commands() {
     return List.of(
         new DemoCommand(),
-        new DocsCommand(),
         new BenchCommand(),
         new EvaluateCommand(),
         new ExperimentCommand(),
-        new HuntCommand(),
         new PlacesCommand(),
         new SimulateCommand(),
         new WanCommand(),

@@ -151,4 +151,11 @@ public final class CommandLoad implements AutoCloseable {
     }
     return missing;
   }
+
+  /** Returns the body of a request that adds a flow rule. Each number gives a different rule. */
+  public static Map<String, Object> numberedRule(int number) {
+    Map<String, String> match =
+        Map.of("eth_dst", new MacAddress(0x020d_0000_0000L + number).toString());
+    return Map.of("priority", 77, "match", match, "actions", List.of("output:1"));
+  }
 }

@@ -19,8 +19,6 @@ import picocli.CommandLine.Option;
     })
 final class WanRunCommand extends PlacingCommand {
   private static final int REPLICAS = 3;
-  private static final double PROBE_MILLIS = 5;
-  private static final double PROBE_SECONDS = 0.4;
 
   @Option(
       names = "--replicas",
@@ -32,15 +30,11 @@ final class WanRunCommand extends PlacingCommand {
   public Integer call() throws IOException, InterruptedException {
     Sites sites = checked(this::sites);
     int[] places = checked(() -> places(sites, replicas, REPLICAS));
-    double measured = RelayLoad.run(1, PROBE_MILLIS, PROBE_SECONDS).getValueAtPercentile(50) / 1e6;
     try (WanEmulator emulator = new WanEmulator(sites, places)) {
       emulator.getWideArea().replicas().stream()
           .map(replica -> replica.id() + " is at " + replica.place())
           .forEach(out()::println);
-      out()
-          .printf(
-              "ready: a round trip of %.1f ms takes %.2f ms; change delays with 'vantage wan'%n",
-              2 * PROBE_MILLIS, measured);
+      out().println("ready: change delays with 'vantage wan'");
       new CountDownLatch(1).await();
       return ExitCode.OK;
     }

@@ -90,7 +90,7 @@ class OverloadTest {
     switches = cluster.awaitNetwork(network.size());
     for (int first = 0; first < RULES; first += 1000) {
       List<?> body =
-          IntStream.range(first, first + 1000).mapToObj(BenchRestartCommand::rule).toList();
+          IntStream.range(first, first + 1000).mapToObj(CommandLoad::numberedRule).toList();
       String path = "/api/v1/switches/" + switches.get(first / 1000 % switches.size()) + "/flows";
       ClusterProcesses.await("rules", TIMEOUT, () -> cluster.rest().post(0, path, body) != null);
     }

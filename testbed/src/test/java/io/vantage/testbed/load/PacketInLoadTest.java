@@ -142,7 +142,7 @@ class PacketInLoadTest {
 
   private static String run(String... arguments) {
     StringWriter text = new StringWriter();
-    CommandLine command = new CommandLine(new BenchPacketInCommand());
+    CommandLine command = new CommandLine(new BenchCommand());
     command.setOut(new PrintWriter(text));
     command.setErr(new PrintWriter(text));
     int code = command.execute(arguments);

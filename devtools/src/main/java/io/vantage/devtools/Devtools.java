@@ -1,0 +1,43 @@
+package io.vantage.devtools;
+
+import io.vantage.devtools.bench.BenchFailoverCommand;
+import io.vantage.devtools.bench.BenchScaleCommand;
+import io.vantage.devtools.bench.BenchTasksCommand;
+import io.vantage.devtools.docs.DocsCommand;
+import io.vantage.devtools.faults.FaultTestCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The entry point of {@code scripts/devtools}, which runs the commands for developers. */
+@Command(
+    name = "scripts/devtools",
+    description = "Tools for developers of Vantage. They are not shipped.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      FaultTestCommand.class,
+      DocsCommand.class,
+      BenchFailoverCommand.class,
+      BenchScaleCommand.class,
+      BenchTasksCommand.class
+    })
+public final class Devtools {
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Show this help message and exit.")
+  boolean help;
+
+  private Devtools() {}
+
+  public static void main(String[] args) {
+    System.exit(commandLine().execute(args));
+  }
+
+  /** Returns the command line with all commands, ready to {@link CommandLine#execute}. */
+  public static CommandLine commandLine() {
+    return new CommandLine(new Devtools()).setCaseInsensitiveEnumValuesAllowed(true);
+  }
+}

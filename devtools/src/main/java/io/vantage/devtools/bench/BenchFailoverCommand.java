@@ -1,0 +1,177 @@
+package io.vantage.devtools.bench;
+
+import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.Scratch;
+import io.vantage.testbed.emulation.EmulatedHost;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.CommandLoad;
+import io.vantage.testbed.lab.LongestGap;
+import io.vantage.testbed.topology.Topologies;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code scripts/devtools bench-failover}. Exit code 0 if nothing acknowledged was lost, else 1.
+ */
+@Command(
+    name = "bench-failover",
+    description =
+        "Starts a cluster with emulated switches and kills each replica in turn under load.")
+public final class BenchFailoverCommand extends LocalCommand {
+  private static final int REPLICAS = 3;
+  private static final int CLIENTS = 4;
+
+  /** Pause of a client between two commands, and of a host between two packet-ins. */
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  /** Time from the return of a replica to the next kill. */
+  private static final Duration SETTLE = Duration.ofSeconds(2);
+
+  private static final Duration AFTER_KILL = Duration.ofSeconds(3);
+  private static final Duration PACKET_DEADLINE = Duration.ofSeconds(2);
+  private static final Duration CATCH_UP = Duration.ofSeconds(30);
+
+  @Option(names = "--rounds", paramLabel = "N", description = "Replicas to kill (default: 20).")
+  private int rounds = 20;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "D",
+      description = "Keeps the replicas' files in this directory.")
+  private Path directory;
+
+  @Option(
+      names = "--election",
+      paramLabel = "MS",
+      description = "Election timeout of the replicas (default: ${DEFAULT-VALUE}).")
+  private int electionMillis = 400;
+
+  @Option(
+      names = "--heartbeat",
+      paramLabel = "MS",
+      description = "Heartbeat interval (default: ${DEFAULT-VALUE}).")
+  private int heartbeatMillis = 80;
+
+  // Five digits keep whole milliseconds up to four minutes, more than any of these may take.
+
+  /** For each kill, the longest time that a client went without an acknowledged command. */
+  private final Histogram commandMillis = new Histogram(5);
+
+  /** For each kill, the longest time that a host went without an answer to its packet-ins. */
+  private final Histogram packetInMillis = new Histogram(5);
+
+  /** For each killed replica, the time from its restart until it was ready. */
+  private final Histogram restartMillis = new Histogram(5);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    LocalClusterPlan plan =
+        new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), "text")
+            .withTimers(electionMillis, heartbeatMillis);
+    try (Scratch scratch = Scratch.onDisk("vantage-failover");
+        ClusterProcesses cluster =
+            new ClusterProcesses(directory == null ? scratch.path() : directory, plan);
+        EmulatedNetwork network =
+            new EmulatedNetwork(Topologies.of("ring,6"), cluster.controllers())) {
+      List<String> switches = cluster.awaitNetwork(network.size());
+      err().println("ping loss before: " + network.pingAll().lossPercent() + " %");
+      ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, CLIENTS, PAUSE)) {
+        List<LongestGap> gaps = startInquiries(network.hosts(), timer);
+        for (int i = 0; i < rounds; i++) {
+          kill(i, cluster, load, gaps);
+        }
+        load.close();
+        return report(load.acknowledgedCount(), load.lost(CATCH_UP).size());
+      } finally {
+        timer.shutdownNow();
+      }
+    }
+  }
+
+  /**
+   * Lets one host at every switch ask for its neighbour, so that every leader gets packet-ins: the
+   * forwarding app answers ARP requests.
+   */
+  private List<LongestGap> startInquiries(
+      List<EmulatedHost> hosts, ScheduledExecutorService timer) {
+    List<LongestGap> gaps = new ArrayList<>();
+    for (int i = 0; i < hosts.size(); i++) {
+      EmulatedHost from = hosts.get(i);
+      EmulatedHost to = hosts.get((i + 1) % hosts.size());
+      LongestGap gap = new LongestGap();
+      gaps.add(gap);
+      var unused =
+          timer.scheduleAtFixedRate(
+              () -> from.inquire(to.address(), PACKET_DEADLINE).thenRun(gap::answered),
+              0,
+              PAUSE.toMillis(),
+              TimeUnit.MILLISECONDS);
+    }
+    return gaps;
+  }
+
+  private void kill(int round, ClusterProcesses cluster, CommandLoad load, List<LongestGap> gaps)
+      throws InterruptedException {
+    int victim = round % REPLICAS;
+    TimeUnit.MILLISECONDS.sleep(SETTLE.toMillis());
+    gaps.forEach(LongestGap::takeMillis);
+    double unused = load.takeLongestGapMillis();
+    cluster.kill(victim);
+    TimeUnit.MILLISECONDS.sleep(AFTER_KILL.toMillis());
+    long packets =
+        Math.round(gaps.stream().mapToDouble(LongestGap::takeMillis).max().orElseThrow());
+    long commands = Math.round(load.takeLongestGapMillis());
+    long begin = System.nanoTime();
+    cluster.restart(victim);
+    long restart = Math.round((System.nanoTime() - begin) / 1e6);
+    commandMillis.recordValue(commands);
+    packetInMillis.recordValue(packets);
+    restartMillis.recordValue(restart);
+    err()
+        .printf(
+            "round %d: %s killed, commands stalled for %d ms, packet-ins for %d ms;"
+                + " ready again %d ms after its start%n",
+            round + 1, cluster.replicas().get(victim).id(), commands, packets, restart);
+  }
+
+  /**
+   * Prints the results.
+   *
+   * @param lost number of acknowledged updates that are missing on some replica
+   * @return the exit code
+   */
+  private int report(int acknowledged, int lost) {
+    if (lost > 0 && directory == null) {
+      err().println("--dir keeps the files of the replicas");
+    }
+    out()
+        .printf(
+            "%d rounds, median and maximum: commands stalled for %s, packet-ins for %s;"
+                + " a killed replica was ready again after %s; %d updates acknowledged, %d lost%n",
+            commandMillis.getTotalCount(),
+            spread(commandMillis),
+            spread(packetInMillis),
+            spread(restartMillis),
+            acknowledged,
+            lost);
+    return lost == 0 ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** Returns the median and the maximum. */
+  private static String spread(Histogram millis) {
+    return millis.getValueAtPercentile(50) + " and " + millis.getMaxValue() + " ms";
+  }
+}

@@ -1,0 +1,272 @@
+package io.vantage.devtools.bench;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Lists;
+import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.JsonText;
+import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.Scratch;
+import io.vantage.testbed.emulation.EmulatedHost;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.CommandLoad;
+import io.vantage.testbed.topology.TopologySpec;
+import io.vantage.testbed.topology.TopologySpec.End;
+import io.vantage.testbed.topology.TopologySpec.HostNode;
+import io.vantage.testbed.topology.TopologySpec.SwitchLink;
+import io.vantage.testbed.topology.TopologySpec.SwitchNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code scripts/devtools bench-scale}. Exit code 0 if every stage reached its goal, else 1. */
+@Command(
+    name = "bench-scale",
+    description = {
+      "Shows how large a network three replicas can control.",
+      "Connects a tree of emulated switches, adds hosts, then rules, rests, pings, and restarts a"
+          + " replica. Reports each stage when it has reached its goal or the deadline."
+    })
+public final class BenchScaleCommand extends LocalCommand {
+  private static final int REPLICAS = 3;
+  private static final int FAN_OUT = 16;
+  private static final int HOST_PORT = FAN_OUT + 2;
+
+  /** Within the budget of a port. */
+  private static final int HOSTS_PER_PORT = 1_000;
+
+  private static final int HOSTS_AT_ONCE = 2_000;
+  private static final Duration HOST_PATIENCE = Duration.ofSeconds(3);
+  private static final int RULES_PER_REQUEST = 200;
+  private static final int CLIENTS = 6;
+  private static final int PINGS = 100;
+  private static final Duration PING = Duration.ofSeconds(10);
+  private static final Duration REST = Duration.ofSeconds(15);
+
+  private static final String CONNECTED = "vantage_switches_connected";
+  private static final String ADDED = "vantage_flows{state=\"ADDED\"}";
+
+  @Option(names = "--switches", paramLabel = "N", description = "Switches (default: 5000).")
+  private int switches = 5_000;
+
+  @Option(
+      names = "--at-once",
+      paramLabel = "N",
+      description =
+          "Switches that connect together; the next ones wait for half of them (default: 200).")
+  private int atOnce = 200;
+
+  @Option(names = "--hosts", paramLabel = "N", description = "Hosts (default: 100000).")
+  private int hosts = 100_000;
+
+  @Option(names = "--rules", paramLabel = "N", description = "Rules (default: 1000000).")
+  private int rules = 1_000_000;
+
+  @Option(names = "--heap", paramLabel = "MB", description = "Heap of a replica (default: 2048).")
+  private int heap = 2048;
+
+  @Option(
+      names = "--deadline",
+      paramLabel = "S",
+      description = "Seconds for all stages together (default: 300).")
+  private int deadline = 300;
+
+  @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the replicas.")
+  private Map<String, String> settings = new HashMap<>();
+
+  @Option(names = "--json", description = "Prints a line of JSON for each stage.")
+  private boolean json;
+
+  private Stages stages;
+  private EmulatedNetwork network;
+
+  /** The rules that the replicas have added by themselves. */
+  private long baseRules;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    TopologySpec tree = checked(this::tree);
+    settings.putIfAbsent("openflow.max-connections", Integer.toString(2 * switches));
+    LocalClusterPlan plan =
+        new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), false, settings);
+    try (Scratch scratch = Scratch.onDisk("vantage-scale");
+        ClusterProcesses cluster =
+            new ClusterProcesses(scratch.path(), plan, List.of("-Xmx" + heap + "m"))) {
+      stages =
+          new Stages(
+              cluster,
+              Duration.ofSeconds(deadline),
+              (text, result) -> out().println(json ? result : JsonText.fill(text, result)));
+      stages.run("switches", switches, () -> connect(tree));
+      try (EmulatedNetwork connected = network) {
+        stages.run(
+            "links", switches - 1, () -> stages.await("vantage_links", 2L * (switches - 1)) / 2);
+        stages.run("hosts", hosts, () -> announce(connected.hosts()));
+        stages.run("rules", rules, this::addRules);
+        stages.run("rest", switches, this::rest);
+        stages.run("pings", PINGS, () -> ping(connected.hosts()));
+        stages.run("restart", rules, this::restart);
+        stages.reportMemory();
+      }
+    }
+    return stages.allHold() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** Returns a tree in which the hosts of a switch share few ports. */
+  private TopologySpec tree() {
+    checkArgument(switches >= 2, "--switches must be at least 2, not %s", switches);
+    checkArgument(
+        hosts >= 2 && hosts < 1 << 23, "--hosts must be from 2 to 8388607, not %s", hosts);
+    checkArgument(atOnce >= 1, "--at-once must be positive, not %s", atOnce);
+    checkArgument(deadline >= 1, "--deadline must be positive, not %s", deadline);
+    checkArgument(rules >= 0, "--rules must not be negative, got %s", rules);
+    return new TopologySpec(
+        "scale",
+        IntStream.rangeClosed(1, switches)
+            .mapToObj(k -> new SwitchNode("s" + k, k, "s" + k, Optional.empty()))
+            .toList(),
+        IntStream.range(0, switches - 1)
+            .mapToObj(
+                k ->
+                    new SwitchLink(
+                        new End(k + 2, 1),
+                        new End(k / FAN_OUT + 1, k % FAN_OUT + 2),
+                        Duration.ZERO))
+            .toList(),
+        IntStream.rangeClosed(1, hosts)
+            .mapToObj(
+                k ->
+                    new HostNode(
+                        k,
+                        (10 << 24) + k,
+                        new End(k % switches + 1, HOST_PORT + (k - 1) / switches / HOSTS_PER_PORT)))
+            .toList(),
+        List.of());
+  }
+
+  private long connect(TopologySpec tree) {
+    network =
+        new EmulatedNetwork(
+            tree,
+            node -> {
+              long before = node.datapathId() - 1;
+              if (before % atOnce == 0 && stages.nanosLeft() > 0) {
+                stages.await(CONNECTED, before - atOnce / 2);
+              }
+              return stages.nanosLeft() > 0 ? stages.cluster.controllers() : List.of();
+            });
+    return stages.await(CONNECTED, switches);
+  }
+
+  /** Has the hosts announce themselves in groups, and again while some are unknown. */
+  private long announce(List<EmulatedHost> all) {
+    long known = 0;
+    while (known < hosts && stages.nanosLeft() > 0) {
+      long sent = 0;
+      for (List<EmulatedHost> group : Lists.partition(all, HOSTS_AT_ONCE)) {
+        if (known < hosts && stages.nanosLeft() > 0) {
+          group.forEach(EmulatedHost::announce);
+          sent += group.size();
+          // One group may stay on its way; those that were lost are not waited for again.
+          long goal = sent == hosts ? hosts : Math.min(sent - group.size(), known + group.size());
+          known = stages.await("vantage_hosts", goal, HOST_PATIENCE);
+        }
+      }
+    }
+    return known;
+  }
+
+  /** Each client waits until a switch has confirmed its rules, and goes on to another. */
+  private long addRules() throws InterruptedException {
+    baseRules = stages.least(ADDED);
+    int each = Math.max(1, Math.min(RULES_PER_REQUEST, rules / switches));
+    AtomicInteger next = new AtomicInteger();
+    Callable<Void> client =
+        () -> {
+          for (int i = next.getAndIncrement(); i * each < rules; i = next.getAndIncrement()) {
+            String path = "/api/v1/switches/" + (i % switches + 1) + "/flows?wait=ADDED";
+            List<?> body =
+                IntStream.range(i * each, Math.min((i + 1) * each, rules))
+                    .mapToObj(CommandLoad::numberedRule)
+                    .toList();
+            while (!post(i % REPLICAS, path, body)) {
+              TimeUnit.SECONDS.sleep(1);
+            }
+          }
+          return null;
+        };
+    ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
+    try {
+      var unused =
+          clients.invokeAll(
+              Collections.nCopies(CLIENTS, client), stages.nanosLeft(), TimeUnit.NANOSECONDS);
+    } finally {
+      clients.shutdownNow();
+    }
+    return stages.await(ADDED, baseRules + rules) - baseRules;
+  }
+
+  private boolean post(int replica, String path, List<?> body) {
+    try {
+      return stages.cluster.rest().post(replica, path, body) != null;
+    } catch (IOException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        stages.note("a request failed: " + e);
+      }
+      return false;
+    }
+  }
+
+  /** Shows what it costs to keep the network; returns the switches that are still connected. */
+  private long rest() throws InterruptedException {
+    TimeUnit.SECONDS.sleep(REST.toSeconds());
+    return stages.least(CONNECTED);
+  }
+
+  /** Sends the next ping when the last is answered, or half a second after it. */
+  private long ping(List<EmulatedHost> all) {
+    Random random = new Random(1);
+    List<CompletableFuture<Boolean>> pings = new ArrayList<>();
+    for (int i = 0; i < PINGS; i++) {
+      int from = random.nextInt(all.size());
+      int other = from;
+      while ((other - from) % switches == 0) { // hosts at one port do not hear each other here
+        other = random.nextInt(all.size());
+      }
+      EmulatedHost to = all.get(other);
+      pings.add(all.get(from).ping(to.address(), PING).handle((done, late) -> late == null));
+      pings.get(i).copy().completeOnTimeout(false, 500, TimeUnit.MILLISECONDS).join();
+    }
+    return pings.stream().filter(CompletableFuture::join).count();
+  }
+
+  /** Kills a replica; returns the rules that all show once it is back, with all switches. */
+  private long restart() {
+    stages.cluster.kill(0);
+    try {
+      stages.cluster.restart(0);
+    } catch (IllegalStateException e) {
+      stages.note(e.getMessage());
+      return 0;
+    }
+    boolean connected = stages.await(CONNECTED, switches) == switches;
+    return connected ? stages.await(ADDED, baseRules + rules) - baseRules : 0;
+  }
+}

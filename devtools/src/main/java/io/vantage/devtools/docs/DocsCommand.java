@@ -1,0 +1,84 @@
+package io.vantage.devtools.docs;
+
+import com.google.common.collect.ImmutableMap;
+import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.Main;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code vantage docs}. */
+@Command(
+    name = "docs",
+    description = {
+      "Builds a documentation site that can be read without a server or a network.",
+      "The site includes reference pages generated from the code.",
+      "Reports broken links and invalid commands; the exit code is then 1."
+    })
+public final class DocsCommand extends LocalCommand {
+  private static final Path HOME = Path.of(System.getProperty("vantage.home", "")).toAbsolutePath();
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Folder for the site (default: target/docs of the project).")
+  private Optional<Path> out = Optional.empty();
+
+  @Option(
+      names = "--renew",
+      description = "First rewrites the files of the repository that are generated from the code.")
+  private boolean renew;
+
+  @Option(
+      names = "--man",
+      paramLabel = "DIR",
+      description = "Also writes man pages to this folder.")
+  private Optional<Path> man = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    CommandLine vantage = Main.commandLine();
+    // The launcher uses these before anything is built.
+    Map<String, String> generated =
+        ImmutableMap.of(
+            "docs/commands.md",
+            Reference.commands(vantage),
+            "scripts/completion.bash",
+            AutoComplete.bash("vantage", vantage) + "\n");
+    List<String> problems = new ArrayList<>();
+    for (String name : generated.keySet()) {
+      Path file = HOME.resolve(name);
+      String text = generated.get(name);
+      if (renew) {
+        Files.writeString(file, text);
+      } else if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+        problems.add(name + " is out of date; run 'vantage docs --renew'");
+      }
+    }
+    if (man.isPresent()) {
+      ManPage.writeAll(vantage, man.get());
+    }
+    Path docs = HOME.resolve("docs");
+    Path folder = out.orElse(HOME.resolve("target/docs")).toAbsolutePath();
+    Book book = Book.read(docs, Reference.CHAPTER, Reference.pages());
+    Site site = new Site(HOME, docs, book);
+    site.write(folder);
+    problems.addAll(Javadoc.write(HOME, folder));
+    out().println(folder.resolve("index.html").toUri());
+    problems.addAll(site.problems());
+    CommandCheck check = new CommandCheck(vantage);
+    book.pages().forEach(page -> problems.addAll(check.problems(page)));
+    String readme = "../" + Page.INDEX;
+    problems.addAll(check.problems(Page.of(readme, Files.readString(docs.resolve(readme)))));
+    problems.forEach(err()::println);
+    return problems.isEmpty() ? 0 : 1;
+  }
+}

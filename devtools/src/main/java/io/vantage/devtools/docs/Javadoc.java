@@ -1,0 +1,73 @@
+package io.vantage.devtools.docs;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The Javadoc of what apps are built against: their API, that of strategies, and the test kit. */
+final class Javadoc {
+  private static final String FOLDER = "reference/javadoc/";
+  private static final List<String> MODULES = List.of("controller-core", "seer-election");
+  private static final List<String> PACKAGES =
+      Stream.of(
+              "northbound", "model", "model.packet", "network", "path", "cluster", "seer.placement")
+          .map("io.vantage."::concat)
+          .toList();
+
+  /** The kit lies among tests, with the classes that it is built on. */
+  private static final Pattern KIT =
+      Pattern.compile(
+          "controller-core/src/test/java/io/vantage/(kit/(?!AppJars|DefaultSettings|.*Test\\.).*"
+              + "|network/TestNetwork|cluster/(VirtualTime|SingleReplicaCluster|SharedLogReplica))"
+              + "\\.java");
+
+  private static final Pattern MAIN = Pattern.compile("[^/]+/src/main/java/(.*)/[^/]+\\.java");
+
+  private Javadoc() {}
+
+  /** Returns the page of the site that documents a file of the project, if there is one. */
+  static Optional<String> pageOf(Path file) {
+    Matcher main = MAIN.matcher(file.toString());
+    boolean shown =
+        main.matches() ? PACKAGES.contains(main.group(1).replace('/', '.')) : isOfKit(file);
+    return shown
+        ? Optional.of(file.toString().replaceFirst(".*?/java/(.*)\\.java", FOLDER + "$1.html"))
+        : Optional.empty();
+  }
+
+  private static boolean isOfKit(Path file) {
+    return KIT.matcher(file.toString()).matches();
+  }
+
+  /** Writes the Javadoc to a site; returns its errors. */
+  static List<String> write(Path home, Path site) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("-quiet", "-Xdoclint:reference"));
+    arguments.addAll(List.of("-encoding", "UTF-8", "-d", site.resolve(FOLDER).toString()));
+    arguments.addAll(List.of("-doctitle", "Vantage for apps", "-windowtitle", "Vantage"));
+    arguments.add(
+        MODULES.stream()
+            .map(module -> home.resolve(module + "/src/main/java").toString())
+            .collect(Collectors.joining(":", "--source-path=", "")));
+    arguments.addAll(PACKAGES);
+    try (Stream<Path> tests = Files.walk(home.resolve("controller-core/src/test/java"))) {
+      tests
+          .filter(file -> isOfKit(home.relativize(file)))
+          .forEach(file -> arguments.add(file.toString()));
+    }
+    StringWriter errors = new StringWriter();
+    PrintWriter into = new PrintWriter(errors);
+    ToolProvider javadoc = ToolProvider.findFirst("javadoc").orElseThrow();
+    int status = javadoc.run(into, into, arguments.toArray(String[]::new));
+    return status == 0 ? List.of() : errors.toString().lines().toList();
+  }
+}

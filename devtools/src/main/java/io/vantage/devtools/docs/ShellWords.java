@@ -1,0 +1,52 @@
+package io.vantage.devtools.docs;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Splits shell text into commands, and these into words. Supports quotes, not variables. */
+final class ShellWords {
+  private static final String OPERATORS = "|&;()<>\n";
+
+  /** Text in single quotes, in double quotes, or a single escaped character. */
+  private static final Pattern QUOTED =
+      Pattern.compile("'([^']*)'|\"((?:\\\\.|[^\"\\\\])*)\"|\\\\(.)", Pattern.DOTALL);
+
+  /** A comment, an operator or a word, parts of which may be quoted. */
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "#[^\n]*|[%s]|(?:[^\\s%s'\"\\\\]++|%s)+".formatted(OPERATORS, OPERATORS, QUOTED),
+          Pattern.DOTALL);
+
+  private ShellWords() {}
+
+  static List<List<String>> commands(String text) {
+    List<List<String>> commands = new ArrayList<>();
+    commands.add(new ArrayList<>());
+    for (Matcher next = TOKEN.matcher(text.replace("\\\n", " ")); next.find(); ) {
+      String token = next.group();
+      if (OPERATORS.contains(token)) {
+        commands.add(new ArrayList<>());
+      } else if (!token.startsWith("#")) {
+        commands.get(commands.size() - 1).add(unquoted(token));
+      }
+    }
+    commands.removeIf(List::isEmpty);
+    return commands;
+  }
+
+  private static String unquoted(String word) {
+    return QUOTED
+        .matcher(word)
+        .replaceAll(
+            part -> {
+              String inDoubleQuotes = part.group(2);
+              String text =
+                  inDoubleQuotes == null
+                      ? part.group(1) == null ? part.group(3) : part.group(1)
+                      : inDoubleQuotes.replaceAll("\\\\(.)", "$1");
+              return Matcher.quoteReplacement(text);
+            });
+  }
+}

@@ -1,0 +1,215 @@
+package io.vantage.devtools.faults;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.vantage.apps.policy.DesiredRules;
+import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.MacAddress;
+import io.vantage.model.Match;
+import io.vantage.network.DesiredState;
+import io.vantage.network.NetworkView;
+import io.vantage.network.StateKey;
+import io.vantage.server.backup.BackupFile;
+import io.vantage.server.backup.Backups;
+import io.vantage.server.rest.Problem;
+import io.vantage.testbed.simulated.SimulatedReplica;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Takes and restores backups amid the faults, and checks them. A restore during the load leaves the
+ * callers' updates alone, so that their checks go on; after the faults, a whole backup is restored.
+ */
+final class BackupChecks {
+  /** Owner of what the restores during the load change. */
+  private static final String OWNER = "restored";
+
+  private static final int MAX_ITEMS = 12;
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration GLANCE = Duration.ofMillis(200);
+
+  private final World world;
+  private final InvariantChecker witness;
+  private final ApiClients callers;
+  private final Story story;
+  private Optional<BackupFile> firstTaken = Optional.empty();
+  private Optional<BackupFile> lastRestored = Optional.empty();
+  private int restoresBegun;
+  private int restoresDone;
+
+  BackupChecks(World world, InvariantChecker witness, ApiClients callers, Story story) {
+    this.world = world;
+    this.witness = witness;
+    this.callers = callers;
+    this.story = story;
+  }
+
+  /** Takes a backup, which must have each switch once, and all that was acknowledged before. */
+  void backUp(SimulatedReplica replica) {
+    Map<StateKey, Long> counts = Map.copyOf(witness.acknowledged());
+    Function<Set<FlowKey>, List<String>> lostRules = callers.settledRules();
+    call(
+        replica,
+        "backup",
+        () -> {
+          BackupFile file = BackupFile.of(replica.controller().backups().backup(false).toBytes());
+          DesiredState state = file.state();
+          List<String> wrong = new ArrayList<>();
+          List<DatapathId> switches = state.switches().stream().map(it -> it.sw().id()).toList();
+          if (!switches.equals(world.switches.stream().map(it -> it.id()).toList())) {
+            wrong.add("has the switches " + switches);
+          }
+          Set<FlowKey> rules = state.flows().stream().map(FlowRule::key).collect(toSet());
+          if (rules.size() < state.flows().size()) {
+            wrong.add("has a rule twice");
+          }
+          lostRules.apply(rules).forEach(lost -> wrong.add("lacks " + lost));
+          counts.forEach(
+              (key, value) -> {
+                if (ApiClients.number(state.entries().getOrDefault(key, "0 ")) < value) {
+                  wrong.add("lacks " + key + " = " + value);
+                }
+              });
+          wrong.forEach(what -> witness.violation("the backup of " + replica.id() + " " + what));
+          firstTaken = firstTaken.or(() -> Optional.of(file));
+        });
+  }
+
+  /** Restores a made-up backup, which overlaps with those of other variants. */
+  void restore(SimulatedReplica replica, int variant) {
+    BackupFile file = madeUp(variant);
+    lastRestored = Optional.of(file);
+    int number = ++restoresBegun;
+    boolean isAlone = restoresDone == number - 1; // one that failed may still change something
+    call(
+        replica,
+        "restore",
+        () -> {
+          partial(replica).restore(file, false);
+          restoresDone++;
+          if (isAlone && restoresBegun == number) {
+            compare(replica, file, OWNER);
+          }
+        });
+  }
+
+  private BackupFile madeUp(int variant) {
+    List<FlowRule> rules = new ArrayList<>();
+    Map<StateKey, String> entries = new TreeMap<>();
+    for (int i = variant % 5; i < MAX_ITEMS; i += 1 + variant % 2) {
+      DatapathId dpid = world.switches.get(i % world.switches.size()).id();
+      Match match = Match.of(Field.ETH_DST.is(new MacAddress(i + 1)));
+      rules.add(
+          FlowRule.on(dpid).priority(900).match(match).cookie(variant % 3).owner(OWNER).build());
+      entries.put(new StateKey(OWNER, StateKey.ofMap("m"), "k" + i), "v" + variant % 3);
+    }
+    DesiredState state =
+        new DesiredState(
+            List.of(), List.of(), List.of(), rules, entries, Map.of(OWNER, "v" + variant));
+    return BackupFile.of(new BackupFile(Instant.EPOCH, state, List.of()).toBytes());
+  }
+
+  private static Backups partial(SimulatedReplica replica) {
+    Backups all = replica.controller().backups();
+    Predicate<String> ofOthers = name -> !name.equals(OWNER);
+    return new Backups(
+        all.cluster(), all.network(), all.view(), all.apps(), all.assignment(), ofOthers, ofOthers);
+  }
+
+  /**
+   * After the faults: repeats the last restore, which may have been interrupted, and then goes back
+   * to the first backup. Returns whether it has restored anything.
+   */
+  boolean restoreAtLast() {
+    SimulatedReplica replica = world.cluster.running().iterator().next();
+    lastRestored.ifPresent(file -> mustRestore(replica, partial(replica), file, List.of(OWNER)));
+    witness.stopCounting();
+    firstTaken.ifPresent(
+        file ->
+            mustRestore(
+                replica,
+                replica.controller().backups(),
+                file,
+                List.of(OWNER, InvariantChecker.APP)));
+    return lastRestored.isPresent() || firstTaken.isPresent();
+  }
+
+  private void mustRestore(
+      SimulatedReplica replica, Backups backups, BackupFile file, List<String> owners) {
+    AtomicBoolean done = new AtomicBoolean();
+    call(
+        replica,
+        "last restore",
+        () -> {
+          backups.restore(file, false);
+          owners.forEach(owner -> compare(replica, file, owner));
+          if (!backups.restore(file, true).isEmpty()) {
+            witness.violation("a second restore would change something");
+          }
+          done.set(true);
+        });
+    long end = world.simulation.now() + DEADLINE.toNanos();
+    while (!done.get() && world.simulation.now() < end) {
+      world.simulation.sleep(GLANCE);
+    }
+    if (!done.get()) {
+      witness.violation("a restore at " + replica.id() + " fails without faults");
+    }
+  }
+
+  /** Reads the view as its users do, not as backups do. */
+  private void compare(SimulatedReplica replica, BackupFile file, String owner) {
+    NetworkView view = replica.controller().network().view();
+    Set<Object> shown = new HashSet<>();
+    world.switches.forEach(sw -> shown.addAll(DesiredRules.present(view, sw.id(), owner).rules()));
+    Stream.of("m", ApiClients.MAP)
+        .flatMap(map -> view.states(owner, StateKey.ofMap(map)).values().stream())
+        .forEach(entry -> shown.add(Map.entry(entry.key(), entry.value())));
+    shown.add(view.configuration().getOrDefault(owner, ""));
+    Set<Object> saved = new HashSet<>();
+    file.state().flows().stream().filter(rule -> rule.owner().equals(owner)).forEach(saved::add);
+    saved.addAll(
+        Maps.filterKeys(file.state().entries(), key -> key.app().equals(owner)).entrySet());
+    saved.add(file.state().configuration().getOrDefault(owner, ""));
+    if (!shown.equals(saved)) {
+      witness.violation(
+          "after a restore, "
+              + replica.id()
+              + " differs from the backup in "
+              + Sets.symmetricDifference(shown, saved));
+    }
+  }
+
+  /** Runs a request on a thread of its own, since it blocks. */
+  private void call(SimulatedReplica replica, String what, Runnable request) {
+    Runnable told =
+        () -> {
+          try {
+            request.run();
+            story.tell("the " + what + " at " + replica.id() + " is done");
+          } catch (Problem e) {
+            story.tell("the " + what + " at " + replica.id() + " fails: " + e.getMessage());
+          } catch (RuntimeException e) {
+            witness.violation("the " + what + " at " + replica.id() + " ends with " + e);
+          }
+        };
+    replica.call(0, controller -> Async.daemon("http", told).start());
+  }
+}

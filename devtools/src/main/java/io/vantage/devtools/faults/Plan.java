@@ -1,0 +1,61 @@
+package io.vantage.devtools.faults;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Everything that a seed determines in advance.
+ *
+ * @param seed also determines random events during the run
+ * @param partitions number of data partitions
+ * @param noisy whether links lose, duplicate and delay messages all the time
+ * @param strategy strategy of SEER
+ * @param faults in chronological order
+ */
+record Plan(
+    long seed, int replicas, int partitions, boolean noisy, String strategy, List<Fault> faults) {
+  /** Duration of the load and the faults. */
+  static final long LOAD_MILLIS = 20_000;
+
+  private static final int MAX_FAULTS = 25;
+  private static final List<String> STRATEGIES = List.of("off", "vantage");
+
+  Plan {
+    faults = List.copyOf(faults);
+  }
+
+  static Plan of(long seed, List<Integer> sizes) {
+    SplittableRandom random = new SplittableRandom(seed);
+    int replicas = sizes.get(random.nextInt(sizes.size()));
+    int partitions = random.nextInt(1, 3);
+    boolean noisy = random.nextBoolean();
+    String strategy = STRATEGIES.get(random.nextInt(STRATEGIES.size()));
+    List<Fault> faults = new ArrayList<>();
+    for (int left = random.nextInt(1, MAX_FAULTS + 1); left > 0; left--) {
+      faults.add(Fault.draw(random, LOAD_MILLIS));
+    }
+    faults.sort(Comparator.comparingLong(Fault::atMillis));
+    return new Plan(seed, replicas, partitions, noisy, strategy, faults);
+  }
+
+  Plan with(List<Fault> others) {
+    return new Plan(seed, replicas, partitions, noisy, strategy, others);
+  }
+
+  Plan quiet() {
+    return new Plan(seed, replicas, partitions, false, strategy, faults);
+  }
+
+  /** Returns the longest planned freeze of a process. */
+  Duration longestFreeze() {
+    return Duration.ofMillis(
+        faults.stream()
+            .filter(fault -> fault.kind() == Fault.Kind.FREEZE)
+            .mapToLong(Fault::millis)
+            .max()
+            .orElse(0));
+  }
+}

@@ -1,0 +1,152 @@
+package io.vantage.devtools.faults;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.network.DampedPort;
+import io.vantage.network.NetworkView;
+import io.vantage.network.StateKey;
+import io.vantage.openflow.simulated.FaultySwitch;
+import io.vantage.server.rest.Health;
+import io.vantage.southbound.Cookies;
+import io.vantage.southbound.SwitchChannel.Role;
+import io.vantage.testbed.simulated.SimulatedReplica;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Checks that everything is as it should be while there are no faults. */
+final class ServiceChecks {
+  private ServiceChecks() {}
+
+  /** Returns everything that is wrong; empty if all is well. */
+  static List<String> gaps(World world) {
+    List<String> gaps = new ArrayList<>();
+    Optional<List<Object>> same = Optional.empty();
+    for (SimulatedReplica replica : world.cluster.running()) {
+      if (!replica.isReady()) {
+        gaps.add(replica.id() + " is not ready" + reasons(replica));
+        continue;
+      }
+      for (PartitionLog log : replica.controller().cluster().partitions().values()) {
+        if (log.leadership().leader().isEmpty()) {
+          gaps.add(replica.id() + " knows no leader of " + log.id());
+        }
+      }
+      List<Object> state = state(world, replica.controller().network().view());
+      if (same.isPresent() && !same.get().equals(state)) {
+        gaps.add(replica.id() + " has a different state");
+      }
+      same = Optional.of(state);
+    }
+    if (gaps.isEmpty()) {
+      NetworkView view = world.cluster.running().iterator().next().controller().network().view();
+      for (FaultySwitch sw : world.switches) {
+        wrongMaster(sw, view, world).ifPresent(gaps::add);
+        differences(sw, view).forEach(what -> gaps.add("switch " + sw.id() + ": " + what));
+      }
+      difference("links", world.links(), view.topology().links()).ifPresent(gaps::add);
+      gaps.addAll(world.hosts.misplaced(view));
+      DampedPort.stored(view).forEach(each -> gaps.add("port " + each.port() + " is damped"));
+    }
+    world.homeless.forEach(id -> gaps.add(id + " runs without its directory"));
+    return gaps;
+  }
+
+  private static String reasons(SimulatedReplica replica) {
+    return replica.controller() == null
+        ? ""
+        : ": " + String.join("; ", Health.of(replica.controller().cluster(), true).reasons());
+  }
+
+  private static List<Object> state(World world, NetworkView view) {
+    return List.of(
+        view.topology().switches(),
+        view.topology().ports(),
+        view.topology().links(),
+        view.topology().hosts(),
+        view.dataPartitions(),
+        view.configuration(),
+        view.assignments(),
+        view.states(InvariantChecker.APP, StateKey.ofMap(ApiClients.MAP)),
+        world.switches.stream().map(sw -> entries(sw.id(), view)).toList());
+  }
+
+  private static List<DesiredEntry> entries(DatapathId dpid, NetworkView view) {
+    return ImmutableList.copyOf(
+        Iterables.concat(view.flows(dpid), view.groups(dpid), view.meters(dpid)));
+  }
+
+  /** The leader of its partition must be the master, and every other replica a slave. */
+  private static Optional<String> wrongMaster(FaultySwitch sw, NetworkView view, World world) {
+    Optional<ReplicaId> leader = view.partitionOf(sw.id()).flatMap(world.cluster::leader);
+    Map<ReplicaId, Role> roles = new TreeMap<>();
+    for (SimulatedReplica replica : world.cluster.running()) {
+      Optional.ofNullable(sw.controlledBy().get(replica.controller().southbound()))
+          .ifPresent(role -> roles.put(replica.id(), role));
+    }
+    if (leader.isEmpty() || !roles.equals(Map.of(leader.get(), Role.MASTER))) {
+      return Optional.of("switch %s obeys %s; its leader is %s".formatted(sw.id(), roles, leader));
+    }
+    return view.topology().connected().contains(sw.id())
+        ? Optional.empty()
+        : Optional.of("switch " + sw.id() + " is not shown as connected");
+  }
+
+  private static List<String> differences(FaultySwitch sw, NetworkView view) {
+    DatapathId id = sw.id();
+    Set<Object> resources = new HashSet<>();
+    view.groups(id).forEach(entry -> resources.add(entry.group()));
+    view.meters(id).forEach(entry -> resources.add(entry.meter()));
+    List<FlowRule> rules = new ArrayList<>();
+    List<DesiredEntry> open = new ArrayList<>(entries(id, view));
+    for (FlowEntry entry : view.flows(id)) {
+      if (!lacksGroup(entry.rule(), view)) {
+        rules.add(Cookies.replicated(entry.rule()).withoutOwner());
+      } else if (entry.state() == FlowState.FAILED) {
+        open.remove(entry);
+      }
+    }
+    open.removeIf(entry -> entry.state() == FlowState.ADDED);
+    return Stream.of(
+            difference("rules", sw.flows().values(), rules),
+            difference("groups and meters", sw.resources(), resources),
+            difference("ports", sw.ports(), view.topology().portsOf(id)),
+            open.stream().findFirst().map(entry -> "not confirmed: " + entry))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static boolean lacksGroup(FlowRule rule, NetworkView view) {
+    return rule.actions().stream()
+        .anyMatch(
+            action ->
+                action instanceof Action.ToGroup to
+                    && view.groups(rule.dpid()).stream()
+                        .noneMatch(entry -> entry.group().id() == to.group()));
+  }
+
+  private static Optional<String> difference(String what, Collection<?> real, Collection<?> shown) {
+    Set<Object> there = new HashSet<>(real);
+    Set<Object> known = new HashSet<>(shown);
+    return there.equals(known)
+        ? Optional.empty()
+        : Optional.of(
+            "%s only in the network: %s; only in the replicas: %s"
+                .formatted(what, Sets.difference(there, known), Sets.difference(known, there)));
+  }
+}

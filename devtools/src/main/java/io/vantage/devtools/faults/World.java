@@ -1,0 +1,261 @@
+package io.vantage.devtools.faults;
+
+import com.google.common.base.Throwables;
+import io.vantage.cluster.ClusterSettings.Limits;
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
+import io.vantage.openflow.Southbound;
+import io.vantage.openflow.simulated.FaultySwitch;
+import io.vantage.server.Controller;
+import io.vantage.server.local.Scratch;
+import io.vantage.simulator.Simulation;
+import io.vantage.southbound.SwitchListener;
+import io.vantage.testbed.simulated.SimulatedCluster;
+import io.vantage.testbed.simulated.SimulatedReplica;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** Replicas at different distances, and a ring of switches with hosts. */
+final class World {
+  private static final int SWITCHES = 4;
+  private static final int PORTS = 3;
+  private static final int EAST = 1;
+  private static final int WEST = 2;
+  private static final int CORES = 2;
+  private static final long TASK_NANOS = 50_000;
+  private static final long RESTART_NANOS = 2_000_000_000;
+
+  /** Five times the maximum seen in hundreds of lives. */
+  private static final int MAX_QUEUE = 1000;
+
+  /** Small files, so that logs are compacted and snapshots sent within seconds. */
+  private static final Limits LIMITS = new Limits(8, 20_000, 8 << 10, 32 << 10, 32 << 10);
+
+  final Simulation simulation;
+  final SimulatedCluster cluster;
+  final List<FaultySwitch> switches = new ArrayList<>();
+  final Hosts hosts;
+  private final InvariantChecker witness;
+  private final Story story;
+  private final List<MasterWitness> masters = new ArrayList<>();
+  private final Map<SwitchListener, Controller> controllers = new HashMap<>();
+  private boolean noisy;
+
+  /** Replicas that run although their directories are gone. */
+  final Set<ReplicaId> homeless = new HashSet<>();
+
+  World(Simulation simulation, Plan plan, Path directory, InvariantChecker witness, Story story) {
+    this.simulation = simulation;
+    this.witness = witness;
+    this.story = story;
+    simulation.disk().track();
+    this.cluster =
+        new SimulatedCluster(
+            simulation,
+            new SimulatedCluster.Shape(
+                plan.replicas(),
+                Map.of(
+                    "partitions", plan.partitions(),
+                    "seer.strategy", plan.strategy(),
+                    "cluster.proposal-deadline", "2s"),
+                LIMITS,
+                CORES,
+                thread -> TASK_NANOS),
+            directory);
+    distances(simulation.random("distances"));
+    ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
+    SplittableRandom random = simulation.random("switches");
+    for (int number = 1; number <= SWITCHES; number++) {
+      MasterWitness master =
+          new MasterWitness(new DatapathId(number), controllers::get, witness::violation);
+      Duration distance = Duration.ofNanos(500_000L << random.nextInt(7));
+      masters.add(master);
+      switches.add(new FaultySwitch(time, number, PORTS, distance, random, master));
+    }
+    for (int i = 0; i < SWITCHES; i++) {
+      switches.get(i).wire(EAST, next(i), WEST);
+    }
+    hosts = new Hosts(List.copyOf(switches), simulation.random("sendSpoofedPacket"));
+  }
+
+  private FaultySwitch next(int number) {
+    return switches.get((number + 1) % switches.size());
+  }
+
+  /** Unplugs the cable from a switch to the next one, or plugs it in again. */
+  void cable(int number, boolean there) {
+    switches.get(number).setPort(EAST, there);
+    next(number).setPort(WEST, there);
+  }
+
+  /** Brings any port of a switch up or down; the other end of its cable does not notice. */
+  void port(int number, int port, boolean up) {
+    switches.get(number).setPort(1 + port % PORTS, up);
+  }
+
+  /** Makes the cable from a switch to the next one carry nothing, or ends that. */
+  void silence(int number, boolean bothWays, boolean silent) {
+    next(number).silence(WEST, silent);
+    switches.get(number).silence(EAST, silent && bothWays);
+  }
+
+  void restartSwitch(int number) {
+    masters.get(number).forget();
+    switches.get(number).restart();
+  }
+
+  /** Returns the links between the switches, in both directions. */
+  List<Link> links() {
+    List<Link> links = new ArrayList<>();
+    for (int number = 0; number < switches.size(); number++) {
+      Link link = new Link(switches.get(number).at(EAST), next(number).at(WEST));
+      links.add(link);
+      links.add(link.reversed());
+    }
+    return links;
+  }
+
+  /** Sets a random delay for each pair. */
+  private void distances(SplittableRandom random) {
+    List<ReplicaId> ids = cluster.ids();
+    for (int i = 0; i < ids.size(); i++) {
+      for (ReplicaId other : ids.subList(i + 1, ids.size())) {
+        distance(ids.get(i), other, random);
+      }
+    }
+  }
+
+  private void distance(ReplicaId one, ReplicaId other, SplittableRandom random) {
+    Duration delay = Duration.ofMillis(random.nextInt(1, 41));
+    cluster.network().delay(one, other, delay);
+    cluster.network().delay(other, one, delay);
+  }
+
+  /** Makes links lose, duplicate and delay messages, or stops that. */
+  void disturb(boolean on) {
+    noisy = on;
+    SplittableRandom random = simulation.random("jitter");
+    InMemoryNetwork network = cluster.network();
+    for (ReplicaId from : cluster.ids()) {
+      for (ReplicaId to : cluster.ids()) {
+        network.loss(from, to, on ? 0.02 : 0);
+        network.duplicates(from, to, on ? 0.05 : 0);
+        network.jitter(from, to, Duration.ofMillis(on ? random.nextInt(1, 20) : 0));
+      }
+    }
+  }
+
+  /** Sets the bandwidth of each link of a replica. */
+  void bandwidth(ReplicaId one, double bytesPerSecond) {
+    for (ReplicaId other : cluster.ids()) {
+      cluster.network().bandwidth(one, other, bytesPerSecond);
+      cluster.network().bandwidth(other, one, bytesPerSecond);
+    }
+  }
+
+  /** Starts a process, unless it is running. */
+  void launch(ReplicaId id) {
+    if (!cluster.isRunning(id) && cluster.ids().contains(id)) {
+      cluster.launch(id, this::begun, error -> ended(id, error));
+    }
+  }
+
+  /** Starts a new replica, which waits to be added. */
+  Replica add() {
+    Replica added = cluster.add();
+    SplittableRandom random = simulation.random("distances of " + added.id());
+    cluster.ids().forEach(other -> distance(added.id(), other, random));
+    disturb(noisy);
+    launch(added.id());
+    return added;
+  }
+
+  /** Ends a replica for good. */
+  void dismiss(ReplicaId id) {
+    if (cluster.isRunning(id)) {
+      story.tell(id + " is no member, and is switched off");
+      kill(id, true);
+    }
+    cluster.forget(id);
+  }
+
+  /** Restarts a process whose disk was at fault, as a service manager would. */
+  private void ended(ReplicaId id, Throwable error) {
+    if (simulation.disk().isSound(cluster.disk(id)) && !homeless.contains(id)) {
+      witness.violation(id + " does not start: " + error);
+    } else if (cluster.isRunning(id)) {
+      story.tell(id + " ends: " + Throwables.getRootCause(error));
+      kill(id, true);
+      simulation.at(simulation.now() + RESTART_NANOS, () -> launch(id));
+    }
+  }
+
+  private void begun(SimulatedReplica replica) {
+    witness.watch(replica);
+    controllers.put(replica.controller().southbound(), replica.controller());
+    switches.forEach(sw -> sw.connect(replica.controller().southbound(), replica.switchLoop()));
+  }
+
+  /** Returns whether a process is running, and a majority would be without it. */
+  boolean canSpare(ReplicaId id) {
+    return cluster.isRunning(id) && cluster.running().size() - 1 > cluster.ids().size() / 2;
+  }
+
+  /** Returns whether every replica is up to date and has its directory: one may then lose it. */
+  boolean hasAllDisks() {
+    return cluster.isComplete() && homeless.isEmpty();
+  }
+
+  /** Deletes the directory of a running replica. */
+  void deleteDirectory(ReplicaId id) {
+    homeless.add(id);
+    Scratch.delete(cluster.disk(id));
+  }
+
+  /** Flips a bit in each snapshot on the disk of a replica that is not running. */
+  void damage(ReplicaId id, int bit) {
+    Map<Path, byte[]> files = simulation.disk().copy(cluster.disk(id));
+    files.forEach(
+        (file, bytes) -> {
+          if (file.toString().endsWith(".snapshot") && bytes.length > 0) {
+            bytes[bit / Byte.SIZE % bytes.length] ^= (byte) (1 << bit % Byte.SIZE);
+          }
+        });
+    simulation.disk().restore(cluster.disk(id), files);
+  }
+
+  /** Checks that no queue of tasks of a process has grown without bound. */
+  void checkQueues(ReplicaId id) {
+    int longest = cluster.machine(id).longestQueue();
+    if (longest > MAX_QUEUE) {
+      witness.violation(id + " had a queue of " + longest + " tasks");
+    }
+  }
+
+  /** Kills a process. */
+  void kill(ReplicaId id, boolean announced) {
+    checkQueues(id);
+    homeless.remove(id);
+    SimulatedReplica replica = cluster.kill(id);
+    if (replica.controller() != null) {
+      Southbound southbound = replica.controller().southbound();
+      switches.forEach(sw -> sw.disconnect(southbound));
+      controllers.remove(southbound);
+    }
+    if (announced) {
+      cluster.running().forEach(other -> other.hearOfEnd(id));
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.vantage.devtools;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.network.NetworkTypes;
+import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What holds in all modules together, and in those of the apps and the server. */
+@AnalyzeClasses(
+    packages = "io.vantage",
+    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
+class ArchitectureTest {
+  /** After {@code mvn package}, the tests of other modules are in jars. */
+  static final class NoTestJars implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("-tests.jar");
+    }
+  }
+
+  @ArchTest
+  static final ArchRule SHOULD_HAVE_NO_CYCLES_OF_PACKAGES =
+      slices().matching("io.vantage.(**)").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule SHOULD_SHOW_APPS_ONLY_THEIR_SIDE_OF_THE_CONTROLLER =
+      classes()
+          .that()
+          .resideInAPackage("io.vantage.apps..")
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              "io.vantage.apps..",
+              "io.vantage.northbound..",
+              "io.vantage.model..",
+              "io.vantage.network..",
+              "io.vantage.path..",
+              "com.google.auto.service",
+              "com.google.common.base",
+              "org.slf4j..",
+              "java..");
+
+  @ArchTest
+  static final ArchRule SHOULD_WIRE_THE_ENGINE_IN_THE_COMPOSITION_ROOT_ONLY =
+      noClasses()
+          .that()
+          .resideInAPackage("io.vantage.server..")
+          .and()
+          .haveNameNotMatching("io\\.vantage\\.server\\.(Node|Controller|SwitchCounters)(\\$.*)?")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "io.vantage.cluster.raft..",
+              "io.vantage.cluster.transport..",
+              "io.vantage.openflow..",
+              "io.atomix..");
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_THE_TEXT_FORM_FREE_OF_ITS_USERS =
+      noClasses()
+          .that()
+          .resideInAPackage("..server.text..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("..server.rest..", "..server.cli..", "..server.config..");
+
+  @ArchTest
+  static final ArchRule SHOULD_REACH_THE_NETWORK_FROM_THE_COMMAND_LINE_THROUGH_THE_API_ONLY =
+      noClasses()
+          .that()
+          .resideInAPackage("..server.cli..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("..server.rest..", "io.vantage.network..", "io.vantage.runtime..");
+
+  @ArchTest
+  static final ArchRule SHOULD_DESCRIBE_OPERATIONS_WITHOUT_KNOWING_THE_SERVER =
+      noClasses()
+          .that()
+          .resideInAPackage("..server.openapi..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("..server.rest..", "io.javalin..", "io.vantage.network..");
+
+  @ArchTest
+  static void shouldNotNameTwoClassesAlike(JavaClasses classes) {
+    Collection<Set<String>> byName =
+        classes.stream()
+            .filter(each -> each.isTopLevelClass() && !each.getSimpleName().equals("package-info"))
+            .collect(groupingBy(JavaClass::getSimpleName, mapping(JavaClass::getName, toSet())))
+            .values();
+
+    assertThat(byName).filteredOn(alike -> alike.size() > 1).isEmpty();
+  }
+
+  /** Replicas would misread each other's messages if these changed within one version. */
+  @ArchTest
+  static void shouldRaiseTheVersionOfThePeerProtocolWhenAMessageChanges(JavaClasses classes)
+      throws Exception {
+    int version =
+        (byte) read(Class.forName("io.vantage.cluster.transport.PeerFrame"), "VERSION", null);
+    Set<String> layouts = new TreeSet<>();
+    for (JavaClass each : classes) {
+      if (each.tryGetField("CODEC")
+              .filter(field -> field.getRawType().isEquivalentTo(RecordCodec.class))
+              .isPresent()
+          && read(each.reflect(), "CODEC", null) != NetworkTypes.CODEC) {
+        List<?> types =
+            (List<?>) read(RecordCodec.class, "types", read(each.reflect(), "CODEC", null));
+        List<String> names = new ArrayList<>();
+        types.forEach(type -> names.add(describe(((RecordCodec.Type) type).type(), layouts)));
+        layouts.add(each.getSimpleName() + " sends " + names);
+      }
+    }
+    Path actual = Files.write(Path.of("target/peer-protocol.txt"), layouts);
+    Path pinned = Path.of("src/test/resources/peer-protocol-" + version + ".txt");
+
+    assertThat(actual)
+        .as(
+            "unless only names have changed, raise PeerFrame.VERSION; then copy %s to %s",
+            actual, pinned)
+        .hasSameTextualContentAs(pinned);
+  }
+
+  private static Object read(Class<?> type, String name, Object owner) throws Exception {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
+  }
+
+  /** Returns the name of a type, and adds the layout of every record and enum in it. */
+  private static String describe(Type declared, Set<String> layouts) {
+    if (declared instanceof ParameterizedType generic) {
+      return describe(generic.getRawType(), layouts)
+          + Stream.of(generic.getActualTypeArguments())
+              .map(each -> describe(each, layouts))
+              .toList();
+    }
+    Class<?> type = (Class<?>) declared;
+    if (type.isEnum() && type != io.vantage.model.Field.class) { // a new one changes no message
+      layouts.add(
+          type.getSimpleName()
+              + Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name()).toList());
+    } else if (type.isRecord()) {
+      layouts.add(
+          type.getSimpleName()
+              + Stream.of(type.getRecordComponents())
+                  .map(part -> describe(part.getGenericType(), layouts) + " " + part.getName())
+                  .toList());
+    }
+    return type.getSimpleName();
+  }
+}

@@ -1,0 +1,126 @@
+package io.vantage.devtools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The launcher in a fresh clone, on a machine that has neither a recent Java nor Maven. */
+class LauncherTest {
+  private static final Path PROJECT = Path.of("..");
+  private static final List<String> NEEDED =
+      List.of(
+          "vantage",
+          "pom.xml",
+          "docs/commands.md",
+          "scripts/completion.bash",
+          "server/src/main/resources/io/vantage/server/doctor.sh");
+  private static final List<String> TOOLS =
+      List.of(
+          "awk",
+          "bash",
+          "cat",
+          "dirname",
+          "grep",
+          "head",
+          "id",
+          "nproc",
+          "readlink",
+          "sed",
+          "timeout");
+
+  @TempDir private Path clone;
+  @TempDir private Path programs;
+
+  @BeforeEach
+  void copy() throws IOException {
+    for (String file : NEEDED) {
+      Files.createDirectories(clone.resolve(file).getParent());
+      Files.copy(PROJECT.resolve(file), clone.resolve(file));
+    }
+    for (String tool : TOOLS) {
+      program(programs.resolve(tool), "exec /usr/bin/" + tool + " \"$@\"");
+    }
+  }
+
+  private static Path program(Path file, String script) throws IOException {
+    Files.writeString(file, "#!/bin/sh\n" + script + "\n");
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+    return file;
+  }
+
+  private String vantage(String words) throws IOException {
+    return run(clone.resolve("vantage") + " " + words);
+  }
+
+  private String run(String command) throws IOException {
+    ProcessBuilder launcher = new ProcessBuilder("/bin/bash", "-c", command);
+    launcher.environment().put("PATH", programs.toString());
+    launcher.environment().remove("JAVA_HOME");
+    Process process = launcher.redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 'Usage: vantage [-hV] COMMAND'",
+    "--help, 'Usage: vantage [-hV] COMMAND'",
+    "help run, Usage: vantage run ",
+    "cluster start --help, Usage: vantage cluster start ",
+    "--version, vantage 1.",
+    "package --help, Usage: vantage package ",
+    "sbom --help, Usage: vantage sbom",
+    "completion, #!/usr/bin/env bash",
+  })
+  void shouldAnswerWithoutABuild(String words, String answer) throws IOException {
+    assertThat(vantage(words)).startsWith(answer);
+    assertThat(clone.resolve("target")).doesNotExist();
+  }
+
+  @Test
+  void shouldSayThatJavaIsMissing() throws IOException {
+    assertThat(vantage("doctor")).containsPattern("Java +bad").contains("apt-get install");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldUseTheRecentJavaOfJavaHome(boolean besideAnOldDefault) throws IOException {
+    Files.delete(clone.resolve("pom.xml")); // an installation, which has nothing to build
+    if (besideAnOldDefault) {
+      Path old = java("old", "1.8.0_402");
+      Files.createSymbolicLink(programs.resolve("java"), old.resolve("bin/java"));
+    }
+    Path recent = java("recent", "21.0.2");
+    assertThat(run("JAVA_HOME=" + recent + " " + clone.resolve("vantage") + " switches"))
+        .isEqualTo("recent\n");
+  }
+
+  @Test
+  void shouldFindABrowserForTestsThatIsNoSnap() throws IOException {
+    String search = "../scripts/find-browser";
+    program(programs.resolve("google-chrome"), "exec /snap/bin/chromium");
+    Path driver = program(programs.resolve("chromedriver"), "");
+    assertThat(run(search)).startsWith("needs Chrome").contains("apt-get install");
+
+    Path chromium = program(programs.resolve("chromium"), "");
+    Path chosen = program(programs.resolve("chosen"), "");
+    assertThat(run(search).lines()).containsExactly(chromium.toString(), driver.toString());
+    assertThat(run("CHROME_BIN=" + chosen + " " + search)).startsWith(chosen + "\n");
+  }
+
+  private Path java(String name, String version) throws IOException {
+    Path home = clone.resolve(name);
+    program(Files.createDirectories(home.resolve("bin")).resolve("java"), "echo " + name);
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    return home;
+  }
+}

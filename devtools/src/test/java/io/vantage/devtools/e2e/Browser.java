@@ -1,0 +1,217 @@
+package io.vantage.devtools.e2e;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.vantage.testbed.lab.ClusterProcesses;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+/** Chrome or Chromium without a window, with one page, driven by Selenium. For one thread. */
+final class Browser implements AutoCloseable {
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final ChromeDriver driver;
+  private final List<String> requests = new ArrayList<>();
+  private final List<String> exceptions = new ArrayList<>();
+
+  /**
+   * @param profile an empty directory
+   */
+  Browser(Path profile, int width, int height) throws IOException {
+    List<String> programs = programs();
+    ChromeOptions options = new ChromeOptions();
+    options.setBinary(programs.get(0));
+    options.addArguments(
+        "--headless=new",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-quic",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--disable-dev-shm-usage",
+        "--user-data-dir=" + profile,
+        "--window-size=" + width + "," + height);
+    options.setCapability("goog:loggingPrefs", Map.of(LogType.PERFORMANCE, "ALL"));
+    driver =
+        new ChromeDriver(
+            new ChromeDriverService.Builder()
+                .usingDriverExecutable(new File(programs.get(1)))
+                .usingAnyFreePort()
+                .build(),
+            options);
+    command("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+    resize(width, height);
+  }
+
+  /** Returns the paths of the browser and its driver; fails with what to install. */
+  private static List<String> programs() throws IOException {
+    Process search =
+        new ProcessBuilder("../scripts/find-browser").redirectErrorStream(true).start();
+    String answer = new String(search.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    List<String> programs = answer.lines().toList();
+    assertThat(programs).as(answer).hasSize(2);
+    return programs;
+  }
+
+  private JsonNode command(String method, Map<String, Object> parameters) {
+    return JSON.valueToTree(driver.executeCdpCommand(method, parameters));
+  }
+
+  void resize(int width, int height) {
+    command(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  /** Goes to an address, whether it answers or not. */
+  void open(String url) {
+    command("Page.navigate", Map.of("url", url));
+  }
+
+  /** The value of an expression in the page; promises are waited for. */
+  JsonNode evaluate(String expression) {
+    JsonNode result =
+        command(
+            "Runtime.evaluate",
+            Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
+    if (result.has("exceptionDetails")) {
+      throw new AssertionError(expression + "\n" + result.path("exceptionDetails"));
+    }
+    return result.path("result").path("value");
+  }
+
+  /** Waits until an expression is true; a page under way counts as not yet. */
+  void await(String what, Duration deadline, String expression) {
+    ClusterProcesses.await(
+        what,
+        deadline,
+        () -> {
+          try {
+            return evaluate(expression).asBoolean();
+          } catch (AssertionError | WebDriverException e) {
+            throw new IOException(e);
+          }
+        });
+  }
+
+  /**
+   * Clicks with the mouse into the middle of an element, once it is there, can be used, is not
+   * covered and has come to rest: what is above it may still grow.
+   */
+  void click(String selector) {
+    String middle =
+        """
+        (() => {
+          const node = document.querySelector(`%s`);
+          node?.scrollIntoView({block: "center"});
+          const {x, y, width, height} = node?.getBoundingClientRect() ?? {};
+          const [left, top] = [x + width / 2, y + height / 2];
+          return node && !node.disabled && node.contains(document.elementFromPoint(left, top)) ? {left, top} : null;
+        })()
+        """
+            .formatted(selector);
+    JsonNode[] seen = {NullNode.instance};
+    ClusterProcesses.await(
+        selector + " to be there for a click",
+        TIMEOUT,
+        () -> {
+          JsonNode before = seen[0];
+          seen[0] = evaluate(middle);
+          return seen[0].isObject() && seen[0].equals(before);
+        });
+    new Actions(driver)
+        .moveToLocation(seen[0].path("left").asInt(), seen[0].path("top").asInt())
+        .click()
+        .perform();
+  }
+
+  /** Presses and releases a key. */
+  void press(Keys key) {
+    new Actions(driver).sendKeys(key).perform();
+  }
+
+  /** Writes where the focus is. */
+  void type(String text) {
+    new Actions(driver).sendKeys(text).perform();
+  }
+
+  /** Everything that assistive technology is shown: role and name. */
+  List<JsonNode> accessibleNodes() {
+    List<JsonNode> nodes = new ArrayList<>();
+    for (JsonNode node : command("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
+      if (!node.path("ignored").asBoolean()) {
+        nodes.add(node);
+      }
+    }
+    return nodes;
+  }
+
+  /**
+   * What the page's thread has done since this was first asked: seconds in which it had work, and
+   * those of them in which a core ran it.
+   */
+  record Work(double busySeconds, double ranSeconds) {}
+
+  Work work() {
+    command("Performance.enable", Map.of());
+    Map<String, Double> metrics = new HashMap<>();
+    for (JsonNode metric : command("Performance.getMetrics", Map.of()).path("metrics")) {
+      metrics.put(metric.path("name").asText(), metric.path("value").asDouble());
+    }
+    return new Work(metrics.get("TaskDuration"), metrics.get("ThreadTime"));
+  }
+
+  void screenshot(Path file) throws IOException {
+    Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
+  }
+
+  /** Addresses that pages have asked for. */
+  List<String> requests() throws IOException {
+    for (LogEntry entry : driver.manage().logs().get(LogType.PERFORMANCE)) {
+      JsonNode message = JSON.readTree(entry.getMessage()).path("message");
+      String url = message.at("/params/request/url").asText();
+      boolean sent = message.path("method").asText().equals("Network.requestWillBeSent");
+      if (sent && url.startsWith("http")) { // others are within the browser
+        requests.add(url);
+      }
+    }
+    return requests;
+  }
+
+  /** Exceptions that no code of a page has caught. */
+  List<String> exceptions() {
+    for (LogEntry entry : driver.manage().logs().get(LogType.BROWSER)) {
+      if (entry.getMessage().contains("Uncaught")) {
+        exceptions.add(entry.getMessage());
+      }
+    }
+    return exceptions;
+  }
+
+  @Override
+  public void close() {
+    driver.quit();
+  }
+}

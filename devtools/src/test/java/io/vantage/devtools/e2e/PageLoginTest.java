@@ -1,0 +1,61 @@
+package io.vantage.devtools.e2e;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.server.cli.ApiClient;
+import io.vantage.server.cli.ClientCredentials;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.topology.Topologies;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** A user logs in to the web UI of one replica with Chromium. {@link PageTest} covers the rest. */
+class PageLoginTest {
+  private static final String NETWORK_IS_SHOWN =
+      "!document.getElementById('login')?.open"
+          + " && document.getElementById('map').ariaLabel.includes('4 switches, 4 links')";
+
+  @Test
+  void shouldShowNothingUntilALinkOrATokenLogsItIn(@TempDir Path directory) throws IOException {
+    LocalClusterPlan plan = new LocalClusterPlan(1, 1, List.of("forwarding"), "text");
+    try (ClusterProcesses cluster = new ClusterProcesses(directory.resolve("cluster"), plan);
+        EmulatedNetwork network =
+            new EmulatedNetwork(Topologies.of("ring,4"), cluster.controllers());
+        Browser browser =
+            new Browser(Files.createDirectory(directory.resolve("browser")), 1366, 800)) {
+      cluster.awaitNetwork(network.size());
+      String url = cluster.replicas().get(0).url();
+      String link = ApiClient.pageOf(url);
+      browser.open(link);
+      browser.await("the network", TIMEOUT, NETWORK_IS_SHOWN);
+      assertThat(browser.evaluate("location.href").asText()).doesNotContain("login");
+
+      browser.click("#log-out");
+      browser.await("the form", TIMEOUT, "document.getElementById('login')?.open");
+      browser.open("about:blank");
+      browser.open(link);
+      awaitProblem(browser, "this link has been used");
+      browser.type("wrong" + Keys.ENTER);
+      awaitProblem(browser, "the token is unknown");
+      browser.evaluate("document.getElementById('login-token').value = ''");
+      browser.type(ClientCredentials.token(url, TIMEOUT).orElseThrow() + Keys.ENTER);
+
+      browser.await("the network", TIMEOUT, NETWORK_IS_SHOWN);
+      assertThat(browser.exceptions()).isEmpty();
+      assertThat(browser.requests()).allMatch(request -> request.startsWith("http://127.0.0."));
+    }
+  }
+
+  private static void awaitProblem(Browser browser, String text) {
+    String shown = "document.getElementById('login-problem').textContent.includes('%s')";
+    browser.await(text, TIMEOUT, shown.formatted(text));
+  }
+}

@@ -1,0 +1,572 @@
+package io.vantage.devtools.e2e;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.cluster.PartitionId;
+import io.vantage.seer.elector.ManualTransfers;
+import io.vantage.server.cli.ApiClient;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.testbed.emulation.EmulatedHost;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.CommandLoad;
+import io.vantage.testbed.topology.Sites;
+import io.vantage.testbed.topology.Topologies;
+import io.vantage.testbed.topology.TopologySpec;
+import io.vantage.testbed.wan.WanEmulator;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/**
+ * The web page in a browser, with three processes and the emulated switches of Internet2, all
+ * behind an emulated wide-area network. On the same replicas, SEER leads away from a delayed one.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
+class PageTest {
+
+  private static final Duration PING = Duration.ofSeconds(5);
+  private static final int SWITCHES = 34;
+
+  private static final String MESSAGES = "document.getElementById('history').children.length";
+
+  private static Sites sites;
+  private static int[] places;
+  private static WanEmulator emulator;
+  private static ClusterProcesses cluster;
+  private static EmulatedNetwork network;
+  private static Browser browser;
+
+  /** What runs, the last that was started first. */
+  private static final Deque<AutoCloseable> STARTED = new ArrayDeque<>();
+
+  private static <T extends AutoCloseable> T started(T part) {
+    STARTED.push(part);
+    return part;
+  }
+
+  @BeforeAll
+  static void startEverything(@TempDir Path directory) throws IOException {
+    TopologySpec topology = Topologies.of("internet2");
+    sites = new Sites(topology);
+    places = sites.median(3);
+    emulator = started(new WanEmulator(sites, places));
+    cluster =
+        started(
+            new ClusterProcesses(
+                directory.resolve("cluster"),
+                new LocalClusterPlan(3, 3, List.of("intents", "forwarding"), "text")
+                    .throughRelay()));
+    network = started(new EmulatedNetwork(topology, emulator::controllers));
+    cluster.setStrategy("native");
+    cluster.awaitNetwork(network.size());
+    for (int replica = 0; replica < 3; replica++) {
+      awaitHosts(replica);
+    }
+    browser = started(new Browser(Files.createDirectory(directory.resolve("browser")), 1366, 800));
+  }
+
+  /** Each host talks to the next one until the replica knows all of them. */
+  private static void awaitHosts(int replica) {
+    List<EmulatedHost> hosts = network.hosts();
+    ClusterProcesses.await(
+        "hosts",
+        TIMEOUT,
+        () -> {
+          if (cluster.rest().get(replica, "/api/v1/hosts").path("hosts").size() == SWITCHES) {
+            return true;
+          }
+          CompletableFuture<?>[] pings = new CompletableFuture<?>[hosts.size()];
+          for (int i = 0; i < pings.length; i++) {
+            InetAddress next = hosts.get((i + 1) % pings.length).address();
+            pings[i] = hosts.get(i).ping(next, PING).exceptionally(late -> null);
+          }
+          CompletableFuture.allOf(pings).join();
+          return false;
+        });
+  }
+
+  @AfterAll
+  static void stopEverything() throws Exception {
+    // Also if not all could be started: the tests that follow need the replicas' addresses.
+    for (AutoCloseable part : STARTED) {
+      part.close();
+    }
+  }
+
+  @AfterEach
+  void assertThatOnlyReplicasWereAskedAndNothingWasThrown() throws IOException {
+    assertThat(browser.exceptions()).isEmpty();
+    assertThat(browser.requests()).allMatch(url -> url.startsWith("http://127.0.0."));
+  }
+
+  /** Opens the page of a replica and waits until the network is drawn. */
+  private static void openPage(int replica, String address) {
+    browser.open("about:blank");
+    browser.open(
+        ApiClient.pageOf(cluster.replicas().get(replica).url()) + address.replace('#', '&'));
+    awaitPageOf(replica);
+  }
+
+  private static void awaitPageOf(int replica) {
+    String id = cluster.replicas().get(replica).id();
+    browser.await(
+        "the page of " + id,
+        TIMEOUT,
+        "document.getElementById('self').textContent.startsWith('" + id + " is ready')");
+    browser.await(
+        "word of the others",
+        TIMEOUT,
+        "!document.getElementById('replicas').textContent.includes('no report yet')");
+    browser.await(
+        "the drawn network",
+        TIMEOUT,
+        """
+        document.getElementById("map").ariaLabel.includes("%d switches, 42 links")
+            && (map => new Set(new Uint32Array(map.getContext("2d")
+                .getImageData(0, 0, map.width, map.height).data.buffer)).size > 20)(document.getElementById("map"))
+        """
+            .formatted(SWITCHES));
+  }
+
+  /** Waits until the text of an element matches a regular expression. */
+  private static void awaitText(String id, String pattern) {
+    browser.await(
+        pattern + " in " + id,
+        TIMEOUT,
+        "/%s/s.test(document.getElementById('%s').textContent)".formatted(pattern, id));
+  }
+
+  /** Nobody has stored places: they are those of the emulated network. */
+  @Test
+  void shouldNamePlacesAndHostsAndKeepDelaysApart() {
+    openPage(1, "#chosen=switch+0000000000000006");
+    PageMap map = new PageMap(browser, TIMEOUT);
+
+    map.awaitTexts(3, "(Denver|Miami|h6)");
+    map.awaitTexts(3, "[\\d.]+ ms");
+    assertThat(map.overlappingTexts()).isEmpty();
+
+    browser.click("#details [data-key^='replica']"); // its leader, with the delays of all it leads
+    map.awaitTexts(4, "[\\d.]+ ms");
+    assertThat(map.overlappingTexts()).isEmpty();
+  }
+
+  @Test
+  void shouldShowTheLoadOfLinks() {
+    openPage(1, "");
+    PageMap map = new PageMap(browser, TIMEOUT);
+    List<EmulatedHost> hosts = network.hosts();
+    awaitText("levels", "idle.*1 Mbit.*down");
+
+    ClusterProcesses.await(
+        "the load of pings",
+        TIMEOUT,
+        () -> {
+          for (int i = 0; i < 10; i++) {
+            var unused = hosts.get(0).ping(hosts.get(5).address(), PING);
+          }
+          return map.has("load-1");
+        });
+
+    map.awaitTexts(1, "[\\d.]+ kbit.s");
+    awaitText("details", "Busiest links.*Denver.*kbit");
+  }
+
+  @Test
+  void shouldShowLinksAndPortsThatGoDownAndComeBack() {
+    openPage(1, "");
+    PageMap map = new PageMap(browser, TIMEOUT);
+    TopologySpec.SwitchLink link = sites.topology().links().get(0);
+    TopologySpec.End port = sites.topology().hosts().get(5).attachedTo();
+    assertThat(map.has("bad")).isFalse();
+
+    try {
+      network.setUp(link, false);
+      awaitText("history", "the link from .* is down");
+      map.awaitColour("bad");
+      network.setUp(port, false);
+      awaitText("alert", "Denver port 1 is down");
+    } finally {
+      network.setUp(link, true);
+      network.setUp(port, true);
+    }
+
+    awaitText("history", "the link from [^:]* is up");
+    awaitText("history", "Denver port 1 is up");
+  }
+
+  @Test
+  void shouldTraceAPacketToTheRuleThatDropsIt() throws IOException {
+    openPage(1, "#tab=trace");
+    PageMap map = new PageMap(browser, TIMEOUT);
+    browser.click("#trace-from");
+    browser.type("h1" + Keys.TAB + "h6" + Keys.TAB + "80" + Keys.ENTER);
+    awaitText("trace-verdict", "write tcp.80");
+
+    browser.evaluate("document.getElementById('trace-traffic').select()");
+    browser.type("tcp/80" + Keys.ENTER);
+    awaitText("trace-verdict", "The packet and its answer arrive.*Denver port 1");
+    map.awaitColour("path");
+    assertThat(map.has("bad")).isFalse();
+
+    Map<String, String> rule =
+        Map.of("match", "tcp,tcp_dst=80", "actions", "drop", "owner", "wall");
+    cluster.rest().post(1, "/api/v1/switches/6/flows", rule);
+    try {
+      awaitText("trace-verdict", "The packet is lost at Denver");
+      awaitText(
+          "trace-result", "On the switches: . lost.*Sunnyvale.*Denver.*wall.*tcp_dst=80 . drop");
+      map.awaitColour("bad");
+    } finally {
+      cluster.rest().delete(1, "/api/v1/flows?owner=wall");
+    }
+  }
+
+  /** The page is told that p3 has no switches: moving them all away would take long. */
+  @Test
+  void shouldLeaveOutPartitionsWithoutSwitches() {
+    openPage(1, "#tab=cluster");
+    awaitText("candidates", "Candidates for p3");
+
+    browser.evaluate(
+        """
+        (real => window.fetch = async (url, options) => {
+          if (!url.endsWith("/cluster")) return real(url, options);
+          const cluster = await (await real(url, options)).json();
+          cluster.partitions.find(each => each.id === "p3").switches = 0;
+          return Response.json(cluster);
+        })(fetch)
+        """);
+
+    for (String part : List.of("legend", "partitions", "candidates")) {
+      awaitText(part, "^(?!.*p3).*p2");
+    }
+    browser.click("#partitions [data-key='unused']");
+    awaitText("partitions", "p3.*Hide 1 partition without switches");
+  }
+
+  @Test
+  void shouldMoveALeaderByAClickAndSayWhatCameOfIt() throws IOException {
+    openPage(0, "#tab=cluster");
+
+    int to = moveByClicks();
+
+    String id = cluster.replicas().get(to).id();
+    ClusterProcesses.await("p1 at " + id, TIMEOUT, () -> cluster.leaderOf("p1", 2) == to);
+    browser.await(
+        "the new leader in the table",
+        TIMEOUT,
+        "document.querySelector(`#partitions [data-key='p1 %s']`).textContent.includes('leads')"
+            .formatted(id));
+  }
+
+  /**
+   * Has the next replica lead p1, and returns its number. While a replica is late the cluster
+   * refuses a move, and says so: then somebody clicks again.
+   */
+  private static int moveByClicks() {
+    int[] to = {-1};
+    ClusterProcesses.await(
+        "p1 to move by a click",
+        TIMEOUT,
+        () -> {
+          to[0] = (cluster.leaderOf("p1", 0) + 1) % 3;
+          String id = cluster.replicas().get(to[0]).id();
+          int said = browser.evaluate(MESSAGES).asInt();
+          browser.click("#partitions .move[data-key='p1 " + id + "']");
+          browser.await("what comes of it", TIMEOUT, MESSAGES + " > " + said);
+          return browser
+              .evaluate("document.getElementById('status').textContent.includes('p1 moved from')")
+              .asBoolean();
+        });
+    return to[0];
+  }
+
+  @Test
+  void shouldSayWhichReplicaIsDrained() throws IOException {
+    openPage(0, "#tab=cluster");
+    // Not the leader of p1, which other tests move.
+    String id = cluster.replicas().get((cluster.leaderOf("p1", 0) + 1) % 3).id();
+    String drain = "/api/v1/replicas/" + id + "/drain";
+
+    cluster.rest().put(0, drain, Map.of());
+    try {
+      browser.await(
+          "the drained replica",
+          TIMEOUT,
+          "document.getElementById('replicas').textContent.includes('(drained)')");
+    } finally {
+      cluster.rest().delete(0, drain);
+    }
+  }
+
+  @Test
+  void shouldChangeAnEmulatedDelay() throws IOException {
+    openPage(0, "#tab=seer");
+    browser.await(
+        "the emulated network", TIMEOUT, "document.querySelectorAll('#wan tbody tr').length === 3");
+    browser.evaluate("document.querySelector(`[data-key='wan r2']`).select()");
+    browser.type("40");
+    browser.press(Keys.ENTER);
+    browser.await(
+        "the message",
+        TIMEOUT,
+        "document.getElementById('status').textContent.includes('added 40 ms')");
+    assertThat(addedAtR2()).isEqualTo(40);
+    browser.await(
+        "the delay in the table",
+        TIMEOUT,
+        "document.getElementById('wan').textContent.includes('40 ms')");
+
+    browser.click("#wan [data-key='wan heal']");
+
+    browser.await(
+        "the end of it",
+        TIMEOUT,
+        "document.getElementById('status').textContent.includes('removed all disturbances')");
+    assertThat(addedAtR2()).isZero();
+  }
+
+  /** Milliseconds, as any replica tells. */
+  private static double addedAtR2() throws IOException {
+    JsonNode replicas = cluster.rest().get(2, "/api/v1/wan").path("replicas");
+    return replicas.path(1).path("extraMs").asDouble();
+  }
+
+  @Test
+  void shouldSayWhyAChangeIsRefused() {
+    openPage(0, "#tab=seer");
+    browser.await(
+        "the strategies", TIMEOUT, "document.querySelectorAll('#strategy option').length > 3");
+    browser.evaluate(
+        "document.getElementById('strategy').append(new Option('nonsense', 'nonsense', true,"
+            + " true))");
+
+    browser.click("#strategy-set");
+
+    browser.await(
+        "the rule",
+        TIMEOUT,
+        "document.getElementById('alert').textContent.includes('unknown strategy')");
+  }
+
+  @Test
+  void shouldShowASwitchAndAPathByKeyboardAlone() throws IOException {
+    openPage(1, "");
+    browser.evaluate("document.getElementById('search').focus()");
+    browser.type("denver");
+    browser.press(Keys.ARROW_DOWN);
+    browser.press(Keys.ENTER);
+    browser.await(
+        "the switch",
+        TIMEOUT,
+        "document.getElementById('details').textContent.includes('Switch Denver')"
+            + " && /Ports.*\\d packets/s.test(document.getElementById('tables').textContent)");
+    browser.await(
+        "the owners of its rules",
+        TIMEOUT,
+        "/Flow rules.*core/s.test(document.getElementById('tables').textContent)");
+    awaitText("tables", "goto_table:1");
+    String rules = "document.querySelector(`[data-key='table Flow rules']`)";
+    assertThat(browser.evaluate(rules + ".scrollWidth - " + rules + ".clientWidth").asInt())
+        .as("pixels of the rules that are out of view")
+        .isZero();
+    browser.await(
+        "delays of its control channels",
+        TIMEOUT,
+        "/\\d ms/.test(document.getElementById('details').textContent)");
+
+    browser.evaluate("document.getElementById('path-from').focus()");
+    browser.type("Seattle");
+    browser.evaluate("document.getElementById('path-to').focus()");
+    browser.type("Miami");
+    browser.press(Keys.ENTER);
+    browser.await(
+        "the path",
+        TIMEOUT,
+        "/^Seattle.*Miami$/.test(document.querySelector('.hops')?.textContent)");
+    browser.screenshot(Path.of("target", "page-path.png"));
+
+    browser.evaluate("document.getElementById('map').focus()");
+    browser.press(Keys.ARROW_RIGHT);
+    browser.await(
+        "a neighbour of Denver",
+        TIMEOUT,
+        "!document.getElementById('chosen').textContent.includes('Denver')");
+  }
+
+  @Test
+  void shouldInstallAPathBetweenHostsAndRemoveIt() throws IOException {
+    awaitHosts(1);
+    JsonNode hosts = cluster.rest().get(1, "/api/v1/hosts").path("hosts");
+    String ends =
+        "#from=%s&to=%s"
+            .formatted(hosts.path(0).path("mac").asText(), hosts.path(9).path("mac").asText());
+    openPage(1, ends);
+
+    browser.click("#path-install");
+
+    browser.await(
+        "the path",
+        TIMEOUT,
+        "document.querySelector('#intents .state')?.textContent === 'installed'");
+
+    browser.click("#intents [data-key^='remove']");
+
+    browser.await("its end", TIMEOUT, "document.querySelector('#intents table') === null");
+  }
+
+  @Test
+  void shouldGoOnWithAnotherReplicaWhenItsOwnIsKilled() {
+    openPage(0, "#tab=details&chosen=switch+0000000000000006&theme=dark");
+    browser.await(
+        "the addresses of the others",
+        TIMEOUT,
+        "document.querySelectorAll('#replicas a').length === 2");
+
+    cluster.kill(0);
+    try {
+      browser.await("another page", TIMEOUT, "!location.href.includes('127.0.0.1')");
+      int next = browser.evaluate("location.hostname").asText().equals("127.0.0.2") ? 1 : 2;
+      awaitPageOf(next);
+      browser.await(
+          "the same switch, theme and a reason",
+          TIMEOUT,
+          """
+          document.getElementById("details").textContent.includes("Switch Denver")
+              && document.documentElement.dataset.theme === "dark"
+              && document.getElementById("status").textContent.includes("r1 did not answer")
+          """);
+      browser.await(
+          "r1 to be shown as silent",
+          TIMEOUT,
+          "document.getElementById('legend').textContent.includes('r1 does not answer')");
+      browser.await(
+          "an alarm",
+          TIMEOUT,
+          "document.getElementById('alarms').textContent.includes('r1 does not answer')");
+    } finally {
+      cluster.restart(0);
+    }
+  }
+
+  @Test
+  void shouldWarnOfSettingsThatDoNotFitTheNetwork() throws IOException {
+    ObjectNode settings = JsonNodeFactory.instance.objectNode();
+    settings.putArray("mirrors").add("switch=99 port=1 to=2");
+    cluster.rest().put(2, "/api/v1/apps/mirror/settings", settings);
+    cluster
+        .rest()
+        .put(2, "/api/v1/apps/mirror/state", settings.objectNode().put("state", "running"));
+    try {
+      openPage(2, "");
+
+      browser.await(
+          "a warning",
+          TIMEOUT,
+          "document.getElementById('apps').textContent.includes('there is no switch')");
+    } finally {
+      cluster
+          .rest()
+          .put(2, "/api/v1/apps/mirror/state", settings.objectNode().put("state", "stopped"));
+    }
+  }
+
+  @Test
+  void shouldBeUsableByEverybody() throws IOException {
+    openPage(2, "#theme=light&chosen=switch+0000000000000006&tab=trace&trace=h1+h9");
+    awaitText("trace-result", "hop by hop");
+    browser.await("apps", TIMEOUT, "document.querySelector('#apps button') !== null");
+    browser.await("ports", TIMEOUT, "document.querySelectorAll('#tables table').length > 1");
+    browser.await(
+        "candidates", TIMEOUT, "document.querySelectorAll('#candidates table').length === 3");
+    for (String theme : List.of("light", "dark")) {
+      assertThat(browser.evaluate("document.documentElement.dataset.theme").asText())
+          .isEqualTo(theme);
+      for (String tab : List.of("details", "trace", "cluster", "seer")) {
+        // Not with the mouse, which would go on pointing at something.
+        browser.evaluate("document.getElementById('tab-%s').click()".formatted(tab));
+        String hidden = "document.getElementById('panel-%s').hidden".formatted(tab);
+        assertThat(browser.evaluate(hidden).asBoolean()).as("%s is hidden", tab).isFalse();
+
+        assertThat(PageCheck.complaints(browser)).as(tab + " in " + theme).isEmpty();
+        browser.screenshot(Path.of("target", "page-%s-%s.png".formatted(tab, theme)));
+      }
+      browser.evaluate("document.getElementById('theme').click()");
+    }
+    browser.resize(360, 740);
+    try {
+      browser.evaluate("document.getElementById('tab-trace').click()");
+      assertThat(PageCheck.complaints(browser)).as("on a phone").isEmpty();
+    } finally {
+      browser.resize(1366, 800);
+    }
+  }
+
+  /** The last one: where it leaves the leaders would surprise the others. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void shouldMeasureFarReplicasAndLeadAwayFromADelayedOneWithoutLoss() throws IOException {
+    browser.open("about:blank");
+    emulator.wan().reset();
+    // Otherwise SEER would leave the leader that was chosen by a click in place.
+    cluster.configure(Map.of(ManualTransfers.key(PartitionId.data(1)), ""));
+    cluster.setStrategy("vantage");
+    // Without a load: what a busy machine adds is no distance.
+    awaitRtt(2 * sites.delaysTo(places)[0][1]);
+
+    List<String> switches = List.of("0000000000000001", "0000000000000002", "0000000000000003");
+    try (CommandLoad load = new CommandLoad(cluster.rest(), switches, 3, Duration.ofMillis(40))) {
+      int delayed = cluster.leaderOf("p1", 0);
+      emulator.wan().delay(delayed, 150);
+      ClusterProcesses.await(
+          "p1 to be led elsewhere", TIMEOUT, () -> cluster.leaderOf("p1", 0) != delayed);
+      emulator.wan().delay(delayed, 0);
+
+      int cut = cluster.leaderOf("p1", 0);
+      emulator.wan().cut(cut, true);
+      int other = (cut + 1) % 3;
+      ClusterProcesses.await(
+          "a leader that is not cut off", TIMEOUT, () -> cluster.leaderOf("p1", other) != cut);
+      emulator.wan().reset();
+      load.close();
+      assertThat(load.lost(TIMEOUT)).isEmpty();
+      assertThat(load.acknowledgedCount()).isPositive();
+    }
+  }
+
+  private static void awaitRtt(double expectedMillis) {
+    ClusterProcesses.await(
+        "r1 to measure " + expectedMillis + " ms to r2",
+        TIMEOUT,
+        () -> {
+          JsonNode replicas = cluster.rest().get(0, "/api/v1/seer").path("replicas");
+          double measured = replicas.path(0).path("replicaRttMs").path("r2").asDouble();
+          // What a busy machine adds is no distance, but more than some milliseconds.
+          return measured > expectedMillis * 0.98 && measured < expectedMillis * 2 + 10;
+        });
+  }
+}

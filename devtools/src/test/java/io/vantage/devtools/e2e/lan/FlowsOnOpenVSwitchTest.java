@@ -1,0 +1,206 @@
+package io.vantage.devtools.e2e.lan;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.model.Stage;
+import io.vantage.server.cli.Main;
+import io.vantage.server.local.LocalReplica;
+import io.vantage.testbed.lab.RestClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code vantage flows --json} and {@code ovs-ofctl} tell the same of every rule of a switch. */
+@Tag("slow")
+class FlowsOnOpenVSwitchTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String DPID = "0000000000000001";
+  private static final int RULES = 1000;
+
+  /** One for each rule with a port, and one that has fragments sent to the controller. */
+  private static final int RULES_FOR_FRAGMENTS = RULES / 5 + 1;
+
+  /** Two of discovery, one for priority tags, and the misses of all tables. */
+  private static final int BASE_RULES = 3 + Stage.values().length;
+
+  @TempDir Path directory;
+
+  @Test
+  void shouldAgreeWithTheSwitchWhateverHappensToIt() throws Exception {
+    try (Laboratory lab = new Laboratory(directory, "linear,2", "OpenFlow13", "forwarding")) {
+      lab.awaitTopology(TIMEOUT);
+
+      long start = System.nanoTime();
+      String path = "/api/v1/switches/" + DPID + "/flows?wait=ADDED&timeoutMs=120000";
+      patient(lab).post(1, path, rules());
+      long millis = (System.nanoTime() - start) / 1_000_000;
+      System.out.printf("%d rules in one request are ADDED after %d ms%n", RULES, millis);
+      awaitAgreement(lab, "after adding");
+
+      lab.network().run(command("delFlows").put("switch", "s1"));
+      awaitAgreement(lab, "after rules were deleted behind our back");
+
+      lab.network().run(command("switch").put("name", "s1").put("action", "stop"));
+      lab.network().run(command("switch").put("name", "s1").put("action", "start"));
+      awaitAgreement(lab, "after a restart of the switch");
+
+      moveLeadership(lab);
+      lab.network().run(command("delFlows").put("switch", "s1"));
+      awaitAgreement(lab, "after the new leader had to repair");
+
+      refuse(lab);
+    }
+  }
+
+  /** Waits longer for an answer than the answer may wait for the switch. */
+  private static RestClient patient(Laboratory lab) {
+    List<String> urls = lab.cluster().replicas().stream().map(LocalReplica::url).toList();
+    return new RestClient(urls, TIMEOUT.multipliedBy(2));
+  }
+
+  private static ObjectNode command(String name) {
+    return JSON.createObjectNode().put("cmd", name);
+  }
+
+  /** Rules of five shapes. */
+  private static ArrayNode rules() {
+    ArrayNode rules = JSON.createArrayNode();
+    for (int i = 0; i < RULES; i++) {
+      ObjectNode rule = rules.addObject().put("priority", 300 + i % 7).put("cookie", i);
+      ObjectNode match = rule.putObject("match");
+      ArrayNode actions = rule.putArray("actions");
+      String address = "02:00:00:00:%02x:%02x".formatted(i >> 8, i & 255);
+      switch (i % 5) {
+        case 0 -> {
+          match.put("eth_dst", address);
+          actions.add("output:1");
+        }
+        case 1 -> {
+          match.put("in_port", 2).put("eth_src", address);
+          actions.add("output:1").add("output:controller");
+        }
+        case 2 ->
+            match
+                .put("eth_type", "0x0800")
+                .put("ip_dst", "10.%d.%d.0/24".formatted(i >> 8, i & 255));
+        case 3 -> {
+          match.put("eth_type", "0x0800").put("ip_proto", 6).put("tcp_dst", i);
+          actions.add("set_field:eth_dst=" + address).add("output:2");
+        }
+        default -> {
+          match.put("vlan_vid", i);
+          actions.add("pop_vlan").add("output:1");
+          rule.put("idleTimeoutSeconds", 3000 + i);
+        }
+      }
+    }
+    return rules;
+  }
+
+  private void awaitAgreement(Laboratory lab, String when) {
+    long start = System.nanoTime();
+    Awaitility.await("agreement of the cluster and the switches " + when)
+        .untilAsserted(
+            () -> {
+              assertThat(added(flows(1))).isEqualTo(RULES + RULES_FOR_FRAGMENTS + BASE_RULES);
+              assertThat(difference(lab, 1)).isEmpty();
+              assertThat(added(flows(2))).isEqualTo(BASE_RULES);
+              assertThat(difference(lab, 2)).isEmpty();
+            });
+    System.out.printf("agreement %s took %d ms%n", when, (System.nanoTime() - start) / 1_000_000);
+  }
+
+  /** What ovs-ofctl finds different between the rules of the command line and the switch's. */
+  private String difference(Laboratory lab, int number) throws IOException {
+    List<String> lines = new ArrayList<>();
+    flows(number).forEach(flow -> lines.add(inWordsOfOpenVSwitch(flow)));
+    Path file = directory.resolve("flows-" + number);
+    Files.write(file, lines);
+    ObjectNode diff = command("ofctl");
+    diff.putArray("args").add("diff-flows").add("s" + number).add(file.toString());
+    try {
+      return lab.network().run(diff).path("out").asText();
+    } catch (IllegalStateException e) {
+      return e.getMessage(); // it ends with an error if anything differs
+    }
+  }
+
+  private static JsonNode flows(int number) throws IOException {
+    StringWriter out = new StringWriter();
+    int code =
+        Main.commandLine()
+            .setOut(new PrintWriter(out))
+            .execute("flows", "" + number, "--json", "--url", "http://127.0.0.1:8181");
+    assertThat(code).isZero();
+    return JSON.readTree(out.toString()).path("flows");
+  }
+
+  private static int added(JsonNode flows) {
+    int added = 0;
+    for (JsonNode flow : flows) {
+      added += flow.path("state").asText().equals("ADDED") ? 1 : 0;
+    }
+    return added == flows.size() ? added : -1;
+  }
+
+  private static String inWordsOfOpenVSwitch(JsonNode flow) {
+    StringBuilder line = new StringBuilder();
+    line.append("cookie=").append(flow.path("cookie").asText());
+    line.append(",table=").append(flow.path("table").asText());
+    line.append(",priority=").append(flow.path("priority").asText());
+    line.append(",idle_timeout=").append(flow.path("idleTimeoutSeconds").asText());
+    line.append(",hard_timeout=").append(flow.path("hardTimeoutSeconds").asText());
+    flow.path("match")
+        .fields()
+        .forEachRemaining(
+            field ->
+                line.append(',')
+                    .append(field.getKey().replace("vlan_vid", "dl_vlan"))
+                    .append('=')
+                    .append(field.getValue().asText().replace("priority", "0")));
+    List<String> actions = new ArrayList<>();
+    flow.path("actions")
+        .forEach(
+            action ->
+                actions.add(
+                    action
+                        .asText()
+                        .replace("output:controller", "controller:65535")
+                        .replaceFirst("set_field:(.*)=(.*)", "set_field:$2->$1")));
+    if (flow.has("gotoTable")) {
+      actions.add("goto_table:" + flow.path("gotoTable").asText());
+    }
+    return line + " actions=" + (actions.isEmpty() ? "drop" : String.join(",", actions));
+  }
+
+  private static void moveLeadership(Laboratory lab) throws IOException {
+    for (JsonNode partition : lab.list("partitions")) {
+      String id = partition.path("id").asText();
+      lab.cluster().lead(id, (lab.cluster().leaderOf(id, 0) + 1) % 3);
+    }
+  }
+
+  private static void refuse(Laboratory lab) throws IOException {
+    ObjectNode rule = JSON.createObjectNode().put("priority", 1);
+    rule.putArray("actions").add("group:99");
+    lab.cluster().rest().post(0, "/api/v1/switches/" + DPID + "/flows", rule);
+    JsonNode failed =
+        Awaitility.await("the refused rule to be FAILED")
+            .ignoreExceptions()
+            .until(() -> lab.flows(DPID, "?state=FAILED"), found -> found.size() == 1);
+    assertThat(failed.path(0).path("reason").asText()).contains("OFPBAC_BAD_OUT_GROUP");
+  }
+}

@@ -1,0 +1,237 @@
+package io.vantage.devtools.e2e.lan;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.server.cli.Main;
+import io.vantage.testbed.lab.ClusterProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Hosts get their addresses, and hear of each other's, from the cluster, whoever leads it; so do
+ * people of ports that go up and down again and again.
+ */
+@Tag("slow")
+class HostServicesTest {
+
+  /** What udhcpc calls; Debian's own would change the name servers of this machine. */
+  private static final String SCRIPT =
+      """
+      #!/bin/sh
+      case $1 in
+      bound | renew)
+        ip addr flush dev "$interface"
+        ip addr add "$ip/$mask" dev "$interface"
+        echo "leased $ip/$mask"
+        ;;
+      esac
+      """;
+
+  @TempDir Path directory;
+
+  @Test
+  void shouldKnowAddressesAndAlarmsAfterTheLeaderHasDied() throws Exception {
+    String[] apps = {"dhcp", "proxy-arp", "statistics", "learning-switch"};
+    try (Laboratory lab = new Laboratory(directory, "linear,3", "OpenFlow13", apps)) {
+      lab.awaitTopology(TIMEOUT);
+      configure(
+          "dhcp",
+          "subnet=10.20.0.0/24",
+          "first=10.20.0.10",
+          "last=10.20.0.99",
+          "server=10.20.0.1",
+          "leaseSeconds=600");
+      // No other alarms: a port that goes down drops packets.
+      configure(
+          "statistics",
+          "pollSeconds=1",
+          "flaps=4",
+          "flapSeconds=3600",
+          "errorsPerMinute=0",
+          "utilisationPercent=0");
+      flap(lab, 0, 1);
+      awaitAlarms(lab, 0, 1);
+
+      String one = lease(lab, "h1");
+      String two = lease(lab, "h2");
+      assertThat(List.of(one, two)).doesNotHaveDuplicates().allMatch(ip -> ip.startsWith("10.20."));
+
+      assertAnsweredWithoutFlooding(lab, one, two);
+      awaitAnswer(lab, two);
+
+      awaitCountersAtEveryReplica(lab);
+
+      int leader = leaderOf(lab, "0000000000000001");
+      int survivor = (leader + 1) % 3;
+      lab.cluster().kill(leader);
+      assertThat(lease(lab, "h1")).isEqualTo(one);
+      assertThat(lease(lab, "h2")).isEqualTo(two);
+      String three = lease(lab, "h3");
+      assertThat(three).startsWith("10.20.").isNotIn(one, two);
+      assertAnsweredWithoutFlooding(lab, one, two);
+      awaitAnswer(lab, three);
+
+      flap(lab, survivor, 2);
+      awaitAlarms(lab, survivor, 1, 2);
+      configure("statistics", "flapSeconds=1");
+      awaitAlarms(lab, survivor);
+    }
+  }
+
+  /** To a ping, which only the learning switch can bring there. */
+  private static void awaitAnswer(Laboratory lab, String address) {
+    ClusterProcesses.await(
+        "an answer of " + address,
+        TIMEOUT,
+        () ->
+            exec(lab, "h1", "ping", "-c", "1", "-W", "10", address).path("exitCode").asInt() == 0);
+  }
+
+  private static void configure(String app, String... settings) {
+    List<String> words = new ArrayList<>(List.of("app", "settings", app));
+    words.addAll(List.of(settings));
+    assertThat(Main.commandLine().execute(words.toArray(String[]::new))).isZero();
+  }
+
+  /** Four changes of a port of s1, each of which the replica has seen. */
+  private static void flap(Laboratory lab, int replica, int port) {
+    for (String state : List.of("down", "up", "down", "up")) {
+      ObjectNode change = command("ofctl");
+      change.withArray("args").add("mod-port").add("s1").add("" + port).add(state);
+      lab.network().run(change);
+      ClusterProcesses.await(
+          "port " + port + " to be " + state,
+          TIMEOUT,
+          () -> ofSwitch(lab, replica, "ports", port).path("up").asBoolean() == state.equals("up"));
+    }
+  }
+
+  /** What a replica knows of a port of s1. */
+  private static JsonNode ofSwitch(Laboratory lab, int replica, String kind, int port)
+      throws IOException {
+    JsonNode answer = lab.cluster().rest().get(replica, "/api/v1/switches/1/" + kind);
+    for (JsonNode each : answer.path(kind.replaceFirst(".*/", ""))) {
+      if (each.path("port").asInt() == port) {
+        return each;
+      }
+    }
+    throw new IOException("no port " + port + " in " + answer);
+  }
+
+  /** About flapping, at these ports of s1 and at no others. */
+  private static void awaitAlarms(Laboratory lab, int replica, Integer... ports) {
+    ClusterProcesses.await(
+        "alarms about ports " + List.of(ports),
+        TIMEOUT,
+        () -> {
+          List<String> found = new ArrayList<>();
+          for (JsonNode alarm :
+              lab.cluster().rest().get(replica, "/api/v1/alarms?dpid=1").path("alarms")) {
+            found.add(alarm.path("kind").asText() + " " + alarm.path("port").asInt());
+          }
+          return found.equals(Stream.of(ports).map(port -> "flaps " + port).toList());
+        });
+  }
+
+  /** Whoever is the master of s1. */
+  private static void awaitCountersAtEveryReplica(Laboratory lab) {
+    for (int i = 0; i < 3; i++) {
+      int replica = i;
+      ClusterProcesses.await(
+          "counters of port 1 at replica " + (replica + 1),
+          TIMEOUT,
+          () -> {
+            JsonNode port = ofSwitch(lab, replica, "ports/counters", 1);
+            return port.path("receivedPackets").asInt() > 0 && port.path("sentBytes").asInt() > 0;
+          });
+    }
+  }
+
+  /** Runs a DHCP client in a host until it has an address. */
+  private String lease(Laboratory lab, String host) throws IOException {
+    Path script = directory.resolve("bound");
+    Files.writeString(script, SCRIPT);
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+    List<String> client = List.of("udhcpc", "-i", host + "-eth0", "-f", "-q", "-n", "-t", "90");
+    List<String> words = new ArrayList<>(client);
+    words.addAll(List.of("-T", "1", "-s", script.toString()));
+    JsonNode done = exec(lab, host, words.toArray(String[]::new));
+    assertThat(done.path("exitCode").asInt()).as("%s", done).isZero();
+    return done.path("out")
+        .asText()
+        .lines()
+        .filter(line -> line.startsWith("leased "))
+        .map(line -> line.substring("leased ".length()).replaceFirst("/24$", ""))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no lease: " + done));
+  }
+
+  private static JsonNode exec(Laboratory lab, String host, String... words) {
+    ObjectNode command = command("exec").put("host", host).put("deadline", 110);
+    for (String word : words) {
+      command.withArray("args").add(word);
+    }
+    return lab.network().run(command);
+  }
+
+  private static ObjectNode command(String name) {
+    return JsonNodeFactory.instance.objectNode().put("cmd", name);
+  }
+
+  /**
+   * In the name of h1, for the address of h2, once the lease is known where h1 asks; beside it, a
+   * request that has to be flooded.
+   */
+  private static void assertAnsweredWithoutFlooding(Laboratory lab, String one, String two) {
+    ObjectNode request = command("arp").put("from", "h1").put("sender", one);
+
+    JsonNode known = ask(lab, request.deepCopy().put("address", two), 1, 0);
+    JsonNode unknown = ask(lab, request.deepCopy().put("address", "10.20.0.200"), 0, 2);
+
+    assertThat(known.path("macs").path(0).asText()).isEqualTo(macOf(lab, "h2"));
+    assertThat(unknown.path("macs")).as("%s", unknown).isEmpty();
+  }
+
+  /** Asks until so many answer, and so many hear it, within its second: the machine may be busy. */
+  private static JsonNode ask(Laboratory lab, ObjectNode request, int answers, int hearers) {
+    return Awaitility.await(request + ": " + answers + " answers, heard by " + hearers)
+        .until(
+            () -> lab.network().run(request),
+            answer ->
+                answer.path("macs").size() == answers && answer.path("heardBy").size() == hearers);
+  }
+
+  private static String macOf(Laboratory lab, String host) {
+    for (JsonNode each : lab.network().run(command("topology")).path("hosts")) {
+      if (each.path("name").asText().equals(host)) {
+        return each.path("mac").asText();
+      }
+    }
+    throw new AssertionError("no host " + host);
+  }
+
+  private static int leaderOf(Laboratory lab, String dpid) throws IOException {
+    String[] leader = {""};
+    ClusterProcesses.await(
+        "a leader of " + dpid,
+        TIMEOUT,
+        () -> {
+          leader[0] = lab.get("switches/" + dpid).path("master").asText("");
+          return leader[0].startsWith("r");
+        });
+    return Integer.parseInt(leader[0].substring(1)) - 1;
+  }
+}

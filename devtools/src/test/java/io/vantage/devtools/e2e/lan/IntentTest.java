@@ -1,0 +1,172 @@
+package io.vantage.devtools.e2e.lan;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.testbed.lab.ClusterProcesses;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * An intent alone connects two hosts at opposite sides of a ring of Open vSwitch, while links and
+ * replicas fail. The figures in the documentation are those of {@code
+ * -Dvantage.topology=internet2}.
+ */
+@Tag("slow")
+class IntentTest {
+  private static final Duration INTERVAL = Duration.ofMillis(50);
+  private static final String INTENT = "/api/v1/intents/pair";
+  private static final String TOPOLOGY = System.getProperty("vantage.topology", "ring,6");
+
+  @TempDir Path directory;
+
+  private Laboratory lab;
+  private String first;
+  private String second;
+
+  @Test
+  void shouldBringTrafficBackWhenALinkIsCutThoughTheLeaderOfTheClusterDies() throws Exception {
+    try (Laboratory started =
+        new Laboratory(directory, TOPOLOGY, "OpenFlow13", "forwarding", "intents")) {
+      lab = started;
+      lab.awaitTopology(TIMEOUT);
+      connect();
+
+      cutAndAwaitDetour("cut", -1, 0);
+      int leader = lab.cluster().leaderOf("system", 0);
+      cutAndAwaitDetour("cut with the leader killed", leader, (leader + 1) % 3);
+    }
+  }
+
+  /** Has two hosts learned with the help of forwarding, and then does without it. */
+  private void connect() throws IOException {
+    JsonNode hosts = lab.network().topology().path("hosts");
+    JsonNode a = hosts.path(0);
+    JsonNode b = hosts.path(hosts.size() / 2);
+    first = a.path("name").asText();
+    second = b.path("name").asText();
+    awaitPings(1);
+    introduce(a, b);
+    introduce(b, a);
+    ObjectNode intent = JsonNodeFactory.instance.objectNode().put("type", "host-to-host");
+    intent.put("a", a.path("mac").asText()).put("b", b.path("mac").asText()).put("protect", true);
+    ClusterProcesses.await(
+        "both hosts to be known",
+        TIMEOUT,
+        () -> {
+          lab.cluster().rest().put(1, INTENT, intent);
+          return true;
+        });
+    awaitProtected(0);
+    lab.cluster()
+        .rest()
+        .put(
+            0,
+            "/api/v1/apps/forwarding/state",
+            JsonNodeFactory.instance.objectNode().put("state", "stopped"));
+    ClusterProcesses.await(
+        "the rules of forwarding to go",
+        TIMEOUT,
+        () -> lab.get("flows?owner=forwarding").path("total").asInt() == 0);
+    awaitPings(3);
+  }
+
+  /**
+   * Tells a host the address of another one for good. One that doubts it while no way is left asks
+   * everybody in the end, and no intent carries that.
+   */
+  private void introduce(JsonNode host, JsonNode other) {
+    String name = host.path("name").asText();
+    String words =
+        "ip neigh replace %s lladdr %s nud permanent dev %s-eth0"
+            .formatted(other.path("ip").asText(), other.path("mac").asText(), name);
+    ObjectNode command = JsonNodeFactory.instance.objectNode().put("cmd", "exec").put("host", name);
+    for (String word : words.split(" ")) {
+      command.withArray("args").add(word);
+    }
+    assertThat(lab.network().run(command).path("exitCode").asInt()).isZero();
+  }
+
+  private void awaitPings(int count) {
+    ClusterProcesses.await(
+        "answers to " + count + " pings in a row",
+        TIMEOUT,
+        () -> lab.network().ping(first, second, count) == count);
+  }
+
+  private void awaitProtected(int replica) {
+    ClusterProcesses.await(
+        "the intent to be installed on two paths",
+        TIMEOUT,
+        () -> {
+          JsonNode intent = lab.cluster().rest().get(replica, INTENT);
+          return intent.path("state").asText().equals("INSTALLED")
+              && intent.path("paths").path(0).has("backup");
+        });
+  }
+
+  /**
+   * Cuts a link in the middle of the path, where no group can help, and mends it in the end. The
+   * outage is only printed, because it depends on the speed of the machine.
+   *
+   * @param victim replica that is killed at that moment, or none if negative
+   * @param witness another one
+   */
+  private void cutAndAwaitDetour(String what, int victim, int witness) throws IOException {
+    awaitProtected(witness);
+    JsonNode links = lab.cluster().rest().get(witness, INTENT).at("/paths/0/links");
+    assertThat(links).as("a link in the middle").hasSizeGreaterThan(2);
+    JsonNode middle = links.path(1);
+    String from = name(middle.path("from"));
+    String to = name(middle.path("to"));
+    lab.network().startPings(first, second, INTERVAL);
+    awaitPings(5);
+
+    if (victim >= 0) {
+      lab.cluster().kill(victim);
+    }
+    lab.network().setLink(from, to, false);
+    ClusterProcesses.await(
+        "the intent to be installed on another path", TIMEOUT, () -> isAround(middle, witness));
+    awaitPings(5);
+    Mininet.Pings pings = lab.network().stopPings();
+    System.out.printf(
+        "%s: no answer for %.0f ms (a ping every %d ms), %d of %d answered%n",
+        what, pings.longestGapMillis(), INTERVAL.toMillis(), pings.received(), pings.sent());
+
+    lab.network().setLink(from, to, true);
+    if (victim >= 0) {
+      lab.cluster().restart(victim);
+    }
+    awaitProtected(witness);
+  }
+
+  private boolean isAround(JsonNode cut, int replica) throws IOException {
+    JsonNode intent = lab.cluster().rest().get(replica, INTENT);
+    for (JsonNode path : intent.path("paths")) {
+      for (JsonNode link : path.path("links")) {
+        if (link.equals(cut) || link.path("from").equals(cut.path("to"))) {
+          return false;
+        }
+      }
+    }
+    return intent.path("state").asText().equals("INSTALLED");
+  }
+
+  /** The name in Mininet of the switch of a port. */
+  private String name(JsonNode port) {
+    for (JsonNode each : lab.network().topology().path("switches")) {
+      if (each.path("dpid").asText().equals(port.path("dpid").asText())) {
+        return each.path("name").asText();
+      }
+    }
+    throw new AssertionError("Mininet has no switch " + port);
+  }
+}

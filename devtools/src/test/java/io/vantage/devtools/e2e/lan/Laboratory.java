@@ -1,0 +1,145 @@
+package io.vantage.devtools.e2e.lan;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.LabNetwork;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/**
+ * Three replicas as processes, which stay when it ends, and a network of Open vSwitch, both real.
+ */
+final class Laboratory implements AutoCloseable {
+  private static final Path HOME = Path.of(System.getProperty("vantage.home"));
+
+  private final Path directory;
+  private final ClusterProcesses cluster;
+  private Optional<Mininet> network = Optional.empty();
+
+  /** Only the replicas, with these apps. */
+  Laboratory(Path directory, List<String> apps) {
+    this.directory = directory;
+    cluster = SharedReplicas.with(apps);
+  }
+
+  Laboratory(Path directory, String topology, String protocols, String... apps) {
+    this(directory, List.of(apps));
+    connect(topology, protocols);
+  }
+
+  /** Builds a network and points it at the replicas; the one before it is taken down. */
+  Mininet connect(String topology, String protocols) {
+    network.ifPresent(Mininet::close);
+    network = Optional.empty();
+    Mininet built =
+        new Mininet(
+            HOME.resolve("mininet-topologies"),
+            topology,
+            cluster.replicas(),
+            protocols,
+            directory.resolve("mininet.log"));
+    network = Optional.of(built);
+    return built;
+  }
+
+  /** Takes the network down and has the cluster forget it; nothing of it may be left then. */
+  void forgetNetwork(Duration deadline) {
+    network.ifPresent(Mininet::close);
+    network = Optional.empty();
+    SharedReplicas.forgetNetwork(cluster, deadline);
+  }
+
+  ClusterProcesses cluster() {
+    return cluster;
+  }
+
+  /** The network that is connected now. */
+  Mininet network() {
+    return network.orElseThrow(() -> new IllegalStateException("there is no network"));
+  }
+
+  /** What a shell in a host writes; it has to succeed. */
+  String shell(String host, String command) {
+    ObjectNode exec = JsonNodeFactory.instance.objectNode().put("cmd", "exec").put("host", host);
+    exec.putArray("args").add("sh").add("-c").add(command);
+    JsonNode done = network().run(exec);
+    if (done.path("exitCode").asInt() != 0) {
+      throw new AssertionError(command + " in " + host + ": " + done);
+    }
+    return done.path("out").asText();
+  }
+
+  JsonNode get(String path) throws IOException {
+    return cluster.rest().get(0, "/api/v1/" + path);
+  }
+
+  /** All of one kind, as the first replica knows them. */
+  JsonNode list(String kind) throws IOException {
+    return list(0, kind);
+  }
+
+  private JsonNode list(int replica, String kind) throws IOException {
+    return cluster.rest().get(replica, "/api/v1/" + kind).path(kind);
+  }
+
+  /** Desired rules of a switch. */
+  JsonNode flows(String dpid, String query) throws IOException {
+    return get("switches/" + dpid + "/flows" + query).path("flows");
+  }
+
+  /**
+   * Waits until every replica knows that every switch has its master, and every link, in both
+   * directions.
+   */
+  void awaitTopology(Duration deadline) {
+    LabNetwork.Size size = network().size();
+    for (int i = 0; i < cluster.replicas().size(); i++) {
+      int replica = i;
+      ClusterProcesses.await(
+          size + " to be known at " + cluster.replicas().get(i).id(),
+          deadline,
+          () ->
+              connectedSwitches(replica) == size.switches()
+                  && list(replica, "links").size() == 2 * size.links());
+    }
+  }
+
+  private int connectedSwitches(int replica) throws IOException {
+    int connected = 0;
+    for (JsonNode sw : list(replica, "switches")) {
+      connected += sw.path("connected").asBoolean() ? 1 : 0;
+    }
+    return connected;
+  }
+
+  /**
+   * Waits for a condition whose failure is hard to explain.
+   *
+   * @param clues returns details for the error message
+   */
+  static void await(
+      String what, Duration deadline, Callable<Boolean> condition, Callable<?> clues) {
+    try {
+      ClusterProcesses.await(what, deadline, condition);
+    } catch (IllegalStateException e) {
+      Object told;
+      try {
+        told = clues.call();
+      } catch (Exception none) {
+        told = none;
+      }
+      throw new AssertionError(e.getMessage() + " " + told, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    network.ifPresent(Mininet::close);
+  }
+}

@@ -1,0 +1,119 @@
+package io.vantage.devtools.e2e.lan;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.server.cli.Main;
+import io.vantage.server.local.LocalReplica;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.LabNetwork;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Every host reaches every other, on Open vSwitch, with three replicas. One cluster meets all
+ * topologies, and has to forget each before the next: the switches have the same numbers.
+ */
+@Tag("slow")
+class PingAllTest {
+
+  @TempDir static Path directory;
+
+  private static Laboratory lab;
+
+  @BeforeAll
+  static void start() {
+    lab = new Laboratory(directory, List.of("forwarding"));
+  }
+
+  @AfterAll
+  static void stop() {
+    lab.close();
+  }
+
+  @AfterEach
+  void forget() {
+    lab.forgetNetwork(TIMEOUT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fattree,4", "torus,3,3", "zoo,src/test/resources/e2e/lakes.graphml"})
+  void shouldConnectEveryPairOfHosts(String topology) {
+    pingAll(topology, "OpenFlow13");
+    awaitHosts();
+  }
+
+  @Test
+  void shouldConnectEveryPairOfHostsOnOpenFlow10() {
+    pingAll("ring,4", "OpenFlow10");
+    awaitHosts();
+  }
+
+  @Test
+  void shouldConnectEveryPairOfHostsWithTheLearningSwitch() throws IOException {
+    replace("forwarding", "learning-switch");
+    try {
+      pingAll("ring,4", "OpenFlow13");
+      assertThat(lab.list("hosts")).as("hosts, which the learning switch does not tell").isEmpty();
+    } finally {
+      replace("learning-switch", "forwarding");
+    }
+  }
+
+  private static void pingAll(String topology, String protocols) {
+    LabNetwork network = lab.connect(topology, protocols);
+    lab.awaitTopology(TIMEOUT);
+
+    LabNetwork.PingReport report = network.pingAll();
+
+    long hosts = network.size().hosts();
+    assertThat(report.sent()).isEqualTo(hosts * (hosts - 1));
+    // Not at the first try: that depends on how busy the machine is.
+    assertThat(report.received()).as("answered: %s", report).isEqualTo(report.sent());
+  }
+
+  private static void awaitHosts() {
+    Laboratory.await(
+        "every host to be known with its address",
+        TIMEOUT,
+        () -> {
+          int known = 0;
+          for (JsonNode host : lab.list("hosts")) {
+            known += host.path("addresses").toString().contains("\"10.0.") ? 1 : 0;
+          }
+          return known == lab.network().size().hosts();
+        },
+        () -> lab.list("hosts"));
+  }
+
+  private static void replace(String app, String by) {
+    run("stop", app, "stopped");
+    run("start", by, "running");
+  }
+
+  private static void run(String verb, String app, String state) {
+    assertThat(Main.commandLine().execute("app", verb, app)).isZero();
+    for (LocalReplica replica : lab.cluster().replicas()) {
+      ClusterProcesses.await(
+          app + " to be " + state + " at " + replica.id(),
+          TIMEOUT,
+          () ->
+              lab.get("apps/" + app)
+                  .path("replicas")
+                  .path(replica.id())
+                  .path("state")
+                  .asText()
+                  .equals(state));
+    }
+  }
+}

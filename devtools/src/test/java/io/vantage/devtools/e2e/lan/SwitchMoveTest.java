@@ -1,0 +1,103 @@
+package io.vantage.devtools.e2e.lan;
+
+import static io.vantage.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.devtools.e2e.EmulatedPings;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.CommandLoad;
+import io.vantage.testbed.lab.LabNetwork;
+import io.vantage.testbed.topology.Topologies;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Every switch is moved through all partitions, and then every replica is killed, on emulated
+ * switches and three processes.
+ */
+@Tag("slow")
+class SwitchMoveTest {
+  private static final int SWITCHES = 4;
+
+  /**
+   * Of each client between two requests: a replica that comes back has to catch up with the others,
+   * on a processor that it shares with them and with the clients.
+   */
+  private static final Duration PAUSE = Duration.ofMillis(25);
+
+  @Test
+  void shouldLoseNoUpdateWhileSwitchesMoveAndReplicasDieInTurnAndNoPacketBefore() throws Exception {
+    ClusterProcesses cluster = SharedReplicas.with(List.of("forwarding"));
+    try (EmulatedNetwork network =
+        new EmulatedNetwork(Topologies.of("ring," + SWITCHES), cluster.controllers())) {
+      cluster.awaitNetwork(network.size());
+      assertThat(network.pingAll().lossPercent()).isZero();
+      List<String> switches = List.of("0000000000000001", "0000000000000002", "0000000000000003");
+      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, 4, PAUSE)) {
+        EmulatedPings running = new EmulatedPings(network, Duration.ofMillis(20));
+        for (int round = 1; round <= 3; round++) {
+          for (int dpid = 1; dpid <= SWITCHES; dpid++) {
+            move(cluster, dpid, "p" + (1 + (dpid + round) % 3));
+          }
+        }
+        LabNetwork.PingReport pings = running.stop();
+        assertThat(pings.sent()).isPositive();
+        assertThat(pings.lossPercent()).as("%s", pings).isZero();
+
+        for (int victim = 0; victim < 3; victim++) {
+          awaitProgress(load);
+          cluster.kill(victim);
+          awaitProgress(load);
+          cluster.restart(victim);
+        }
+        load.close();
+
+        assertThat(load.lost(TIMEOUT)).isEmpty();
+        cluster.awaitNetwork(network.size());
+        Awaitility.await()
+            .untilAsserted(() -> assertThat(network.pingAll().lossPercent()).isZero());
+      }
+    }
+  }
+
+  private static void awaitProgress(CommandLoad load) {
+    int before = load.acknowledgedCount();
+    ClusterProcesses.await(
+        "updates", TIMEOUT.multipliedBy(2), () -> load.acknowledgedCount() > before + 100);
+  }
+
+  /**
+   * At any replica, to which the answer must then be true. A move is refused while one of the two
+   * partitions has no leader: it is asked for again.
+   */
+  private static void move(ClusterProcesses cluster, int dpid, String partition) {
+    int replica = dpid % 3;
+    String path = "/api/v1/switches/" + dpid;
+    ObjectNode wish = JsonNodeFactory.instance.objectNode().put("partition", partition);
+    ClusterProcesses.await(
+        "switch " + dpid + " to move to " + partition,
+        TIMEOUT,
+        () -> {
+          JsonNode answer = cluster.rest().put(replica, path + "/partition", wish);
+          return List.of("moved", "already-there").contains(answer.path("outcome").asText());
+        });
+    ClusterProcesses.await(
+        "the leader of " + partition + " to be the master of switch " + dpid,
+        TIMEOUT,
+        () -> {
+          JsonNode seen = cluster.rest().get(replica, path);
+          JsonNode leader =
+              cluster.rest().get(replica, "/api/v1/partitions/" + partition).path("leader");
+          return seen.path("partition").asText().equals(partition)
+              && leader.isTextual()
+              && seen.path("master").equals(leader);
+        });
+  }
+}

@@ -1,0 +1,127 @@
+package io.vantage.devtools.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.cluster.raft.engine.Workaround;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class FaultRunTest {
+  private static final List<Integer> SIZES = List.of(3, 5);
+
+  /** Jackson reads the clock when it is loaded, which must not happen in a simulation. */
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @TempDir private Path directory;
+
+  private FaultRun.Outcome live(long seed) {
+    return live(Plan.of(seed, SIZES));
+  }
+
+  private FaultRun.Outcome live(Plan plan) {
+    try {
+      return FaultRun.run(plan, directory, Optional.empty());
+    } catch (Exception e) {
+      throw new AssertionError(plan.toString(), e);
+    }
+  }
+
+  /**
+   * These seeds, with faults of every kind, gate every change; 'scripts/devtools fault-test' tries
+   * new ones.
+   */
+  @Test
+  void shouldFindNothingAndTheSameInEveryJvm() throws IOException, InterruptedException {
+    Path answer = directory.resolve("answer");
+    Process other = hunt(3, answer);
+
+    // What a JVM has done before must not matter.
+    List<FaultRun.Outcome> outcomes = List.of(live(everyKind()), live(2), live(3));
+
+    assertThat(outcomes)
+        .allSatisfy(
+            outcome ->
+                assertThat(outcome.violations()).as("seed %d", outcome.plan().seed()).isEmpty());
+    assertThat(outcomes.stream().flatMap(outcome -> outcome.story().stream()))
+        .as("events that say what they affect")
+        .noneMatch(event -> event.endsWith(" "));
+    assertThat(other.waitFor()).isZero();
+    List<String> lines = Files.readAllLines(answer); // logs of the tests may stand before it
+    JsonNode there = JSON.readTree(lines.get(lines.size() - 1));
+    assertThat(there.path("trace").asText())
+        .isEqualTo(String.format("%016x", outcomes.get(2).trace()));
+  }
+
+  private static Plan everyKind() {
+    Fault.Kind[] kinds = Fault.Kind.values();
+    long pause = Plan.LOAD_MILLIS / kinds.length;
+    List<Fault> faults =
+        IntStream.range(0, kinds.length)
+            .mapToObj(i -> new Fault(i * pause, kinds[i], 7 * i, 11 * i, pause / 2))
+            .toList();
+    return Plan.of(1, SIZES).with(faults);
+  }
+
+  private Process hunt(long seed, Path answer) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(argument -> argument.matches("--add-opens.*|-XX.*|.*attach.*"))
+        .forEach(command::add);
+    command.addAll(
+        List.of("-cp", System.getProperty("java.class.path"), "io.vantage.devtools.Devtools"));
+    command.addAll(List.of("fault-test", "--json", "--seed", Long.toString(seed)));
+    return new ProcessBuilder(command)
+        .redirectOutput(answer.toFile())
+        .redirectError(directory.resolve("errors").toFile())
+        .start();
+  }
+
+  /**
+   * Without this workaround a replica whose disk was set back helps to elect a leader that lacks
+   * updates. These faults lead to that in every third life; the first one tried did when this was
+   * written.
+   */
+  @Test
+  void shouldFindWhatWasMended() {
+    Workaround.disable(Set.of(Workaround.EMPTY_DISK));
+    try {
+      List<Fault> faults =
+          List.of(
+              new Fault(200, Fault.Kind.NARROW, 730, 378, 3731),
+              new Fault(720, Fault.Kind.LOSE_POWER, 880, 741, 3203),
+              new Fault(1630, Fault.Kind.FREEZE, 272, 468, 8958),
+              new Fault(2443, Fault.Kind.DRIFT, 722, 167, 282),
+              new Fault(3711, Fault.Kind.FREEZE, 485, 57, 3189),
+              new Fault(4246, Fault.Kind.PULL_CABLE, 68, 540, 144),
+              new Fault(4659, Fault.Kind.CONTEND, 596, 508, 2440),
+              new Fault(6566, Fault.Kind.KILL_LEADER, 701, 761, 2160),
+              new Fault(8968, Fault.Kind.NARROW, 416, 672, 614),
+              new Fault(9662, Fault.Kind.ROLL_BACK, 576, 449, 2146),
+              new Fault(9739, Fault.Kind.FULL_DISK, 586, 190, 3158),
+              new Fault(10220, Fault.Kind.FULL_DISK, 458, 34, 1872),
+              new Fault(11841, Fault.Kind.FREEZE, 189, 71, 1780));
+      boolean found =
+          LongStream.rangeClosed(4, 15)
+              .mapToObj(seed -> live(new Plan(seed, 3, 2, true, "vantage", faults)))
+              .anyMatch(life -> !life.isClean());
+      assertThat(found).isTrue();
+    } finally {
+      Workaround.disable(Set.of());
+    }
+  }
+}

@@ -1,0 +1,335 @@
+package io.vantage.devtools.policy;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.cluster.ClusterSettings.Limits;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.MacAddress;
+import io.vantage.model.Match;
+import io.vantage.model.PacketIn;
+import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.Frames;
+import io.vantage.server.remote.Subscriber;
+import io.vantage.server.remote.Subscription;
+import io.vantage.server.remote.SwitchCommand;
+import io.vantage.server.remote.Verdict;
+import io.vantage.simulator.Simulation;
+import io.vantage.testbed.emulation.datapath.Frame;
+import io.vantage.testbed.simulated.SimulatedCluster;
+import io.vantage.testbed.simulated.SimulatedReplica;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Remote apps on three real replicas in virtual time. Numbered frames enter three switches at port
+ * 1; the port where one leaves tells which app has claimed it.
+ */
+class RemoteAppsTest {
+  private static final int TYPE = 0x88b5;
+  private static final int FIRST = 2;
+  private static final int SECOND = 3;
+
+  @TempDir private Path directory;
+
+  @BeforeAll
+  static void loadJackson() {
+    RandomPoliciesTest.loadJackson();
+  }
+
+  @Test
+  void shouldServeAllSwitchesThroughAReplicaThatLeadsNone() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(0));
+          Client app = world.subscribe("a", 1, FIRST, false);
+          world.send(30);
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(30));
+
+          PacketIn own = new PacketIn(new DatapathId(2), 1, -1, 0, 0, 0, frame(77));
+          world.at(1, () -> app.subscriber.send(new SwitchCommand.SendPacket(own, to(SECOND))));
+          assertThat(world.left(SECOND)).containsExactly(77);
+        });
+  }
+
+  @Test
+  void shouldOfferPacketsByOrderAndThenByName() throws Exception {
+    run(
+        1,
+        world -> {
+          Client last = world.subscribe("a", 0, SECOND, true);
+          Client second = world.subscribe("c", 1, FIRST, false);
+          Client first = world.subscribe("b", 2, 0, false);
+          world.send(9);
+          assertThat(List.of(first.offered, second.offered, last.offered)).containsExactly(9, 9, 0);
+
+          world.at(1, second.subscriber::close);
+          world.send(9);
+          assertThat(world.left(SECOND)).hasSize(9);
+        });
+  }
+
+  @Test
+  void shouldPassOnEachPacketOnceWhileAnAppIsLateAndUseItAgainLater() throws Exception {
+    run(
+        1,
+        world -> {
+          Client slow = world.subscribe("a", 1, FIRST, false);
+          world.subscribe("b", 2, SECOND, false);
+          slow.delayMillis = 1500;
+          world.send(300);
+          assertThat(world.left(FIRST)).isEmpty();
+          assertThat(world.left(SECOND)).containsExactlyInAnyOrderElementsOf(numbers(300));
+          assertThat(slow.offered).as("packets that it was still offered").isLessThan(200);
+          assertThat(slow.told).anyMatch(text -> text.contains("did not answer within 1000 ms"));
+
+          slow.delayMillis = 1;
+          world.send(30);
+          assertThat(world.left(FIRST)).hasSize(30);
+        });
+  }
+
+  @Test
+  void shouldEndTheOlderOfTwoAppsWithOneName() throws Exception {
+    run(
+        1,
+        world -> {
+          Client older = world.subscribe("a", 2, FIRST, false);
+          Client newer = world.subscribe("a", 0, SECOND, false);
+          world.send(9);
+          assertThat(older.told).containsExactly("another app with the name a has started");
+          assertThat(newer.told).isEmpty();
+          assertThat(world.left(SECOND)).hasSize(9);
+        });
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3})
+  void shouldKeepPacketsFromTheNextAppWhileAnAppMovesFromADeadReplica(long seed) throws Exception {
+    run(
+        seed,
+        world -> {
+          world.lead(world.replica(2));
+          world.subscribe("a", 0, FIRST, false);
+          world.subscribe("b", 2, SECOND, false);
+          world.kill(0);
+          world.inject(30);
+          world.subscribe("a", 1, FIRST, false);
+          world.simulation.sleep(Duration.ofSeconds(3));
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(30));
+          assertThat(world.left(SECOND)).isEmpty();
+        });
+  }
+
+  @Test
+  void shouldForgetAnAppThatDoesNotComeBack() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(2));
+          world.subscribe("a", 0, FIRST, false);
+          world.subscribe("b", 2, SECOND, false);
+          world.kill(0);
+          world.send(300);
+          assertThat(world.left(SECOND)).containsExactlyInAnyOrderElementsOf(numbers(300));
+          assertThat(world.replica(2).controller().remoteApps().names()).containsExactly("b");
+        });
+  }
+
+  @Test
+  void shouldSendAnAppAwayFromAnIsolatedReplicaAndOfferItsPacketsAgain() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(2));
+          world.deadlineMillis = 60_000;
+          Client cutOff = world.subscribe("a", 0, FIRST, false);
+          world.cluster.network().isolate(world.replica(0).id(), world.cluster.ids().subList(1, 3));
+          world.send(30);
+          assertThat(cutOff.told)
+              .containsExactly("this replica cannot reach a majority of the cluster");
+
+          world.subscribe("a", 1, FIRST, false);
+          world.simulation.sleep(Duration.ofSeconds(1));
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(30));
+        });
+  }
+
+  private void run(long seed, Consumer<Network> story) throws Exception {
+    try (Simulation simulation = new Simulation(seed)) {
+      simulation.run(
+          () -> {
+            story.accept(new Network(simulation, directory));
+            return true;
+          });
+    }
+  }
+
+  private static List<Integer> numbers(int count) {
+    return IntStream.range(0, count).boxed().toList();
+  }
+
+  private static List<Action> to(int port) {
+    return List.of(new Action.Output(port));
+  }
+
+  private static byte[] frame(int number) {
+    byte[] payload = ByteBuffer.allocate(46).putInt(number).array();
+    return Frames.ethernet(new MacAddress(99), new MacAddress(1 + number % 3), 0, TYPE, payload);
+  }
+
+  /** Sends every packet out of one port; passes all on if that is 0. */
+  private static final class Client implements Subscriber.Outlet {
+    private final ScheduledExecutorService thread;
+    private final int port;
+    private final List<String> told = new ArrayList<>();
+    private Subscriber subscriber;
+    private int delayMillis = 20;
+    private int offered;
+
+    Client(ScheduledExecutorService thread, int port) {
+      this.thread = thread;
+      this.port = port;
+    }
+
+    @Override
+    public boolean packet(long id, PacketIn packet) {
+      offered++;
+      Verdict verdict = port == 0 ? Verdict.PASS : Verdict.claim(to(port));
+      thread.schedule(() -> subscriber.answer(id, verdict), delayMillis, MILLISECONDS);
+      return true;
+    }
+
+    @Override
+    public void subscribed() {}
+
+    @Override
+    public void heartbeat() {}
+
+    @Override
+    public void warn(String message) {
+      told.add(message);
+    }
+
+    @Override
+    public void end(String reason) {
+      told.add(reason);
+    }
+
+    @Override
+    public void leave(String reason) {
+      told.add(reason);
+      subscriber.close();
+    }
+  }
+
+  private static final class Network {
+    private record Departure(int port, int number) {}
+
+    private final Simulation simulation;
+    private final SimulatedCluster cluster;
+    private final List<DatapathSwitch> switches = new ArrayList<>();
+    private final List<Departure> departures = new ArrayList<>();
+    private int injected;
+    private int deadlineMillis = 1000;
+
+    Network(Simulation simulation, Path directory) {
+      this.simulation = simulation;
+      Map<String, ?> settings = Map.of("partitions", 2, "seer.strategy", "off", "apps", List.of());
+      var shape = new SimulatedCluster.Shape(3, settings, Limits.defaults(), 2, thread -> 20_000);
+      cluster = new SimulatedCluster(simulation, shape, directory);
+      ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
+      for (int number = 1; number <= 3; number++) {
+        switches.add(new DatapathSwitch(number, 3, time, 100_000, this::depart, () -> {}));
+      }
+      for (ReplicaId id : cluster.ids()) {
+        cluster.launch(
+            id,
+            replica ->
+                switches.forEach(
+                    each -> each.connect(replica.controller().southbound(), replica.switchLoop())),
+            error -> {
+              throw new AssertionError(id + " does not start", error);
+            });
+      }
+      while (!cluster.isComplete()) {
+        simulation.sleep(Duration.ofMillis(100));
+      }
+      simulation.sleep(Duration.ofSeconds(4));
+    }
+
+    private void depart(int port, Frame frame) {
+      if (EthernetHeader.type(frame.bytes()) == TYPE) {
+        int number = ByteBuffer.wrap(frame.bytes()).getInt(EthernetHeader.LENGTH);
+        departures.add(new Departure(port, number));
+      }
+    }
+
+    List<Integer> left(int port) {
+      return departures.stream().filter(each -> each.port == port).map(Departure::number).toList();
+    }
+
+    SimulatedReplica replica(int index) {
+      return cluster.replica(cluster.ids().get(index)).orElseThrow();
+    }
+
+    /** Runs code in a replica, and lets it take effect. */
+    void at(int replica, Runnable code) {
+      replica(replica).call(0, controller -> code.run());
+      simulation.sleep(Duration.ofMillis(100));
+    }
+
+    void lead(SimulatedReplica leader) {
+      for (PartitionId id : List.of(PartitionId.SYSTEM, PartitionId.data(1), PartitionId.data(2))) {
+        leader.call(
+            0, it -> it.cluster().partition(id).transfer(leader.id(), Duration.ofSeconds(1)));
+        simulation.sleep(Duration.ofSeconds(1));
+        assertThat(cluster.leader(id)).contains(leader.id());
+      }
+    }
+
+    Client subscribe(String name, int home, int port, boolean late) {
+      Client client = new Client(replica(home).switchLoop(), port);
+      var all = List.of(new Subscription.Filter(List.of(), Match.ANY));
+      var wanted = new Subscription(name, all, late, deadlineMillis, simulation.now(), 0);
+      var apps = replica(home).controller().remoteApps();
+      at(home, () -> client.subscriber = apps.subscribe(wanted, client));
+      return client;
+    }
+
+    void kill(int index) {
+      SimulatedReplica dead = cluster.kill(cluster.ids().get(index));
+      switches.forEach(each -> each.disconnect(dead.controller().southbound()));
+      cluster.running().forEach(other -> other.hearOfEnd(dead.id()));
+    }
+
+    void inject(int count) {
+      for (int i = 0; i < count; i++, injected++) {
+        switches.get(injected % 3).datapath.receive(1, Frame.of(frame(injected)));
+        simulation.sleep(Duration.ofMillis(10));
+      }
+    }
+
+    void send(int count) {
+      inject(count);
+      simulation.sleep(Duration.ofSeconds(3));
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package io.vantage.devtools.upgrade;
+
+import static io.vantage.cluster.PartitionId.SYSTEM;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Iterables;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Level;
+import io.vantage.cluster.LevelTooLowException;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.StateHashes;
+import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.Upgrade;
+import io.vantage.seer.elector.Strategies;
+import io.vantage.server.apps.BuiltInApps;
+import io.vantage.simulator.Simulation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas of this release and of the one before in one cluster, in virtual time. */
+@Tag("slow")
+class SimulatedUpgradeTest {
+  private static final List<String> IDS = List.of("r1", "r2", "r3");
+  private static final Duration LOAD = Duration.ofMillis(1500);
+  private static ClassLoader old;
+
+  @TempDir Path directory;
+  private final Map<String, AnyReplica> ready = new TreeMap<>();
+  private final List<String> acknowledged = new ArrayList<>();
+  private Simulation simulation;
+  private InMemoryNetwork network;
+  private boolean loading = true;
+  private long longestPause;
+
+  @BeforeAll
+  static void buildOldRelease() throws Exception {
+    old = PreviousRelease.classes();
+    for (ClassLoader release : List.of(old, SimulatedUpgradeTest.class.getClassLoader())) {
+      Thread.currentThread().setContextClassLoader(release); // where it looks for services
+      Class.forName(BuiltInApps.class.getName(), true, release);
+      Class.forName(Strategies.class.getName(), true, release);
+    }
+  }
+
+  @Test
+  void shouldUpgradeGoBackAndUpgradeAgainUnderLoad() throws Exception {
+    inOldCluster(
+        Long.getLong("seed", 1),
+        () -> {
+          load(0, simulation.now());
+          IDS.forEach(id -> replace(id, getClass().getClassLoader()));
+          requireEqualStates(Level.V0);
+          IDS.forEach(id -> replace(id, old));
+          replace("r1", getClass().getClassLoader());
+          assertThatThrownBy(() -> Upgrade.finish(cluster("r1"), true).join())
+              .hasMessageContaining("r2 still runs an older release");
+          assertThatThrownBy(() -> cluster("r1").requireLevel(Level.V1, "this").join())
+              .hasCauseInstanceOf(LevelTooLowException.class);
+          IDS.subList(1, 3).forEach(id -> replace(id, getClass().getClassLoader()));
+          Upgrade.finish(cluster("r2"), false).join();
+          IDS.forEach(id -> replace(id, getClass().getClassLoader()));
+          loading = false;
+          requireEqualStates(Level.V1);
+          assertThat(acknowledged).hasSizeGreaterThan(500);
+          ready.values().forEach(replica -> assertThat(acknowledged).allMatch(replica::has));
+          System.out.printf(
+              "%d updates, longest pause %d ms%n", acknowledged.size(), longestPause / 1_000_000);
+          assertThat(Duration.ofNanos(longestPause)).isLessThan(Duration.ofSeconds(1));
+        });
+  }
+
+  @Test
+  void shouldStopOnlyTheOldReplicaThatReturnsAfterTheLevelWasRaised() throws Exception {
+    inOldCluster(
+        3,
+        () -> {
+          ready.remove("r3").close();
+          IDS.subList(0, 2).forEach(id -> replace(id, getClass().getClassLoader()));
+          assertThatThrownBy(() -> Upgrade.finish(cluster("r1"), false).join())
+              .hasMessageContaining("r3 does not answer");
+          Upgrade.finish(cluster("r1"), true).join();
+          AnyReplica late = create(old);
+          var unused = start("r3", late);
+          simulation.sleep(LOAD);
+          assertThat(late.faults()).isNotEmpty().allMatch(why -> why.contains("has stopped here"));
+          ready.get("r1").put("meanwhile").join();
+          ready.put("r3", late);
+          replace("r3", getClass().getClassLoader());
+          assertThat(ready.get("r3").has("meanwhile")).isTrue();
+          requireEqualStates(Level.V1);
+        });
+  }
+
+  @Test
+  void shouldRaiseTheLevelByItselfAfterTheGracePeriodUnlessItIsHeld() throws Exception {
+    inOldCluster(
+        4,
+        () -> {
+          IDS.forEach(id -> replace(id, getClass().getClassLoader()));
+          Network state = ((ControllerReplica) ready.get("r1")).controller.network();
+          Cluster leading =
+              cluster(cluster("r1").partition(SYSTEM).leadership().leader().get().name());
+          Upgrade upgrade = new Upgrade(leading, state.view());
+          long grace = Upgrade.GRACE.dividedBy(Upgrade.INTERVAL);
+          Upgrade.hold(leading, state).join();
+          look(upgrade, 2 * grace);
+          state.change(() -> new NetworkCommand.RemoveConfiguration(Upgrade.KEY)).join();
+          look(upgrade, grace);
+          requireEqualStates(Level.V0);
+          look(upgrade, 1);
+          requireEqualStates(Level.V1);
+        });
+  }
+
+  private void look(Upgrade upgrade, long times) {
+    for (int i = 0; i < times; i++) {
+      upgrade.look();
+      simulation.sleep(Duration.ofMillis(5));
+    }
+  }
+
+  private void inOldCluster(long seed, Runnable test) throws Exception {
+    try (Simulation own = new Simulation(seed)) {
+      simulation = own;
+      own.run(
+          () -> {
+            network = new InMemoryNetwork(seed);
+            IDS.forEach(id -> ready.put(id, create(old)));
+            IDS.stream()
+                .map(id -> start(id, ready.get(id)))
+                .toList()
+                .forEach(CompletableFuture::join);
+            test.run();
+            return null;
+          });
+    }
+  }
+
+  private static AnyReplica create(ClassLoader release) {
+    try {
+      return (AnyReplica)
+          release.loadClass(ControllerReplica.class.getName()).getConstructor().newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private CompletableFuture<Void> start(String id, AnyReplica replica) {
+    List<?> members =
+        IDS.stream()
+            .map(each -> Map.of("id", each, "host", "127.0.0.1", "port", 5000 + IDS.indexOf(each)))
+            .toList();
+    Map<String, Object> settings =
+        Map.of("replica", id, "members", members, "data-directory", id, "partitions", 1);
+    return replica.start(settings, directory, network).orTimeout(30, TimeUnit.SECONDS);
+  }
+
+  /** Stops a replica without a drain, lets it fall behind, and starts it with a release. */
+  private void replace(String id, ClassLoader release) {
+    ready.remove(id).close();
+    simulation.sleep(LOAD);
+    AnyReplica next = create(release);
+    start(id, next).join();
+    ready.put(id, next);
+    simulation.sleep(LOAD);
+  }
+
+  /** A client that sends one update after the other, to each replica in turn. */
+  private void load(int number, long lastAnswer) {
+    if (!loading) {
+      return;
+    }
+    String key = "key-" + number;
+    var unused =
+        Iterables.get(ready.values(), number % ready.size())
+            .put(key)
+            .whenComplete(
+                (done, error) -> {
+                  long now = simulation.now();
+                  if (error == null) {
+                    acknowledged.add(key);
+                    longestPause = Math.max(longestPause, now - lastAnswer);
+                  }
+                  simulation.at(
+                      now + 20_000_000, () -> load(number + 1, error == null ? now : lastAnswer));
+                });
+  }
+
+  private Cluster cluster(String id) {
+    return ((ControllerReplica) ready.get(id)).controller.cluster();
+  }
+
+  private void requireEqualStates(Level level) {
+    simulation.sleep(LOAD);
+    for (PartitionLog log : cluster("r1").partitions().values()) {
+      StateHashes hashes = log.compareStates().join();
+      assertThat(hashes.byReplica()).hasSize(3);
+      assertThat(hashes.areEqual()).as("%s", hashes).isTrue();
+    }
+    for (String id : IDS) {
+      assertThat(cluster(id).level()).isEqualTo(level);
+      cluster(id).partitions().values().forEach(log -> assertThat(log.alarms()).isEmpty());
+    }
+  }
+}
