@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public enum Field {
   IN_PORT("in_port", 0, 32, Notation.PORT, Protocol.ANY, 0, in10(0, 4, 2, 0)),
-  METADATA("metadata", 2, 64, Notation.BITS, Protocol.ANY, 0, Place10.NONE),
+  METADATA("metadata", 2, 64, Notation.BITS, Protocol.ANY, 0, Layout10.NONE),
   ETH_DST("eth_dst dl_dst", 3, 48, Notation.MAC, Protocol.ETHERNET, 0, in10(3, 12, 6, 5)),
   ETH_SRC("eth_src dl_src", 4, 48, Notation.MAC, Protocol.ETHERNET, 48, in10(2, 6, 6, 4)),
   /** Ethernet type of the payload, after VLAN tags. */
@@ -47,10 +47,10 @@ public enum Field {
   ARP_OP("arp_op", 21, 16, Notation.NUMBER, Protocol.ARP, 48, in10(5, 25, 1, 0)),
   ARP_SPA("arp_spa", 22, 32, Notation.IP, Protocol.ARP, 112, in10(8, 28, 4, 0)),
   ARP_TPA("arp_tpa", 23, 32, Notation.IP, Protocol.ARP, 192, in10(14, 32, 4, 0)),
-  ARP_SHA("arp_sha", 24, 48, Notation.MAC, Protocol.ARP, 64, Place10.NONE),
-  ARP_THA("arp_tha", 25, 48, Notation.MAC, Protocol.ARP, 144, Place10.NONE),
-  ICMPV6_TYPE("icmpv6_type", 29, 8, Notation.NUMBER, Protocol.ICMPV6, 0, Place10.NONE),
-  ICMPV6_CODE("icmpv6_code", 30, 8, Notation.NUMBER, Protocol.ICMPV6, 8, Place10.NONE);
+  ARP_SHA("arp_sha", 24, 48, Notation.MAC, Protocol.ARP, 64, Layout10.NONE),
+  ARP_THA("arp_tha", 25, 48, Notation.MAC, Protocol.ARP, 144, Layout10.NONE),
+  ICMPV6_TYPE("icmpv6_type", 29, 8, Notation.NUMBER, Protocol.ICMPV6, 0, Layout10.NONE),
+  ICMPV6_CODE("icmpv6_code", 30, 8, Notation.NUMBER, Protocol.ICMPV6, 8, Layout10.NONE);
 
   /** How values are written; only {@code BITS}, {@code MAC} and {@code IP} can have a mask. */
   enum Notation {
@@ -104,8 +104,8 @@ public enum Field {
    * @param bytes length of its value; 0 if OpenFlow 1.0 does not have the field
    * @param setter type of the action that sets it, or 0
    */
-  public record Place10(int wildcard, int offset, int bytes, int setter) {
-    static final Place10 NONE = new Place10(0, 0, 0, 0);
+  public record Layout10(int wildcard, int offset, int bytes, int setter) {
+    static final Layout10 NONE = new Layout10(0, 0, 0, 0);
   }
 
   private static final Pattern LEADING_ZERO = Pattern.compile("[+-]?0[0-9]+");
@@ -137,7 +137,7 @@ public enum Field {
   private final Notation notation;
   private final Protocol protocol;
   private final int bit;
-  private final Place10 place10;
+  private final Layout10 layout10;
 
   Field(
       String names,
@@ -146,18 +146,18 @@ public enum Field {
       Notation notation,
       Protocol protocol,
       int bit,
-      Place10 place10) {
+      Layout10 layout10) {
     this.names = names.split(" ");
     this.oxm = oxm;
     this.width = width;
     this.notation = notation;
     this.protocol = protocol;
     this.bit = bit;
-    this.place10 = place10;
+    this.layout10 = layout10;
   }
 
-  private static Place10 in10(int wildcard, int offset, int bytes, int setter) {
-    return new Place10(wildcard, offset, bytes, setter);
+  private static Layout10 in10(int wildcard, int offset, int bytes, int setter) {
+    return new Layout10(wildcard, offset, bytes, setter);
   }
 
   /** Returns the field with this name; understands the names of Open vSwitch, too. */
@@ -193,8 +193,8 @@ public enum Field {
     return bit;
   }
 
-  public Place10 place10() {
-    return place10;
+  public Layout10 layout10() {
+    return layout10;
   }
 
   /** Returns the name in OpenFlow 1.3; {@code ip_src} and {@code ip_dst} cover both families. */

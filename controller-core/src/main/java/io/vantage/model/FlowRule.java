@@ -49,7 +49,7 @@ public record FlowRule(
   }
 
   /** Returns whether the rule has a timeout, after which the switch removes it on its own. */
-  public boolean isTimed() {
+  public boolean hasTimeout() {
     return idleTimeoutSeconds > 0 || hardTimeoutSeconds > 0;
   }
 

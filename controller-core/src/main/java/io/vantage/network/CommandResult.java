@@ -11,7 +11,7 @@ public sealed interface CommandResult {
   record Moving() implements CommandResult {}
 
   /** The counter now has this value. */
-  record Counted(long value) implements CommandResult {}
+  record CounterValue(long value) implements CommandResult {}
 
   /** The item to be changed did not have the expected version; nothing was changed. */
   record Stale(String reason) implements CommandResult {}

@@ -139,7 +139,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
    * expired; it is written again, which also restarts its timeouts.
    */
   private static boolean isInPlace(DesiredEntry entry) {
-    boolean mayHaveExpired = entry instanceof FlowEntry flow && flow.rule().isTimed();
+    boolean mayHaveExpired = entry instanceof FlowEntry flow && flow.rule().hasTimeout();
     return entry.state() == FlowState.PENDING_ADD
         || entry.state() == FlowState.ADDED && !mayHaveExpired;
   }

@@ -31,7 +31,7 @@ public final class Drain {
   /** Configuration key of the {@link DrainRecord}. */
   public static final String KEY = "drained";
 
-  /** Time between two calls of {@link #look}. */
+  /** Time between two calls of {@link #reconcile}. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
   /** A replica that has just started may have to catch up before it can lead. */
@@ -75,7 +75,7 @@ public final class Drain {
    *
    * @param joined whether the configuration is up to date: an old one may drain this replica
    */
-  public void look(boolean joined) {
+  public void reconcile(boolean joined) {
     leaveSystemIfStale();
     if (joined) {
       followRecord();

@@ -45,7 +45,7 @@ public final class MoveDriver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MoveDriver.class);
 
   /** A move that cannot be prepared within this time is aborted. */
-  public static final Duration LIMIT = Duration.ofSeconds(5);
+  public static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Time between two attempts at a failed step. */
   static final Duration INTERVAL = Duration.ofMillis(200);
@@ -141,9 +141,10 @@ public final class MoveDriver implements AutoCloseable {
 
   private CompletableFuture<?> prepare(SwitchMove move) {
     long now = nanoTime.getAsLong();
-    Duration left = LIMIT.minusNanos(now - seen.computeIfAbsent(move.id(), id -> now));
+    Duration left = PREPARE_TIMEOUT.minusNanos(now - seen.computeIfAbsent(move.id(), id -> now));
     if (left.isNegative()) {
-      return decide(move, false, "it could not be prepared within " + LIMIT.toSeconds() + " s");
+      return decide(
+          move, false, "it could not be prepared within " + PREPARE_TIMEOUT.toSeconds() + " s");
     }
     CompletableFuture<?> prepared = stage(move).thenCompose(staged -> decide(move, true, ""));
     ScheduledFuture<?> alarm =
@@ -260,7 +261,8 @@ public final class MoveDriver implements AutoCloseable {
   /** Proposes a command and waits until this replica's view shows its effect. */
   private CompletableFuture<Void> apply(PartitionId partition, NetworkCommand command) {
     return propose(partition, command)
-        .thenCompose(receipt -> cluster.partition(partition).awaitApplied(receipt.index(), LIMIT));
+        .thenCompose(
+            receipt -> cluster.partition(partition).awaitApplied(receipt.index(), PREPARE_TIMEOUT));
   }
 
   /** Returns the cause of a failure that a future has wrapped. */

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /** The replicated network: reads go to {@link #view}, changes through {@link #submit}. */
 public interface Network {
   /** How long {@link #change} waits for the view. */
-  Duration VISIBLE = Duration.ofSeconds(10);
+  Duration VIEW_TIMEOUT = Duration.ofSeconds(10);
 
   NetworkView view();
 
@@ -44,11 +44,11 @@ public interface Network {
       return CompletableFuture.failedFuture(e);
     }
     return submitted
-        .thenCompose(commit -> await(commit, VISIBLE).thenApply(done -> commit))
+        .thenCompose(commit -> await(commit, VIEW_TIMEOUT).thenApply(done -> commit))
         .exceptionallyCompose(
             error ->
                 Throwables.getRootCause(error) instanceof StaleVersionException stale
-                    ? await(stale.refusal(), VISIBLE).thenCompose(done -> change(command))
+                    ? await(stale.refusal(), VIEW_TIMEOUT).thenCompose(done -> change(command))
                     : CompletableFuture.failedFuture(error));
   }
 }

@@ -33,7 +33,7 @@ public final class NetworkTypes {
             new Type(52, CommandResult.Moving.class),
             new Type(60, Snapshots.Header.class),
             new Type(64, Snapshots.End.class),
-            new Type(72, CommandResult.Counted.class),
+            new Type(72, CommandResult.CounterValue.class),
             new Type(74, CommandResult.Stale.class),
             new Type(80, Action.Output.class),
             new Type(81, Action.ToGroup.class),

@@ -87,7 +87,7 @@ record PartitionCopy(
             wanted(switches, Contents::groups).map(GroupEntry::group).toList(),
             wanted(switches, Contents::flows)
                 .map(FlowEntry::rule)
-                .filter(rule -> !rule.isTimed())
+                .filter(rule -> !rule.hasTimeout())
                 .toList(),
             entries,
             configuration));

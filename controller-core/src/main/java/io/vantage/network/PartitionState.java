@@ -161,7 +161,7 @@ final class PartitionState {
       return new CommandResult.Rejected(e.getMessage());
     }
     return command instanceof NetworkCommand.AddToCounter counter
-        ? new CommandResult.Counted(states.count(counter.key()))
+        ? new CommandResult.CounterValue(states.count(counter.key()))
         : new CommandResult.Done();
   }
 

@@ -62,6 +62,6 @@ public record StateMap(Network network, String app, String name) {
   }
 
   private CompletableFuture<Boolean> shown(Receipt receipt, boolean outcome) {
-    return network.await(receipt, Network.VISIBLE).thenApply(done -> outcome);
+    return network.await(receipt, Network.VIEW_TIMEOUT).thenApply(done -> outcome);
   }
 }

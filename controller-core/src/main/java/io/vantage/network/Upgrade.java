@@ -29,7 +29,7 @@ public final class Upgrade {
   /** Configuration key of the level at which the cluster is held. */
   public static final String KEY = "upgrade-hold";
 
-  /** Time between two calls of {@link #look}. */
+  /** Time between two calls of {@link #check}. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   public static final Duration GRACE = Duration.ofHours(1);
@@ -46,7 +46,7 @@ public final class Upgrade {
   }
 
   /** Finishes the upgrade if it is due; must be called periodically. Never blocks. */
-  public void look() {
+  public void check() {
     if (!cluster.level().isBelow(Level.SUPPORTED) || isHeld(cluster, view)) {
       looks.set(0);
       return;

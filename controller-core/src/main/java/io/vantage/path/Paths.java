@@ -55,7 +55,7 @@ public final class Paths {
    * Returns the port of a medium where its hosts are known and get multicast frames: the smallest
    * one on a connected switch.
    */
-  public ConnectPoint gate(ConnectPoint port) {
+  public ConnectPoint designatedPort(ConnectPoint port) {
     Routes routes = routes();
     return routes.medium(port).stream()
         .filter(each -> routes.mesh.has(each.dpid()))

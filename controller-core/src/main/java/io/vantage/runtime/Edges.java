@@ -21,12 +21,14 @@ record Edges(Supplier<Topology> topology, Paths paths, PortKnowledge discovery) 
   boolean isEdge(ConnectPoint place) {
     return isUp(place)
         && discovery.isSettled(place)
-        && (paths.isEdge(place) || (isShared(place) && place.equals(paths.gate(place))));
+        && (paths.isEdge(place) || (isShared(place) && place.equals(paths.designatedPort(place))));
   }
 
   /** Returns the edge port where hosts behind this port are known; empty if it has a link. */
   Optional<ConnectPoint> hostPort(ConnectPoint port) {
-    return isShared(port) ? Optional.of(paths.gate(port)) : Optional.of(port).filter(this::isEdge);
+    return isShared(port)
+        ? Optional.of(paths.designatedPort(port))
+        : Optional.of(port).filter(this::isEdge);
   }
 
   /** Returns whether the port has links that cross an unmanaged switch. */

@@ -225,7 +225,7 @@ final class HostProbes {
         EthernetFrame.parse(frame).filter(all -> all.ethType() == EthernetFrame.ARP);
     if (parsed.isPresent()) {
       EthernetFrame arp = parsed.get();
-      arp.testedAddress()
+      arp.probedAddress()
           .filter(
               address ->
                   !tests.contains(new AddressTest(arp.src(), arp.vlan(), address))

@@ -44,7 +44,7 @@ public final class Cookies {
   }
 
   /** Returns the cookie as its owner chose it; that of a foreign rule is returned unchanged. */
-  public static long owners(long onSwitch) {
+  public static long ownerCookie(long onSwitch) {
     return isForeign(onSwitch) ? onSwitch : onSwitch & OWNERS_BITS;
   }
 

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  */
 public interface SwitchChannel {
   /** Further ports of a switch are ignored. */
-  int MOST_PORTS = 16_384;
+  int MAX_PORTS = 16_384;
 
   DatapathId dpid();
 
@@ -41,7 +41,7 @@ public interface SwitchChannel {
   }
 
   /** Returns whether the switch is connected to another replica, which relays the messages. */
-  default boolean isBorrowed() {
+  default boolean isRelayed() {
     return false;
   }
 

@@ -38,7 +38,7 @@ public interface SwitchListener {
    * @param address that of the second one
    * @param gone completes when its connection has ended
    */
-  default void twinRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {}
+  default void duplicateRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {}
 
   /** An OFPT_FLOW_REMOVED message. */
   record FlowRemoved(FlowKey key, long cookie, Reason reason) {

@@ -173,7 +173,7 @@ class DrainTest {
   private void start(CompletableFuture<Void> joined) {
     long pause = Drain.INTERVAL.toMillis();
     timer.scheduleWithFixedDelay(
-        () -> drain.look(joined.isDone()), pause, pause, TimeUnit.MILLISECONDS);
+        () -> drain.reconcile(joined.isDone()), pause, pause, TimeUnit.MILLISECONDS);
   }
 
   private void drain() {

@@ -18,13 +18,13 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;
-import io.vantage.openflow.reach.Reach;
-import io.vantage.openflow.reach.SwitchLoans;
-import io.vantage.openflow.reach.SwitchRtt;
-import io.vantage.openflow.reach.Twins;
+import io.vantage.openflow.reachability.DuplicateDpids;
+import io.vantage.openflow.reachability.Reachability;
+import io.vantage.openflow.reachability.SwitchRelays;
+import io.vantage.openflow.reachability.SwitchRtt;
 import io.vantage.openflow.role.ConnectionKeeper;
 import io.vantage.openflow.role.Mastership;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
@@ -62,10 +62,10 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   final ProbeRequests probes;
 
   /** For the rules that were last found on the switches. */
-  final MemoryBudget listings = MemoryBudget.quarterOfHeap();
+  final MemoryLimit listings = MemoryLimit.quarterOfHeap();
 
   /** Knows of switches that share a datapath ID. */
-  public final Twins twins;
+  public final DuplicateDpids duplicates;
 
   private final Cluster cluster;
   private final NetworkView view;
@@ -76,12 +76,12 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   /** Knows which ports have settled. */
   public final LinkDiscovery discovery;
 
-  private final Reach reach;
+  private final Reachability reachability;
   private final ConnectionKeeper connections;
   private final SwitchLoop timers;
   private final Map<DatapathId, SwitchSession> sessions = new ConcurrentHashMap<>();
   private final NetworkView.Subscription subscription;
-  private volatile SwitchLoans loans = SwitchLoans.NONE;
+  private volatile SwitchRelays relays = SwitchRelays.NONE;
 
   /**
    * Starts immediately to follow leadership and the network; connect the switches afterwards.
@@ -128,20 +128,22 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.unmastered = unmastered;
     this.clock = clock;
     this.timers = new SwitchLoop(timers, "all switches");
-    this.reach = new Reach(cluster, this.timers, this::reconsider, this::connectedElsewhere);
-    this.rtt = new SwitchRtt(echoInterval, random, reach, sessions::size);
-    this.mastership = new Mastership(cluster, view, assignment, reach);
+    this.reachability =
+        new Reachability(cluster, this.timers, this::reconsider, this::connectedElsewhere);
+    this.rtt = new SwitchRtt(echoInterval, random, reachability, sessions::size);
+    this.mastership = new Mastership(cluster, view, assignment, reachability);
     this.probes =
         new ProbeRequests(
             cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
-    this.twins =
-        new Twins(cluster, reach, this.timers, clock, this::look, id -> loans.lentAddress(id));
+    this.duplicates =
+        new DuplicateDpids(
+            cluster, reachability, this.timers, clock, this::look, id -> relays.lentAddress(id));
     this.connections =
-        new ConnectionKeeper(network, mastership, this::channel, () -> loans, this.timers);
+        new ConnectionKeeper(network, mastership, this::channel, () -> relays, this.timers);
     this.subscription = view.subscribe(this::onEvent);
     cluster.onLeadership(now -> leadershipChanged(now.partition()));
     this.timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
-    this.timers.every(Reach.INTERVAL, reach::tell);
+    this.timers.every(Reachability.INTERVAL, reachability::tell);
     this.timers.every(CHECK_INTERVAL, this::check);
   }
 
@@ -163,8 +165,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Sets where to borrow connections of switches; call it before any switch connects. */
-  public void setLoans(SwitchLoans by) {
-    loans = by;
+  public void setRelays(SwitchRelays by) {
+    relays = by;
   }
 
   /** Returns the leader of a switch's partition, as far as is known here. */
@@ -182,8 +184,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Returns which replicas have their own connection to which switch, and their round trips. */
-  public Reach reach() {
-    return reach;
+  public Reachability reachability() {
+    return reachability;
   }
 
   /**
@@ -205,8 +207,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       before.end();
       before.channel.close("the switch has connected again");
     }
-    if (!channel.isBorrowed()) {
-      reach.connected(channel.dpid());
+    if (!channel.isRelayed()) {
+      reachability.connected(channel.dpid());
     }
     session.start();
   }
@@ -239,7 +241,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     }
     ReplicaId local = cluster.local();
     if (view.partitionOf(dpid).isEmpty()) {
-      return reach.of(dpid).stream().findFirst().equals(Optional.of(local));
+      return reachability.of(dpid).stream().findFirst().equals(Optional.of(local));
     }
     return session != null
         && (!session.role.isWithoutSlaves() || leaderOf(dpid).orElse(local).equals(local));
@@ -261,12 +263,14 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   @Override
-  public void twinRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {
+  public void duplicateRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {
     var unused =
-        twins.address(present).thenAccept(own -> twins.raise(present.dpid(), own, address, gone));
+        duplicates
+            .address(present)
+            .thenAccept(own -> duplicates.raise(present.dpid(), own, address, gone));
   }
 
-  private CompletableFuture<Twins.Look> look(DatapathId dpid) {
+  private CompletableFuture<DuplicateDpids.ServedSwitch> look(DatapathId dpid) {
     return session(dpid)
         .flatMap(SwitchSession::look)
         .orElseGet(() -> CompletableFuture.failedFuture(new SwitchGoneException("not its master")));
@@ -280,7 +284,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
           LOG.info("Switch {} disconnected: {}", channel.dpid(), reason);
           sessions.remove(channel.dpid(), session);
           session.end();
-          reach.gone(channel.dpid());
+          reachability.gone(channel.dpid());
         });
   }
 

@@ -9,11 +9,11 @@ import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.flow.FlowProgrammer;
 import io.vantage.openflow.flow.FlowReconciler;
-import io.vantage.openflow.reach.Traits;
-import io.vantage.openflow.reach.Twins;
+import io.vantage.openflow.reachability.DuplicateDpids;
+import io.vantage.openflow.reachability.SwitchFingerprint;
+import io.vantage.openflow.role.DuplicateDpidCheck;
 import io.vantage.openflow.role.RoleKeeper;
 import io.vantage.openflow.role.SwitchReporter;
-import io.vantage.openflow.role.TwinCheck;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -42,7 +42,7 @@ final class SwitchSession {
   private final List<FlowRule> baseRules;
   private final SwitchContext context;
   private final SwitchReporter reporter;
-  private final TwinCheck twinCheck;
+  private final DuplicateDpidCheck twinCheck;
   private final Southbound shared;
   private final Set<Runnable> afterMastership = new LinkedHashSet<>();
 
@@ -57,11 +57,11 @@ final class SwitchSession {
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer, shared.listings);
     this.twinCheck =
-        new TwinCheck(
+        new DuplicateDpidCheck(
             context,
             shared.mastership,
-            shared.twins,
-            () -> Traits.of(sw.description(), reporter.ports()));
+            shared.duplicates,
+            () -> SwitchFingerprint.of(sw.description(), reporter.ports()));
     this.discovery =
         new SwitchDiscovery(context, shared.discovery, shared.probes, shared::isServed);
     shared.rtt.watch(context);
@@ -78,8 +78,8 @@ final class SwitchSession {
     twinCheck.start();
   }
 
-  /** See {@link TwinCheck#show}; empty unless this replica is the master. Thread-safe. */
-  Optional<CompletableFuture<Twins.Look>> look() {
+  /** See {@link DuplicateDpidCheck#show}; empty unless this replica is the master. Thread-safe. */
+  Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> look() {
     return context.isMaster() ? Optional.of(twinCheck.show(reconciler.found())) : Optional.empty();
   }
 

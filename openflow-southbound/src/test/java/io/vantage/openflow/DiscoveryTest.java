@@ -348,12 +348,12 @@ class DiscoveryTest {
     scenario.pass(Duration.ofSeconds(3));
 
     for (int n = 1; n <= 3; n++) {
-      assertThat(scenario.replica(n).reach().roundTrips(sw.id()))
+      assertThat(scenario.replica(n).reachability().roundTrips(sw.id()))
           .containsKey(new ReplicaId("r" + n));
     }
     sw.disconnect(scenario.replica(3));
     scenario.pass(Duration.ofMillis(10));
-    assertThat(scenario.replica(3).reach().of(sw.id())).doesNotContain(new ReplicaId("r3"));
+    assertThat(scenario.replica(3).reachability().of(sw.id())).doesNotContain(new ReplicaId("r3"));
   }
 
   private static void replacePort(byte[] frame, int from, int to) {

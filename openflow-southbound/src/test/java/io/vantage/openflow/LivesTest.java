@@ -164,7 +164,7 @@ class LivesTest {
       case 21 -> scenario.setClock(replica, Duration.ofSeconds(random.nextInt(40) - 20));
       case 22, 23 ->
           sw.flows().values().stream()
-              .filter(FlowRule::isTimed)
+              .filter(FlowRule::hasTimeout)
               .findFirst()
               .ifPresent(rule -> sw.expire(rule.key()));
       case 24 -> sw.flows().keySet().stream().findFirst().ifPresent(sw::loseFlow);

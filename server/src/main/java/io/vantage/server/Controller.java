@@ -159,7 +159,7 @@ public final class Controller implements AutoCloseable {
             environment.load(),
             settings.seer(),
             name -> apps().strategy(name, settings.seer().vantage()));
-    southbound.reach().listen(seer.agent::switchRtt, seer.agent::switchGone);
+    southbound.reachability().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new MoveDriver(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, plain, settings.seer().transferTimeout());
     this.outside = traffic.fromOutside(plain, cluster);
@@ -207,8 +207,8 @@ public final class Controller implements AutoCloseable {
     dispatcher.start(
         BuiltInApps.running(settings.apps()).stream().map(BuiltInApps::create).toList());
     apps.start(joined);
-    drainTimer.every(Drain.INTERVAL, () -> drain.look(joined.isDone()));
-    upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, outside.view())::look);
+    drainTimer.every(Drain.INTERVAL, () -> drain.reconcile(joined.isDone()));
+    upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, outside.view())::check);
     return joined;
   }
 

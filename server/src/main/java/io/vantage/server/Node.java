@@ -13,10 +13,10 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Topology;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.connection.Loans;
+import io.vantage.openflow.connection.ConnectionRelays;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
-import io.vantage.openflow.reach.Reach;
+import io.vantage.openflow.reachability.Reachability;
 import io.vantage.server.backup.BackupResource;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
@@ -86,13 +86,13 @@ public final class Node implements AutoCloseable {
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
     this.switches = new OpenFlowServer(listening, southbound);
-    southbound.setLoans(
-        new Loans(
+    southbound.setRelays(
+        new ConnectionRelays(
             switches,
             cluster.local(),
             cluster.messaging(),
             (replica, dpid) -> southbound.leaderOf(dpid).equals(Optional.of(replica)),
-            southbound.reach()));
+            southbound.reachability()));
     SwitchCounters counters = new SwitchCounters(cluster.messaging(), southbound);
     this.backend =
         new ApiContext(
@@ -105,11 +105,11 @@ public final class Node implements AutoCloseable {
             new SwitchRequests(cluster.messaging(), southbound::leaderOf, southbound::channel),
             new Queues(
                 cluster.messaging(),
-                southbound.reach()::live,
+                southbound.reachability()::live,
                 dpid -> southbound.channel(dpid).flatMap(SwitchChannel::origin),
                 Queues.usualSocket()),
             this::ways,
-            southbound.reach()::isSilent,
+            southbound.reachability()::isSilent,
             controller.seer(),
             controller.apps(),
             controller.events,
@@ -178,12 +178,12 @@ public final class Node implements AutoCloseable {
   }
 
   private SwitchConnectivity ways(DatapathId dpid) {
-    Reach reach = controller.southbound().reach();
+    Reachability reach = controller.southbound().reachability();
     return new SwitchConnectivity(
         reach.live(dpid),
         reach.lost(dpid),
-        reach.lender(dpid),
-        controller.southbound().twins.alarm(dpid));
+        reach.relay(dpid),
+        controller.southbound().duplicates.alarm(dpid));
   }
 
   /**

@@ -73,7 +73,7 @@ public final class Disk {
   }
 
   /** Returns whether neither {@link #fail} nor {@link #fill} is in force in this directory. */
-  public boolean isSound(Path directory) {
+  public boolean isValid(Path directory) {
     return !failing.containsKey(normal(directory)) && !full.contains(normal(directory));
   }
 

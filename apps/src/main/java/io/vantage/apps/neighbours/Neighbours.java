@@ -173,6 +173,7 @@ public final class Neighbours {
    * the host is elsewhere.
    */
   public static boolean isReachable(Host host, Topology topology, Paths paths) {
-    return topology.isUp(host.location()) && paths.gate(host.location()).equals(host.location());
+    return topology.isUp(host.location())
+        && paths.designatedPort(host.location()).equals(host.location());
   }
 }

@@ -2,7 +2,7 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
         throw new IllegalArgumentException("write KEY=VALUE without spaces around the =");
       } else if (!keys.contains(key)) {
         throw new IllegalArgumentException(
-            "unknown key '" + key + "'" + Nearest.hint(key, new TreeSet<>(keys)));
+            "unknown key '" + key + "'" + Spelling.hint(key, new TreeSet<>(keys)));
       } else if (values.put(key, part.substring(equals + 1)) != null) {
         throw new IllegalArgumentException(key + " is given twice");
       }
@@ -137,7 +137,7 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
 
   /** Returns the end of an error message that suggests a similar word; empty if there is none. */
   public static String hint(String word, Collection<String> known) {
-    return Nearest.to(word, known).map(near -> "; did you mean " + near + "?").orElse("");
+    return Spelling.closest(word, known).map(near -> "; did you mean " + near + "?").orElse("");
   }
 
   /** What to throw where a key must not be missing. */

@@ -204,6 +204,6 @@ public final class RuleReconciler {
         .anyMatch(
             port ->
                 context.paths().isEdge(port)
-                    || !topology.hostsAt(context.paths().gate(port)).isEmpty());
+                    || !topology.hostsAt(context.paths().designatedPort(port)).isEmpty());
   }
 }

@@ -78,7 +78,9 @@ public final class PacketTracer {
   /** Uses the desired rules, without those with a timeout, which come and go with traffic. */
   public static PacketTracer ofPolicies(NetworkView view) {
     return new PacketTracer(
-        view, true, (dpid, egress) -> desired(view, dpid, egress).filter(rule -> !rule.isTimed()));
+        view,
+        true,
+        (dpid, egress) -> desired(view, dpid, egress).filter(rule -> !rule.hasTimeout()));
   }
 
   /**

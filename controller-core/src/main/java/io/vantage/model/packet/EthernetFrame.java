@@ -46,7 +46,7 @@ public record EthernetFrame(
   }
 
   /** Returns the address that the sender is about to use, if nobody has it (RFC 5227). */
-  public Optional<InetAddress> testedAddress() {
+  public Optional<InetAddress> probedAddress() {
     return payload instanceof Payload.Arp arp
             && arp.operation() == Payload.Arp.REQUEST
             && arp.senderAddress().isAnyLocalAddress()

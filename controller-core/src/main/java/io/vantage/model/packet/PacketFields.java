@@ -304,7 +304,7 @@ public final class PacketFields {
    *
    * @return empty if the time to live has expired
    */
-  public Optional<byte[]> older() {
+  public Optional<byte[]> withDecrementedTtl() {
     if (timeToLive < 0) {
       return Optional.of(frame);
     }

@@ -116,7 +116,7 @@ public final class Pipeline {
     } else if (action instanceof Action.PopVlan) {
       frame = packet().withoutTag();
     } else if (action instanceof Action.DecrementTtl) {
-      packet().older().ifPresentOrElse(older -> frame = older, () -> dropped = true);
+      packet().withDecrementedTtl().ifPresentOrElse(older -> frame = older, () -> dropped = true);
     }
   }
 

@@ -172,7 +172,8 @@ class PacketFieldsTest {
 
     assertThat(HexFormat.of().formatHex(tagged.frame(), 12, 18)).isEqualTo("88a800000800");
     assertThat(tagged.withoutTag()).isEqualTo(plain.frame());
-    assertThat(wrongSums(new PacketFields(0, 0, tagged.older().orElseThrow()))).isZero();
-    assertThat(packet("ARP").older()).contains(packet("ARP").frame());
+    assertThat(wrongSums(new PacketFields(0, 0, tagged.withDecrementedTtl().orElseThrow())))
+        .isZero();
+    assertThat(packet("ARP").withDecrementedTtl()).contains(packet("ARP").frame());
   }
 }

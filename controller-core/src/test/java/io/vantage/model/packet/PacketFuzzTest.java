@@ -15,13 +15,13 @@ class PacketFuzzTest extends FuzzTarget {
     verify(fields.meets(exact), "a packet does not meet its own match %s", exact);
     exact.fields().forEach(fields::with);
     fields.withoutTag();
-    fields.older();
+    fields.withDecrementedTtl();
     EthernetHeader.isDiscovery(input);
 
     Optional<EthernetFrame> parsed = EthernetFrame.parse(input);
     parsed.ifPresent(
         frame -> {
-          frame.testedAddress();
+          frame.probedAddress();
           frame.claimedAddress();
           Fragment.of(frame, input);
           TcpSegment.parse(input, frame);

@@ -193,7 +193,7 @@ final class World {
 
   /** Restarts a process whose disk was at fault, as a service manager would. */
   private void ended(ReplicaId id, Throwable error) {
-    if (simulation.disk().isSound(cluster.disk(id)) && !homeless.contains(id)) {
+    if (simulation.disk().isValid(cluster.disk(id)) && !homeless.contains(id)) {
       witness.violation(id + " does not start: " + error);
     } else if (cluster.isRunning(id)) {
       story.tell(id + " ends: " + Throwables.getRootCause(error));

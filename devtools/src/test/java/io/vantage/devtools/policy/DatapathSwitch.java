@@ -114,7 +114,7 @@ final class DatapathSwitch implements Datapath.Outlet {
             packet.bufferId(),
             packet.reason(),
             packet.table(),
-            Cookies.owners(packet.cookie()),
+            Cookies.ownerCookie(packet.cookie()),
             packet.data());
     controllers.listening().forEach(to -> to.tell(() -> to.listener.packetIn(to, read)));
   }
@@ -182,7 +182,7 @@ final class DatapathSwitch implements Datapath.Outlet {
     private void execute(SwitchMessage message, int place, Map<Integer, SwitchError> errors) {
       boolean lasts =
           message instanceof SwitchMessage.FlowMod mod
-              ? !mod.rule().isTimed()
+              ? !mod.rule().hasTimeout()
               : message instanceof SwitchMessage.GroupMod
                   || message instanceof SwitchMessage.MeterMod;
       request(

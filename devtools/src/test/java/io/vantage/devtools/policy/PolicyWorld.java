@@ -287,7 +287,7 @@ final class PolicyWorld {
                   || view.topology().switches().keySet().stream()
                       .flatMap(dpid -> view.flows(dpid).stream())
                       .anyMatch(
-                          entry -> entry.state() != FlowState.ADDED && !entry.rule().isTimed());
+                          entry -> entry.state() != FlowState.ADDED && !entry.rule().hasTimeout());
           busyNanos[0] = isBusy ? simulation.now() : busyNanos[0];
           return simulation.now() - busyNanos[0] > QUIET.toNanos();
         });

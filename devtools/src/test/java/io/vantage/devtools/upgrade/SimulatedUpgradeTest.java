@@ -127,7 +127,7 @@ class SimulatedUpgradeTest {
 
   private void look(Upgrade upgrade, long times) {
     for (int i = 0; i < times; i++) {
-      upgrade.look();
+      upgrade.check();
       simulation.sleep(Duration.ofMillis(5));
     }
   }

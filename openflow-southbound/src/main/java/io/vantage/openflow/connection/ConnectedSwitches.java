@@ -1,7 +1,7 @@
 package io.vantage.openflow.connection;
 
 import io.vantage.model.DatapathId;
-import io.vantage.openflow.reach.Traits;
+import io.vantage.openflow.reachability.SwitchFingerprint;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,9 +39,9 @@ final class ConnectedSwitches {
     Connection present = bySwitch.putIfAbsent(next.dpid(), next);
     if (present == null) {
       activate.run();
-    } else if (next.isBorrowed() && !present.isBorrowed()) {
+    } else if (next.isRelayed() && !present.isRelayed()) {
       next.close("the switch is connected to this replica itself");
-    } else if (present.isBorrowed() && !present.traits.contradict(next.traits)) {
+    } else if (present.isRelayed() && !present.traits.contradict(next.traits)) {
       haveOtherRules(present, next)
           .thenAcceptAsync(
               other -> {
@@ -80,8 +80,8 @@ final class ConnectedSwitches {
         .flowStatistics()
         .thenCompose(
             served ->
-                Traits.hasRules(served)
-                    ? next.flowStatistics().thenApply(listed -> !Traits.hasRules(listed))
+                SwitchFingerprint.hasRules(served)
+                    ? next.flowStatistics().thenApply(listed -> !SwitchFingerprint.hasRules(listed))
                     : CompletableFuture.completedFuture(false))
         .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
         .exceptionally(unknown -> false);
@@ -97,10 +97,10 @@ final class ConnectedSwitches {
 
   private void refuse(Connection twin, Connection present, Runnable activate) {
     Duration hold;
-    synchronized (present.twins) {
-      hold = present.twins.next();
+    synchronized (present.duplicates) {
+      hold = present.duplicates.next();
     }
-    twin.server.listener.twinRefused(present, twin.address(), twin.closed());
+    twin.server.listener.duplicateRefused(present, twin.address(), twin.closed());
     await(twin, present, activate, hold.toMillis() / TWIN_CHECK_MILLIS);
   }
 

@@ -25,10 +25,10 @@ import io.vantage.openflow.protocol.InexpressibleException;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
-import io.vantage.openflow.reach.Traits;
-import io.vantage.openflow.reach.Twins;
+import io.vantage.openflow.reachability.DuplicateDpids;
+import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.session.Backoff;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
@@ -80,10 +80,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private Optional<DatapathId> dpid = Optional.empty();
 
   /** As far as they still hold since the handshake. */
-  volatile Traits traits = Traits.of(SwitchDescription.UNKNOWN, List.of());
+  volatile SwitchFingerprint traits = SwitchFingerprint.of(SwitchDescription.UNKNOWN, List.of());
 
   /** Paces other switches that come with the same datapath ID. Synchronize on it. */
-  final Backoff twins = Twins.backoff();
+  final Backoff duplicates = DuplicateDpids.backoff();
 
   private boolean announced;
 
@@ -97,7 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   /** Returns a share of the memory whose loss ends the connection. */
-  MemoryBudget.Share share(String fault) {
+  MemoryLimit.Share share(String fault) {
     return server.memory.share(() -> reject(fault + ", and memory is short"));
   }
 
@@ -106,7 +106,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     channel.pipeline().get(FrameDecoder.class).expect(spoken);
   }
 
-  void ownedBy(DatapathId owner, Traits shown) {
+  void ownedBy(DatapathId owner, SwitchFingerprint shown) {
     traits = shown;
     dpid = Optional.of(owner);
   }
@@ -156,7 +156,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public CompletableFuture<?> refuse(String reason, Duration hold) {
     if (channel.isActive() && channel.pipeline().context(this) != null) {
-      channel.pipeline().replace(this, "refused", new Refused());
+      channel.pipeline().replace(this, "refused", new RefusedHandler());
       ended(reason);
       channel.config().setAutoRead(true);
       channel.eventLoop().schedule(() -> channel.close(), hold.toMillis(), TimeUnit.MILLISECONDS);
@@ -287,7 +287,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     ended(
-        isBorrowed()
+        isRelayed()
             ? "no other replica passes its messages on any more"
             : "the switch closed the connection");
   }
@@ -334,8 +334,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   @Override
-  public boolean isBorrowed() {
-    return channel instanceof BorrowedChannel;
+  public boolean isRelayed() {
+    return channel instanceof RelayedChannel;
   }
 
   @Override

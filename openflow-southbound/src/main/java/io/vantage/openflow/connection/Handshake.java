@@ -14,8 +14,8 @@ import io.vantage.openflow.protocol.Hello;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
-import io.vantage.openflow.reach.Traits;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.reachability.SwitchFingerprint;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
 import java.util.ArrayDeque;
@@ -62,7 +62,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private final Connection connection;
   private final boolean isNew;
-  private final MemoryBudget.Share share;
+  private final MemoryLimit.Share share;
   private final Map<Integer, Port> ports = new LinkedHashMap<>();
 
   /** The newest change of each port. */
@@ -129,7 +129,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       if (dpid.isPresent()) {
         Setup.PortStatus status = Setup.portStatus(frame, dpid.get());
         int number = status.port().number();
-        if (news.size() < SwitchChannel.MOST_PORTS || news.containsKey(number)) {
+        if (news.size() < SwitchChannel.MAX_PORTS || news.containsKey(number)) {
           news.put(number, status);
         }
       }
@@ -264,7 +264,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void keep(Port port) {
-    boolean room = ports.size() < SwitchChannel.MOST_PORTS || ports.containsKey(port.number());
+    boolean room = ports.size() < SwitchChannel.MAX_PORTS || ports.containsKey(port.number());
     if (room && Connection.isInUse(port)) {
       ports.put(port.number(), port);
     }
@@ -272,7 +272,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void complete(Setup.Features features, SwitchDescription description) {
     account();
-    connection.ownedBy(features.dpid(), Traits.of(description, ports.values()));
+    connection.ownedBy(features.dpid(), SwitchFingerprint.of(description, ports.values()));
     connection.server.switches.claim(connection, () -> activate(features.tables(), description));
   }
 

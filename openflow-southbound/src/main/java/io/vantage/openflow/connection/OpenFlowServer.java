@@ -17,7 +17,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.protocol.Setup;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class OpenFlowServer implements AutoCloseable {
   final ConnectedSwitches switches = new ConnectedSwitches();
 
   /** For unfinished replies and handshakes, and for outbound queues. */
-  final MemoryBudget memory;
+  final MemoryLimit memory;
 
   final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
   private final EventLoopGroup acceptor = eventLoops("openflow-accept", 1);
@@ -59,10 +59,10 @@ public final class OpenFlowServer implements AutoCloseable {
   private final AtomicInteger openConnections = new AtomicInteger();
 
   public OpenFlowServer(OpenFlowSettings settings, SwitchListener listener) {
-    this(settings, listener, MemoryBudget.quarterOfHeap());
+    this(settings, listener, MemoryLimit.quarterOfHeap());
   }
 
-  OpenFlowServer(OpenFlowSettings settings, SwitchListener listener, MemoryBudget memory) {
+  OpenFlowServer(OpenFlowSettings settings, SwitchListener listener, MemoryLimit memory) {
     this.memory = memory;
     this.settings = settings;
     this.listener = listener;
@@ -158,14 +158,14 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   /** Serves a connection of another replica. */
-  void serveBorrowed(BorrowedChannel channel, OpenFlowVersion spoken) {
+  void serveBorrowed(RelayedChannel channel, OpenFlowVersion spoken) {
     channel.pipeline().addLast(initializer(ready -> serve(ready, Optional.of(spoken))));
     workers.register(channel);
   }
 
   /** Returns the switch's own connection to this replica, if its handshake is complete. */
   Optional<Connection> ownConnection(DatapathId dpid) {
-    return switches.of(dpid).filter(connected -> !connected.isBorrowed());
+    return switches.of(dpid).filter(connected -> !connected.isRelayed());
   }
 
   /**
@@ -173,7 +173,7 @@ public final class OpenFlowServer implements AutoCloseable {
    *
    * @return false if the connection has ended, or is only just being announced
    */
-  boolean handOver(Connection connection, LentHandler to) {
+  boolean handOver(Connection connection, RelayHandler to) {
     Channel channel = connection.channel;
     ChannelPipeline pipeline = channel.pipeline();
     if (!channel.isActive()
@@ -188,7 +188,7 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   /** Serves a connection again after it was handed over. */
-  void resume(LentHandler from) {
+  void resume(RelayHandler from) {
     serve(from.channel, Optional.of(from.version));
   }
 

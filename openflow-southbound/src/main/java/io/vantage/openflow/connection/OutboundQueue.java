@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,7 +26,7 @@ final class OutboundQueue implements Runnable {
   private static final int STEP_BYTES = 32 * 1024;
 
   private final Channel channel;
-  private final MemoryBudget.Share share;
+  private final MemoryLimit.Share share;
   private final EventLoop loop;
   private final int capacityBytes;
   private final Queue<ByteBuf> queue;
@@ -37,7 +37,7 @@ final class OutboundQueue implements Runnable {
   /** Confined to the event loop. */
   private long drainedBytes;
 
-  OutboundQueue(Channel channel, int capacityBytes, MemoryBudget.Share share) {
+  OutboundQueue(Channel channel, int capacityBytes, MemoryLimit.Share share) {
     this.share = share;
     this.channel = channel;
     this.loop = channel.eventLoop();

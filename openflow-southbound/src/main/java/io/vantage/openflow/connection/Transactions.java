@@ -11,7 +11,7 @@ import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
@@ -125,7 +125,7 @@ final class Transactions {
   private final Channel channel;
   private final OutboundQueue queue;
   private final Duration deadline;
-  private final MemoryBudget memory;
+  private final MemoryLimit memory;
 
   /**
    * IDs are unsigned and ascending. They start at a time-based value: if another replica served the
@@ -142,7 +142,7 @@ final class Transactions {
   private volatile boolean ignoresBarriers;
   private volatile Optional<String> closed = Optional.empty();
 
-  Transactions(Channel channel, OutboundQueue queue, Duration deadline, MemoryBudget memory) {
+  Transactions(Channel channel, OutboundQueue queue, Duration deadline, MemoryLimit memory) {
     this.memory = memory;
     this.channel = channel;
     this.queue = queue;
@@ -193,7 +193,7 @@ final class Transactions {
     private final int xid;
     private final MultipartType<T> type;
     private final DatapathId dpid;
-    private final MemoryBudget.Share share = memory.share(this::giveUp);
+    private final MemoryLimit.Share share = memory.share(this::giveUp);
     private final List<T> items = new ArrayList<>();
     private int bytes;
 

@@ -47,7 +47,7 @@ public final class FlowProgrammer {
   private static final String NOT_KEPT = "the switch does not keep it: ";
 
   final FlowLedger ledger;
-  final Brake brake;
+  final RepairBackoff brake;
   final Barriers barriers;
   private final SwitchContext context;
   private final DatapathId dpid;
@@ -77,7 +77,7 @@ public final class FlowProgrammer {
     this.outbox = new ReportOutbox(context);
     this.window = new FlowWindow(context.clock());
     this.ledger = new FlowLedger(dpid, view, context.clock(), () -> !changed.isEmpty());
-    this.brake = new Brake(context.clock());
+    this.brake = new RepairBackoff(context.clock());
     this.barriers = new Barriers(context);
   }
 

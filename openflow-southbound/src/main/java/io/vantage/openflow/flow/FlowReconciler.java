@@ -12,7 +12,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.network.NetworkView;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -67,8 +67,8 @@ public final class FlowReconciler {
   private final NetworkView view;
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
-  private final Brake brake;
-  private final MemoryBudget.Share foundMemory;
+  private final RepairBackoff brake;
+  private final MemoryLimit.Share foundMemory;
 
   /** The rules last found on the switch while this replica is its master. */
   private volatile Optional<List<FlowCounters>> found = Optional.empty();
@@ -90,7 +90,7 @@ public final class FlowReconciler {
 
   private long intervals;
 
-  public FlowReconciler(SwitchContext context, FlowProgrammer programmer, MemoryBudget memory) {
+  public FlowReconciler(SwitchContext context, FlowProgrammer programmer, MemoryLimit memory) {
     this.foundMemory = memory.share(() -> found = Optional.empty());
     this.context = context;
     this.dpid = context.dpid();
@@ -397,7 +397,7 @@ public final class FlowReconciler {
       }
     } else if (there != null && Cookies.isReplicated(there.cookie())) {
       unwanted.add(key); // the version before the refused one
-    } else if (rule.isTimed()) {
+    } else if (rule.hasTimeout()) {
       programmer.expired(entry); // the next packet asks for it again, if its flow still exists
     } else if (entry.reason().endsWith("_FULL") || entry.reason().endsWith("_PORT")) {
       wrong.add(key);
@@ -411,7 +411,7 @@ public final class FlowReconciler {
   /** Returns whether a rule need not be written; writing one with a timeout restarts that. */
   private boolean isDone(FlowEntry entry, FlowRule there) {
     FlowRule rule = entry.rule();
-    return entry.state() == FlowState.PENDING_ADD && !rule.isTimed() && isRight(rule, there);
+    return entry.state() == FlowState.PENDING_ADD && !rule.hasTimeout() && isRight(rule, there);
   }
 
   /** Asks the switch and goes on, with or without a reply, unless mastership has changed. */

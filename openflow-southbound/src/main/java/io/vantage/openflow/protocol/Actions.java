@@ -120,7 +120,7 @@ final class Actions {
     if (!set.isExact() || set.field() == Field.IN_PORT || set.equals(MatchField.UNTAGGED)) {
       throw new UnsupportedOperationException("a set-field action cannot set " + set);
     }
-    int type = old ? set.field().place10().setter() : SET_FIELD;
+    int type = old ? set.field().layout10().setter() : SET_FIELD;
     if (type == 0) {
       throw new UnsupportedOperationException("OpenFlow 1.0 cannot set " + set);
     }
@@ -182,7 +182,7 @@ final class Actions {
       return new Action.PopVlan();
     }
     for (Field field : FIELDS) {
-      if (field.place10().setter() == type
+      if (field.layout10().setter() == type
           && field.protocol() != (udp ? Protocol.TCP : Protocol.UDP)) {
         return new Action.SetField(Match10.readValue(field, 0, in));
       }

@@ -53,7 +53,7 @@ public final class Events {
         frame.getInt(start + 8),
         frame.getUnsignedByte(start + 14),
         frame.getUnsignedByte(start + 15),
-        Cookies.owners(frame.getLong(start + 16)),
+        Cookies.ownerCookie(frame.getLong(start + 16)),
         data);
   }
 

@@ -2,7 +2,7 @@ package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Field;
-import io.vantage.model.Field.Place10;
+import io.vantage.model.Field.Layout10;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class Match10 {
     int wildcards = ALL;
     out.writeZero(BYTES);
     for (MatchField field : match.fields()) {
-      Place10 place = field.field().place10();
+      Layout10 place = field.field().layout10();
       boolean address = place.bytes() == Integer.BYTES;
       if (place.bytes() == 0
           || !(field.isExact() || address)
@@ -48,7 +48,7 @@ final class Match10 {
   }
 
   /** Returns the bits of a wildcard, unshifted. */
-  private static int wildcard(Place10 place) {
+  private static int wildcard(Layout10 place) {
     return place.bytes() == Integer.BYTES ? 63 : 1;
   }
 
@@ -75,7 +75,7 @@ final class Match10 {
           case IP_DSCP -> field.value() << 2;
           default -> field.value();
         };
-    int bytes = field.field().place10().bytes();
+    int bytes = field.field().layout10().bytes();
     if (field.isIpv6() || value >>> 8 * bytes != 0) {
       throw new UnsupportedOperationException("OpenFlow 1.0 has no room for " + field);
     }
@@ -88,7 +88,7 @@ final class Match10 {
    * @param free number of low bits that are not significant
    */
   static MatchField readValue(Field field, int free, ByteBuf in) {
-    long value = Oxm.readLong(in, field.place10().bytes());
+    long value = Oxm.readLong(in, field.layout10().bytes());
     long bits =
         switch (field) {
           case IN_PORT -> Integer.toUnsignedLong(PortNumbers10.fromWire((int) value));
@@ -109,7 +109,7 @@ final class Match10 {
     int wildcards = all.getInt(0);
     List<MatchField> fields = new ArrayList<>();
     for (Field field : FIELDS) {
-      Place10 place = field.place10();
+      Layout10 place = field.layout10();
       int ignored = wildcards >>> place.wildcard() & wildcard(place);
       boolean matched = ignored < (place.bytes() == Integer.BYTES ? Integer.SIZE : 1);
       if (place.bytes() == 0 || !matched || isOfIpv6(field, fields)) {

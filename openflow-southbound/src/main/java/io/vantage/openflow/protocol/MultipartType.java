@@ -172,7 +172,8 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   private static <B extends MultipartReplyBody> B body(ByteBuf frame, Class<B> type) {
-    return type.cast(Library.read(frame, MultipartReplyMessage.class).getMultipartReplyBody());
+    return type.cast(
+        OpenFlowJavaReader.read(frame, MultipartReplyMessage.class).getMultipartReplyBody());
   }
 
   private static List<SwitchDescription> descriptions(ByteBuf frame, DatapathId dpid) {

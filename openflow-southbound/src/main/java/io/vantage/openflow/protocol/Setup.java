@@ -73,7 +73,7 @@ public final class Setup {
   }
 
   public static Features features(ByteBuf frame) {
-    GetFeaturesOutput reply = Library.read(frame, GetFeaturesOutput.class);
+    GetFeaturesOutput reply = OpenFlowJavaReader.read(frame, GetFeaturesOutput.class);
     DatapathId dpid = new DatapathId(reply.getDatapathId().longValue());
     int auxiliary = reply.getAuxiliaryId() == null ? 0 : reply.getAuxiliaryId().intValue();
     List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isOld(frame), dpid);
@@ -107,7 +107,7 @@ public final class Setup {
   }
 
   public static PortStatus portStatus(ByteBuf frame, DatapathId dpid) {
-    PortStatusMessage message = Library.read(frame, PortStatusMessage.class);
+    PortStatusMessage message = OpenFlowJavaReader.read(frame, PortStatusMessage.class);
     boolean removed = message.getReason() == PortReason.OFPPRDELETE;
     return new PortStatus(removed, port(message, MessageType.isOld(frame), dpid));
   }

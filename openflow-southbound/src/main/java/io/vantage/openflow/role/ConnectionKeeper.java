@@ -7,8 +7,8 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
-import io.vantage.openflow.reach.Reach;
-import io.vantage.openflow.reach.SwitchLoans;
+import io.vantage.openflow.reachability.Reachability;
+import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
@@ -63,9 +63,9 @@ public final class ConnectionKeeper {
 
   private final Network network;
   private final Mastership mastership;
-  private final Reach reach;
+  private final Reachability reachability;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
-  private final Supplier<SwitchLoans> loans;
+  private final Supplier<SwitchRelays> relays;
   private final SwitchLoop timers;
   private final Map<DatapathId, Watch> watches = new HashMap<>();
 
@@ -106,13 +106,13 @@ public final class ConnectionKeeper {
       Network network,
       Mastership mastership,
       Function<DatapathId, Optional<SwitchChannel>> channels,
-      Supplier<SwitchLoans> loans,
+      Supplier<SwitchRelays> relays,
       SwitchLoop timers) {
     this.network = network;
     this.mastership = mastership;
-    this.reach = mastership.reach();
+    this.reachability = mastership.reachability();
     this.channels = channels;
-    this.loans = loans;
+    this.relays = relays;
     this.timers = timers;
   }
 
@@ -137,7 +137,7 @@ public final class ConnectionKeeper {
     boolean leads = mastership.own(id).isPresent();
     Watch watch = watch(id, leads);
     Optional<SwitchChannel> channel = channels.apply(id);
-    Optional<SwitchChannel> borrowed = channel.filter(SwitchChannel::isBorrowed);
+    Optional<SwitchChannel> borrowed = channel.filter(SwitchChannel::isRelayed);
     if (!leads) {
       watch.patience = borrowed.isPresent() ? watch.patience - 1 : BEFORE_RETURN;
       if (watch.patience == 0) {
@@ -146,7 +146,7 @@ public final class ConnectionKeeper {
       return;
     }
     considerMove(id, watch, borrowed.flatMap(any -> mastership.near(id)));
-    watch.missing = channel.isPresent() || reach.live(id).isEmpty() ? 0 : watch.missing + 1;
+    watch.missing = channel.isPresent() || reachability.live(id).isEmpty() ? 0 : watch.missing + 1;
     if (channel.isPresent()) {
       watch.patience = AFTER_LOSS;
       if (++watch.attempts.calm == CALM) {
@@ -156,7 +156,7 @@ public final class ConnectionKeeper {
       watch.patience = AFTER_ELECTION;
     } else if (--watch.patience == 0) {
       watch.patience = AFTER_ELECTION;
-      List<ReplicaId> lost = reach.lost(id);
+      List<ReplicaId> lost = reachability.lost(id);
       LOG.warn(
           "Switch {} is not connected to any replica{}",
           id,
@@ -171,13 +171,13 @@ public final class ConnectionKeeper {
    * @return false if none is available
    */
   private boolean borrow(DatapathId id, Watch watch) {
-    Optional<ReplicaId> lender = nearest(id);
-    if (lender.isEmpty()) {
+    Optional<ReplicaId> relay = nearest(id);
+    if (relay.isEmpty()) {
       watch.attempts = new Attempts();
       return false;
     }
     if (watch.missing < FOR_HANDSHAKE
-        && loans.get().hasHandshakes()
+        && relays.get().hasHandshakes()
         && !network.view().topology().connected().contains(id)) {
       return true; // it is probably connecting here too; a loan would double the work of a busy
       // replica
@@ -187,12 +187,12 @@ public final class ConnectionKeeper {
       attempts.calm = 0;
       attempts.waiting = true;
       Duration pause = attempts.backoff.next();
-      loans
+      relays
           .get()
-          .borrow(id, lender.get())
+          .borrow(id, relay.get())
           .whenComplete(
               (over, error) -> {
-                LOG.debug("Switch {} by way of {}: {}", id, lender.get(), error);
+                LOG.debug("Switch {} by way of {}: {}", id, relay.get(), error);
                 timers.after(
                     pause,
                     () -> {
@@ -207,8 +207,8 @@ public final class ConnectionKeeper {
   /** Returns this replica itself if it has a connection, which it may have lent. */
   private Optional<ReplicaId> nearest(DatapathId id) {
     ReplicaId local = mastership.cluster().local();
-    Map<ReplicaId, Duration> roundTrips = reach.roundTrips(id);
-    return reach.live(id).stream()
+    Map<ReplicaId, Duration> roundTrips = reachability.roundTrips(id);
+    return reachability.live(id).stream()
         .min(
             comparing(
                 from -> from.equals(local) ? Duration.ZERO : roundTrips.getOrDefault(from, FAR)));

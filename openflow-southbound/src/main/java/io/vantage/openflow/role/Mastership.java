@@ -7,7 +7,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Assignment;
 import io.vantage.network.NetworkView;
-import io.vantage.openflow.reach.Reach;
+import io.vantage.openflow.reachability.Reachability;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,8 @@ import java.util.Optional;
  * Which replica has to be the master of a switch, and which partition a new switch gets, by what is
  * currently known here. Thread-safe.
  */
-public record Mastership(Cluster cluster, NetworkView view, Assignment assignment, Reach reach) {
+public record Mastership(
+    Cluster cluster, NetworkView view, Assignment assignment, Reachability reachability) {
   /** Returns the leadership of the switch's partition; empty if the switch has none. */
   public Optional<Leadership> leadership(DatapathId dpid) {
     return view.partitionOf(dpid).map(partition -> cluster.partition(partition).leadership());
@@ -37,7 +38,7 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
   PartitionId choose(DatapathId dpid) {
 
     Optional<PartitionId> near =
-        reach.of(dpid).containsAll(cluster.ids()) ? Optional.empty() : near(dpid);
+        reachability.of(dpid).containsAll(cluster.ids()) ? Optional.empty() : near(dpid);
     return near.orElseGet(() -> choose(dpid, cluster.ids(), view.dataPartitions()));
   }
 
@@ -46,7 +47,7 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
     Map<PartitionId, ReplicaId> near = new LinkedHashMap<>();
     for (PartitionId id : view.dataPartitions()) {
       Optional<ReplicaId> leader = cluster.partition(id).leadership().leader();
-      leader.filter(reach.of(dpid)::contains).ifPresent(nearby -> near.put(id, nearby));
+      leader.filter(reachability.of(dpid)::contains).ifPresent(nearby -> near.put(id, nearby));
     }
     return near.isEmpty() || !assignment.isRegional(dpid)
         ? Optional.empty()
@@ -55,6 +56,6 @@ public record Mastership(Cluster cluster, NetworkView view, Assignment assignmen
 
   private PartitionId choose(
       DatapathId dpid, List<ReplicaId> members, List<PartitionId> partitions) {
-    return assignment.choose(dpid, members, partitions, reach.roundTrips(dpid));
+    return assignment.choose(dpid, members, partitions, reachability.roundTrips(dpid));
   }
 }

@@ -3,7 +3,7 @@ package io.vantage.openflow.role;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
-import io.vantage.openflow.reach.Reach;
+import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
@@ -77,11 +77,11 @@ final class SwitchAssigner {
 
   /** Returns whether every replica has measured the switch or is no longer waited for. */
   private boolean isMeasured() {
-    Reach reach = mastership.reach();
-    Set<ReplicaId> measured = reach.roundTrips(dpid).keySet();
+    Reachability reachability = mastership.reachability();
+    Set<ReplicaId> measured = reachability.roundTrips(dpid).keySet();
     return mastership.cluster().ids().stream()
         .filter(awaited)
-        .allMatch(id -> measured.contains(id) || reach.isSilent(id));
+        .allMatch(id -> measured.contains(id) || reachability.isSilent(id));
   }
 
   private void measure() {
@@ -103,8 +103,8 @@ final class SwitchAssigner {
     }
     context.after(
         Collections.max(List.of(shortest.multipliedBy(ROUND_TRIPS), LEAST_PATIENCE)),
-        () -> await(id -> mastership.reach().of(dpid).contains(id)));
-    mastership.reach().measured(dpid, shortest);
+        () -> await(id -> mastership.reachability().of(dpid).contains(id)));
+    mastership.reachability().measured(dpid, shortest);
   }
 
   /** Goes on waiting only for those that are left. */

@@ -74,7 +74,7 @@ public final class SwitchReporter {
 
   /** Returns false if the switch has so many ports that this one is ignored. */
   public boolean portChanged(Port port) {
-    if (ports.size() >= SwitchChannel.MOST_PORTS && !ports.containsKey(port.number())) {
+    if (ports.size() >= SwitchChannel.MAX_PORTS && !ports.containsKey(port.number())) {
       return false;
     }
     if (!port.equals(ports.put(port.number(), port))) {

@@ -11,7 +11,7 @@ import io.vantage.model.Group;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
@@ -239,7 +239,7 @@ class RequestTest extends ServerTest {
 
   @Test
   void shouldGiveUpTheLargestReplyWhenAllTogetherTakeTooMuchMemory() throws Exception {
-    memory = new MemoryBudget(1 << 20);
+    memory = new MemoryLimit(1 << 20);
     restart(settings());
     String part = "0004 0001 00000000" + "00".repeat(112 * 500);
     try (RawSwitch greedy = new RawSwitch(address()).handshake13(1)) {

@@ -6,7 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ResourceLeakDetector;
 import io.vantage.openflow.connection.OpenFlowSettings.Deadlines;
-import io.vantage.openflow.session.MemoryBudget;
+import io.vantage.openflow.session.MemoryLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,7 +22,7 @@ abstract class ServerTest {
   private static final Duration NEVER = Duration.ofHours(1);
 
   final RecordingListener listener = newListener();
-  MemoryBudget memory = MemoryBudget.quarterOfHeap();
+  MemoryLimit memory = MemoryLimit.quarterOfHeap();
   private OpenFlowServer server;
   private InetSocketAddress address;
   LogCapture log;

@@ -45,7 +45,7 @@ public final class Scenario {
 
   private final VirtualTime time = new VirtualTime();
   private final FakeCluster cluster;
-  private final FakeLoans loans;
+  private final FakeRelays relays;
   private final List<Southbound> replicas = new ArrayList<>();
   private final List<WrongClock> clocks = new ArrayList<>();
   private final List<List<PacketIn>> packets = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class Scenario {
   public Scenario(int replicas, int partitions, Assignment assignment) {
 
     cluster = new FakeCluster(time, replicas, partitions);
-    loans = new FakeLoans(this);
+    relays = new FakeRelays(this);
     for (int n = 1; n <= replicas; n++) {
       cluster.member(n).drive(time);
       Set<DatapathId> switches = new HashSet<>();
@@ -84,7 +84,7 @@ public final class Scenario {
               random,
               ECHO_INTERVAL,
               assignment));
-      replica(n).setLoans(loans.of(replica(n), cluster.member(n).local()));
+      replica(n).setRelays(relays.of(replica(n), cluster.member(n).local()));
     }
   }
 
@@ -141,7 +141,7 @@ public final class Scenario {
   /** A switch that is not connected yet. */
   public SimulatedSwitch newSwitch(long id, OpenFlowVersion version, int ports) {
     SimulatedSwitch sw = new SimulatedSwitch(time, id, version, ports);
-    loans.add(sw);
+    relays.add(sw);
     return sw;
   }
 

@@ -77,7 +77,7 @@ public final class SimulatedChannel extends PlainChannel {
   }
 
   @Override
-  public boolean isBorrowed() {
+  public boolean isRelayed() {
     return borrowed;
   }
 

@@ -17,7 +17,7 @@ import java.util.Map;
  */
 public final class ManualTransfers {
   /** How long SEER leaves such a leader in place. */
-  public static final Duration STAY = Duration.ofMinutes(10);
+  public static final Duration PIN_DURATION = Duration.ofMinutes(10);
 
   /** Start of the configuration keys that record them. */
   public static final String KEY = "seer.manual.";
@@ -75,7 +75,7 @@ public final class ManualTransfers {
     Learned latest = learned.get(key(leadership.partition()));
     return latest != null
         && latest.value.startsWith(prefix(leadership.term()))
-        && nowMillis - latest.atMillis < STAY.toMillis();
+        && nowMillis - latest.atMillis < PIN_DURATION.toMillis();
   }
 
   private static String prefix(long term) {

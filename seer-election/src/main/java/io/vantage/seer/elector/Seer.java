@@ -80,7 +80,7 @@ public final class Seer implements AutoCloseable {
   private final Moves moves;
   private final Handover handover;
   private final ManualTransfers manualTransfers = new ManualTransfers();
-  private final Reachability reachability;
+  private final ElectorReachability reachability;
 
   private long unreadableTelemetry;
   private OptionalLong latestTerm = OptionalLong.empty();
@@ -113,7 +113,7 @@ public final class Seer implements AutoCloseable {
     this.moves =
         new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
     this.handover = new Handover(cluster, placement, failures);
-    this.reachability = new Reachability(cluster.local());
+    this.reachability = new ElectorReachability(cluster.local());
     this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
   }
 
@@ -260,12 +260,12 @@ public final class Seer implements AutoCloseable {
     SetMultimap<PartitionId, DatapathId> switches = HashMultimap.create();
     view.assignments().forEach((dpid, partition) -> switches.put(partition, dpid));
     List<ReplicaId> mayLead = Drain.mayLead(cluster, view);
-    SortedMap<PartitionId, Situation.Led> led = new TreeMap<>();
+    SortedMap<PartitionId, Situation.Partition> led = new TreeMap<>();
     for (PartitionLog log : cluster.partitions().values()) {
       if (!log.id().isSystem()) {
         Leadership now = log.leadership();
         List<ReplicaId> targets = manualTransfers.keeps(now, nowMillis()) ? List.of() : mayLead;
-        led.put(log.id(), new Situation.Led(now.leader(), switches.get(log.id()), targets));
+        led.put(log.id(), new Situation.Partition(now.leader(), switches.get(log.id()), targets));
       }
     }
     return new Situation(nowMillis(), mayLead, led);

@@ -50,7 +50,7 @@ final class SeerPartition {
   }
 
   /** Plans a term as leader for each target in a novel state, starting with the current leader. */
-  void explore(List<ReplicaId> novel, Situation.Led present) {
+  void explore(List<ReplicaId> novel, Situation.Partition present) {
     novel.stream()
         .filter(each -> present.targets().contains(each) && !unexplored.contains(each))
         .forEach(unexplored::addLast);

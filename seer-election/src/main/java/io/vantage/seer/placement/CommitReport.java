@@ -15,7 +15,7 @@ import io.vantage.cluster.ReplicaId;
 public record CommitReport(
     PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
   /** Returns whether the delay and the time are possible. */
-  public boolean isSound() {
+  public boolean isValid() {
     return delayMillis >= 0
         && delayMillis <= Observation.LONGEST_MILLIS
         && Double.isFinite(atMillis);

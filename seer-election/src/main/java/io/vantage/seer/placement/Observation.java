@@ -53,7 +53,7 @@ public record Observation(
   }
 
   /** Returns whether the load and the time make sense; if not, nothing else should be trusted. */
-  public boolean isSound() {
+  public boolean isValid() {
     double least = Math.min(load.cpu(), Math.min(load.ownCpu(), load.memory()));
     return least >= 0 && Double.isFinite(atMillis);
   }

@@ -32,14 +32,14 @@ public final class Placement {
   private final Set<PartitionId> moving = new HashSet<>();
 
   private Strategy strategy;
-  private TransferBudget budget;
+  private TransferRateLimiter budget;
   private Savings savings;
   private Situation decidedIn = new Situation(0, List.of(), new TreeMap<>());
 
   public Placement(Strategy strategy, PlacementSettings settings) {
     this.strategy = strategy;
     this.settings = settings;
-    this.budget = new TransferBudget(settings);
+    this.budget = new TransferRateLimiter(settings);
     this.savings = new Savings(settings.staleMillis());
   }
 
@@ -60,14 +60,14 @@ public final class Placement {
     TrackRecord record = savings.record(0);
     savings = new Savings(settings.staleMillis());
     savings.take(record, 0); // Any other time would round the start of the record.
-    budget = new TransferBudget(settings);
+    budget = new TransferRateLimiter(settings);
     newest.clear();
   }
 
   /** Adds an observation, unless it makes no sense or is older than the latest of its replica. */
   public void observe(Observation observation) {
     Observation before = newest.get(observation.replica());
-    if (observation.isSound() && (before == null || observation.atMillis() >= before.atMillis())) {
+    if (observation.isValid() && (before == null || observation.atMillis() >= before.atMillis())) {
       newest.put(observation.replica(), observation);
       strategy.observe(observation);
     }
@@ -75,7 +75,7 @@ public final class Placement {
 
   /** Adds the delay of a request that entered at a replica. */
   public void report(ReplicaId source, CommitReport report) {
-    if (report.isSound()) {
+    if (report.isValid()) {
       double predicted = strategy.commitDelay(report.partition(), source, report.leader());
       Optional.ofNullable(records.get(report.partition()))
           .ifPresent(record -> record.measured(report, predicted));
@@ -102,7 +102,7 @@ public final class Placement {
     List<Decision> allowed = new ArrayList<>();
     decidedIn = situation;
     for (Decision proposal : strategy.decide(withoutRefused(situation))) {
-      Situation.Led led = situation.partitions().get(proposal.partition());
+      Situation.Partition led = situation.partitions().get(proposal.partition());
       if (led == null) {
         continue;
       }
@@ -124,17 +124,17 @@ public final class Placement {
 
   /** Returns whether to undo earlier moves only, since those of the last hour saved nothing. */
   private boolean isResting(double nowMillis) {
-    return strategy.mayRest() && savings.isRest(nowMillis);
+    return strategy.maySuspend() && savings.isRest(nowMillis);
   }
 
   /** Lets the strategy choose the next best replica instead of one that would be refused. */
   private Situation withoutRefused(Situation situation) {
     double now = situation.nowMillis();
     boolean resting = isResting(now);
-    SortedMap<PartitionId, Situation.Led> partitions = new TreeMap<>(situation.partitions());
+    SortedMap<PartitionId, Situation.Partition> partitions = new TreeMap<>(situation.partitions());
     partitions.replaceAll(
         (id, led) ->
-            new Situation.Led(
+            new Situation.Partition(
                 led.leader(),
                 led.switches(),
                 led.targets().stream()
@@ -145,7 +145,7 @@ public final class Placement {
   }
 
   /** Returns why a decision must not be carried out; empty if it may. */
-  private String objection(Decision proposal, Situation.Led led, Situation situation) {
+  private String objection(Decision proposal, Situation.Partition led, Situation situation) {
     PartitionId partition = proposal.partition();
     double now = situation.nowMillis();
     if (led.targets().isEmpty()) {

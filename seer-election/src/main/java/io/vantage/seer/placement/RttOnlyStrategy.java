@@ -40,7 +40,7 @@ public final class RttOnlyStrategy implements Strategy {
     return situation.decideEach(this::decide);
   }
 
-  private Decision decide(PartitionId partition, Situation.Led led) {
+  private Decision decide(PartitionId partition, Situation.Partition led) {
     int leader = led.leader().map(metrics::place).orElse(ClusterMetrics.NOBODY);
     demands.put(partition, Demand.measured(metrics, partition, led.switches(), leader));
     List<Candidate> all = candidates(partition, Optional.empty());

@@ -163,7 +163,8 @@ final class Savings {
         .allMatch(each -> countedAt - each.atMillis() > ClusterMetrics.SILENT_MILLIS);
   }
 
-  private double requests(PartitionId id, Situation.Led led, List<Observation> heard, double now) {
+  private double requests(
+      PartitionId id, Situation.Partition led, List<Observation> heard, double now) {
     double sum = 0;
     for (Observation observation : heard) {
       if (now - observation.atMillis() > staleMillis) {

@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
  * @param partitions partitions whose leadership may be moved
  */
 public record Situation(
-    double nowMillis, List<ReplicaId> replicas, SortedMap<PartitionId, Led> partitions) {
+    double nowMillis, List<ReplicaId> replicas, SortedMap<PartitionId, Partition> partitions) {
   /** Returns the leaders that are known. */
   SortedMap<PartitionId, ReplicaId> leaders() {
     SortedMap<PartitionId, ReplicaId> leaders = new TreeMap<>();
@@ -27,7 +27,7 @@ public record Situation(
   }
 
   /** Returns what a rule decides for each partition. */
-  public List<Decision> decideEach(BiFunction<PartitionId, Led, Decision> rule) {
+  public List<Decision> decideEach(BiFunction<PartitionId, Partition, Decision> rule) {
     return partitions.entrySet().stream()
         .map(each -> rule.apply(each.getKey(), each.getValue()))
         .toList();
@@ -41,6 +41,6 @@ public record Situation(
    * @param targets members to which leadership may move, none while the leader is one that a person
    *     chose; {@link Placement} leaves out those that are silent or have just failed to take over
    */
-  public record Led(
+  public record Partition(
       Optional<ReplicaId> leader, Set<DatapathId> switches, List<ReplicaId> targets) {}
 }

@@ -68,7 +68,7 @@ public interface Strategy {
   /**
    * Returns whether its moves serve only to save time, so that it can rest while they save none.
    */
-  default boolean mayRest() {
+  default boolean maySuspend() {
     return false;
   }
 }

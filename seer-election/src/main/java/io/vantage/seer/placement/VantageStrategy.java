@@ -72,7 +72,7 @@ public final class VantageStrategy implements Strategy {
     return situation.decideEach(this::decide);
   }
 
-  private Decision decide(PartitionId partition, Situation.Led led) {
+  private Decision decide(PartitionId partition, Situation.Partition led) {
     int leader = led.leader().map(metrics::place).orElse(ClusterMetrics.NOBODY);
     demands.put(partition, Demand.measured(metrics, partition, led.switches(), leader));
     if (leader == ClusterMetrics.NOBODY) {
@@ -105,7 +105,7 @@ public final class VantageStrategy implements Strategy {
   }
 
   private MoveOptions options(
-      PartitionId partition, int leader, Situation.Led led, DelayModel.Response present) {
+      PartitionId partition, int leader, Situation.Partition led, DelayModel.Response present) {
     Demand demand = demands.get(partition);
     double excess = tail.excess(partition, demand, leader, false, now);
     // Others need not be clearly better than a leader that is not clearly within.
@@ -164,7 +164,7 @@ public final class VantageStrategy implements Strategy {
 
   /** Sites and a bound for the slowest requests are worth moves that save no time. */
   @Override
-  public boolean mayRest() {
+  public boolean maySuspend() {
     return settings.sites().isEmpty() && settings.tailMillis() == Double.POSITIVE_INFINITY;
   }
 

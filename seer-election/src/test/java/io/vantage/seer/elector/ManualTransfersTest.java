@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ManualTransfersTest {
-  private static final double STAY = ManualTransfers.STAY.toMillis();
+  private static final double PIN_DURATION = ManualTransfers.PIN_DURATION.toMillis();
 
   private final ManualTransfers transfers = new ManualTransfers();
 
@@ -21,8 +21,8 @@ class ManualTransfersTest {
     learn(7, Instant.EPOCH, 1_000);
     learn(7, Instant.EPOCH, 2_000);
 
-    assertThat(transfers.keeps(term(7), 999 + STAY)).isTrue();
-    assertThat(transfers.keeps(term(7), 1_000 + STAY)).isFalse();
+    assertThat(transfers.keeps(term(7), 999 + PIN_DURATION)).isTrue();
+    assertThat(transfers.keeps(term(7), 1_000 + PIN_DURATION)).isFalse();
     assertThat(transfers.keeps(term(8), 2_000)).isFalse();
     assertThat(transfers.keeps(term(70), 2_000)).isFalse();
   }
@@ -30,15 +30,15 @@ class ManualTransfersTest {
   @Test
   void shouldBeginAgainWithTheNextTransferToTheSameLeader() {
     learn(7, Instant.EPOCH, 0);
-    learn(7, Instant.EPOCH.minusSeconds(60), STAY);
+    learn(7, Instant.EPOCH.minusSeconds(60), PIN_DURATION);
 
-    assertThat(transfers.keeps(term(7), STAY)).isTrue();
+    assertThat(transfers.keeps(term(7), PIN_DURATION)).isTrue();
   }
 
   @Test
   void shouldKnowTheAgeOfATransferBeforeItsOwnStart() {
     ManualTransfers restarted = new ManualTransfers();
-    Instant now = Instant.EPOCH.plus(ManualTransfers.STAY);
+    Instant now = Instant.EPOCH.plus(ManualTransfers.PIN_DURATION);
     restarted.learn(configuration(7, Instant.EPOCH), true, 1_000, now);
     assertThat(restarted.keeps(term(7), 1_000)).isFalse();
 

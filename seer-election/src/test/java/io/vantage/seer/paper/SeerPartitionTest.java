@@ -93,7 +93,7 @@ class SeerPartitionTest {
 
   private void explore(List<ReplicaId> novel, int leader) {
     partition.explore(
-        novel, new Situation.Led(Optional.of(replica(leader)), Set.of(), cluster.replicas));
+        novel, new Situation.Partition(Optional.of(replica(leader)), Set.of(), cluster.replicas));
   }
 
   private ReplicaId predicted(int leader, Integer... mayLead) {

@@ -24,13 +24,13 @@ class ObservationTest {
   void shouldNotBeSoundWithALoadThatMakesNoSense(double cpu) {
     cluster.cpu.put(replica(1), cpu);
 
-    assertThat(cluster.observation(1, 5).isSound()).isFalse();
+    assertThat(cluster.observation(1, 5).isValid()).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY})
   void shouldNotBeSoundWithoutATime(double at) {
-    assertThat(cluster.observation(1, at).isSound()).isFalse();
+    assertThat(cluster.observation(1, at).isValid()).isFalse();
   }
 
   @Test

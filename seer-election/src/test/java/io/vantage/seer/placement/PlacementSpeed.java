@@ -33,7 +33,7 @@ final class PlacementSpeed {
         new Placement(
             Strategies.named(name, cluster.replicas, DefaultSettings.VANTAGE, 1),
             DefaultSettings.LIMITS);
-    TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
+    TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
     for (int p = 0; p < partitions; p++) {
       Set<DatapathId> dpids = new HashSet<>();
       for (int s = p; s < switches; s += partitions) {
@@ -41,7 +41,7 @@ final class PlacementSpeed {
       }
       led.put(
           PartitionId.data(p + 1),
-          new Situation.Led(
+          new Situation.Partition(
               Optional.of(cluster.replicas.get(p % replicas)), dpids, cluster.replicas));
     }
     double[][] times = new double[3][ROUNDS];
@@ -78,7 +78,7 @@ final class PlacementSpeed {
 
   private static void change(
       TestCluster cluster,
-      Map<PartitionId, Situation.Led> led,
+      Map<PartitionId, Situation.Partition> led,
       Random random,
       int switches,
       boolean step) {

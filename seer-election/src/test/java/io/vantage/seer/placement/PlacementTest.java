@@ -103,8 +103,8 @@ class PlacementTest {
   void shouldLeaveALeaderThatAPersonChose() {
     observeAll(0);
     strategy.proposal = move(1, 2);
-    TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
-    led.put(P1, new Situation.Led(Optional.of(replica(1)), Set.of(), List.of()));
+    TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
+    led.put(P1, new Situation.Partition(Optional.of(replica(1)), Set.of(), List.of()));
 
     assertThat(placement.decide(new Situation(0, cluster.replicas, led)))
         .singleElement()
@@ -115,8 +115,8 @@ class PlacementTest {
   @Test
   void shouldBlameNobodyWhenAllReplicasAreDrained() {
     observeAll(0);
-    TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
-    led.put(P1, new Situation.Led(Optional.of(replica(1)), Set.of(), List.of()));
+    TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
+    led.put(P1, new Situation.Partition(Optional.of(replica(1)), Set.of(), List.of()));
 
     assertThat(placement.decide(new Situation(0, List.of(), led)))
         .containsExactly(new Decision.Stay(P1, "all replicas are drained"));
@@ -127,8 +127,8 @@ class PlacementTest {
     observeAll(0);
     strategy.proposal = move(1, 2);
     List<ReplicaId> mayLead = List.of(replica(1), replica(3));
-    TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
-    led.put(P1, new Situation.Led(Optional.of(replica(1)), Set.of(), mayLead));
+    TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
+    led.put(P1, new Situation.Partition(Optional.of(replica(1)), Set.of(), mayLead));
 
     assertThat(placement.decide(new Situation(0, mayLead, led)))
         .containsExactly(new Decision.Stay(P1, "r2 is drained"));
@@ -440,10 +440,10 @@ class PlacementTest {
   }
 
   private Situation situation(double now, Map<PartitionId, ReplicaId> leaders) {
-    TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
+    TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
     leaders.forEach(
         (id, leader) ->
-            led.put(id, new Situation.Led(Optional.of(leader), Set.of(), cluster.replicas)));
+            led.put(id, new Situation.Partition(Optional.of(leader), Set.of(), cluster.replicas)));
     return new Situation(now, cluster.replicas, led);
   }
 
@@ -458,7 +458,7 @@ class PlacementTest {
     boolean rests;
 
     @Override
-    public boolean mayRest() {
+    public boolean maySuspend() {
       return rests;
     }
 

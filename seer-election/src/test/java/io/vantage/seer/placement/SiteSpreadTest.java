@@ -97,12 +97,12 @@ class SiteSpreadTest {
     Placement placement = new Placement(strategy, DefaultSettings.LIMITS);
     for (double end = now + seconds * 1_000; now < end; now += 100) {
       cluster.observations(now).forEach(placement::observe);
-      TreeMap<PartitionId, Situation.Led> led = new TreeMap<>();
+      TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
       leaders.forEach(
           (id, leader) ->
               led.put(
                   id,
-                  new Situation.Led(
+                  new Situation.Partition(
                       Optional.of(leader), switches.getOrDefault(id, Set.of()), cluster.replicas)));
       for (Decision decision : placement.decide(new Situation(now, cluster.replicas, led))) {
         Placement.targetOf(decision)

@@ -91,8 +91,8 @@ public final class TestCluster {
   }
 
   public Situation situation(double nowMillis, Optional<ReplicaId> leader, DatapathId... switches) {
-    TreeMap<PartitionId, Situation.Led> partitions = new TreeMap<>();
-    partitions.put(P1, new Situation.Led(leader, Set.of(switches), replicas));
+    TreeMap<PartitionId, Situation.Partition> partitions = new TreeMap<>();
+    partitions.put(P1, new Situation.Partition(leader, Set.of(switches), replicas));
     return new Situation(nowMillis, replicas, partitions);
   }
 }

@@ -382,13 +382,13 @@ class VantageStrategyTest {
     cluster.rtts(20);
     cluster.cpu.put(replica(1), 0.95);
     cluster.ownCpu.put(replica(1), 0.8);
-    TreeMap<PartitionId, Situation.Led> partitions = new TreeMap<>();
+    TreeMap<PartitionId, Situation.Partition> partitions = new TreeMap<>();
     for (int i = 1; i <= 4; i++) {
       cluster.commandRates.get(replica(2)).put(PartitionId.data(i), 30.0);
       cluster.commitRates.get(replica(1)).put(PartitionId.data(i), 30.0);
       partitions.put(
           PartitionId.data(i),
-          new Situation.Led(Optional.of(replica(1)), Set.of(), List.of(replica(3))));
+          new Situation.Partition(Optional.of(replica(1)), Set.of(), List.of(replica(3))));
     }
     Set<PartitionId> moved = new HashSet<>();
     for (int round = 0; round < 3; round++) {

@@ -60,7 +60,7 @@ final class InstalledStrategy implements Strategy {
       List<Decision> decisions,
       Map<Ranking, List<Candidate>> candidates,
       Map<Commit, Double> delays,
-      boolean mayRest) {}
+      boolean maySuspend) {}
 
   InstalledStrategy(String name, Apps apps, List<ReplicaId> members) {
     this.name = name;
@@ -140,7 +140,7 @@ final class InstalledStrategy implements Strategy {
     for (Commit each : asked) {
       delays.put(each, millis(app.commitDelay(each.partition, each.source, each.leader)));
     }
-    return new Round(List.copyOf(decisions.values()), candidates, delays, app.mayRest());
+    return new Round(List.copyOf(decisions.values()), candidates, delays, app.maySuspend());
   }
 
   private void check(Decision decision, Situation situation) {
@@ -222,7 +222,7 @@ final class InstalledStrategy implements Strategy {
   }
 
   @Override
-  public boolean mayRest() {
-    return latest.mayRest;
+  public boolean maySuspend() {
+    return latest.maySuspend;
   }
 }

@@ -15,7 +15,7 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import io.vantage.runtime.AppSettingsReader;
 import java.math.BigDecimal;
 import java.util.Arrays;
@@ -115,7 +115,7 @@ public final class JsonSettings implements AppSettingsReader {
     if (problem instanceof UnrecognizedPropertyException unknown) {
       List<String> known =
           unknown.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
-      return "unknown setting" + Nearest.hint(unknown.getPropertyName(), known);
+      return "unknown setting" + Spelling.hint(unknown.getPropertyName(), known);
     }
     String given = Ascii.truncate(value.toString(), LONGEST_VALUE, "...");
     if (problem instanceof MismatchedInputException wrong && wrong.getTargetType() != null) {

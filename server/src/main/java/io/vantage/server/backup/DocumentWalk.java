@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.Types;
 import io.vantage.server.rest.Json;
@@ -27,7 +27,7 @@ final class DocumentWalk {
   }
 
   static IllegalArgumentException unknown(String what, String name, Collection<String> known) {
-    return new IllegalArgumentException("unknown " + what + Nearest.hint(name, known));
+    return new IllegalArgumentException("unknown " + what + Spelling.hint(name, known));
   }
 
   /** Reads each field of an object. YAML has null for an object whose last field was deleted. */

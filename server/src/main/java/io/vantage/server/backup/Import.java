@@ -266,7 +266,8 @@ final class Import {
   private void flow(DatapathId dpid, FlowSent sent) {
     checkField(sent.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
     FlowRule rule = sent.on(dpid);
-    checkArgument(!rule.isTimed(), "a rule with a timeout cannot be kept; use 'vantage flow add'");
+    checkArgument(
+        !rule.hasTimeout(), "a rule with a timeout cannot be kept; use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");
   }
 

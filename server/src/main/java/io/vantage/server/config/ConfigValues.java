@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ record ConfigValues(Config config, String prefix, List<ConfigProblem> problems) 
     for (Map.Entry<String, ConfigValue> each : config.root().entrySet()) {
       String name = each.getKey();
       if (!reference.containsKey(name)) {
-        String hint = Nearest.hint(name, new TreeSet<>(reference.keySet()));
+        String hint = Spelling.hint(name, new TreeSet<>(reference.keySet()));
         problems.add(
             ConfigProblem.at(each.getValue().origin(), prefix + name, "unknown key" + hint));
       } else if (reference.get(name) instanceof ConfigObject inner) {

@@ -15,7 +15,7 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -229,7 +229,7 @@ public final class Operation {
             .collect(Collectors.toCollection(TreeSet::new));
     String none = "; this operation has none";
     for (String name : Sets.difference(request.queryNames(), known)) {
-      String hint = known.isEmpty() ? none : Nearest.hint(name, known);
+      String hint = known.isEmpty() ? none : Spelling.hint(name, known);
       whole.field(name).refuse("unknown query parameter" + hint);
     }
     return signature().arguments.stream().map(each -> each.read(request, values, whole)).toArray();

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -108,7 +108,7 @@ record Shape(ObjectNode schema, Reader reader) {
             }
           }
           String near =
-              Nearest.to(value.asText(), values.keySet())
+              Spelling.closest(value.asText(), values.keySet())
                   .map(name -> "; did you mean " + name + "?")
                   .orElse("");
           return place.refuse(rule + ", got " + got(value) + near);

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
@@ -156,7 +156,7 @@ final class Shapes {
               for (Map.Entry<String, JsonNode> each : value.properties()) {
                 String name = each.getKey();
                 if (!properties.has(name)) {
-                  place.field(name).refuse("unknown field" + Nearest.hint(name, known));
+                  place.field(name).refuse("unknown field" + Spelling.hint(name, known));
                 }
               }
               return values.read(value, place);

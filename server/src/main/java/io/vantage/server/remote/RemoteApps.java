@@ -98,7 +98,7 @@ public final class RemoteApps implements AutoCloseable {
   /** Returns a rule from a switch, with its owner if it is an ephemeral one of a remote app. */
   public FlowRule withOwner(FlowRule found) {
     return running.keySet().stream()
-        .filter(app -> SwitchCommand.cookie(app) == Cookies.owners(found.cookie()))
+        .filter(app -> SwitchCommand.cookie(app) == Cookies.ownerCookie(found.cookie()))
         .findAny()
         .map(app -> found.toBuilder().owner(app).build())
         .orElse(found);

@@ -378,7 +378,7 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
     try {
       var unused = ApiContext.await(kept, SYSTEM_PATIENCE, "");
       boolean mayMove = !partition.isSystem() && backend.seer().movesLeaders();
-      return mayMove ? ManualTransfers.STAY.toSeconds() : 0;
+      return mayMove ? ManualTransfers.PIN_DURATION.toSeconds() : 0;
     } catch (Problem e) {
       return 0;
     }

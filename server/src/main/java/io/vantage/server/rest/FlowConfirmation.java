@@ -64,7 +64,7 @@ final class FlowConfirmation {
                       rule.priority(),
                       MatchText.text(rule.match()),
                       new MissingTargets(view).reason(entry),
-                      rule.isTimed() ? "" : "; " + remedy(rule)));
+                      rule.hasTimeout() ? "" : "; " + remedy(rule)));
         });
   }
 

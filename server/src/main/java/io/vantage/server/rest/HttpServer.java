@@ -11,7 +11,7 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.javalin.router.InternalRouter;
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import io.vantage.server.openapi.Operation;
 import io.vantage.server.openapi.TooManyErrorsException;
 import java.io.IOException;
@@ -161,7 +161,7 @@ public final class HttpServer implements AutoCloseable {
         .map(each -> each.endpoint)
         .filter(each -> each.method.isHttpMethod())
         .forEach(each -> known.put(withoutPrefix(each.path), each.path));
-    return Nearest.to(withoutPrefix(path), known.keySet())
+    return Spelling.closest(withoutPrefix(path), known.keySet())
         .map(near -> "did you mean " + known.get(near) + "?")
         .orElseGet(
             () ->

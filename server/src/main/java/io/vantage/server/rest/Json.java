@@ -381,7 +381,7 @@ public final class Json {
     try {
       long value = Field.unsigned(node.asText());
       if (value >>> 48 == 0 || Cookies.isReplicated(value)) {
-        return new Cookie(Cookies.owners(value));
+        return new Cookie(Cookies.ownerCookie(value));
       }
     } catch (IllegalArgumentException e) {
       // Reported below.

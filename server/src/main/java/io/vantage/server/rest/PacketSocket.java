@@ -11,8 +11,8 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.websocket.WsContext;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Nearest;
 import io.vantage.model.PacketIn;
+import io.vantage.model.Spelling;
 import io.vantage.server.openapi.FieldError;
 import io.vantage.server.openapi.Operation;
 import io.vantage.server.openapi.Role;
@@ -156,7 +156,7 @@ final class PacketSocket implements Subscriber.Outlet {
     String type = message.path("type").asText();
     try {
       if (!HANDLERS.containsKey(type)) {
-        throw Problem.badRequest("type", "unknown" + Nearest.hint(quote(type), HANDLERS.keySet()));
+        throw Problem.badRequest("type", "unknown" + Spelling.hint(quote(type), HANDLERS.keySet()));
       }
       checkArgument(
           type.equals("subscribe") == subscriber.isEmpty(),

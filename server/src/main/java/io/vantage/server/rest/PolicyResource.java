@@ -84,7 +84,7 @@ record PolicyResource(ApiContext backend) {
     Set<String> owners =
         view.topology().switches().keySet().stream()
             .flatMap(dpid -> DesiredRules.rulesOn(view, dpid))
-            .filter(rule -> !rule.isTimed())
+            .filter(rule -> !rule.hasTimeout())
             .map(FlowRule::owner)
             .collect(Collectors.toSet());
     return backend.apps().list().entrySet().stream()

@@ -11,7 +11,7 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
 import io.vantage.seer.elector.SeerSettings;
@@ -324,7 +324,7 @@ public record SeerResource(ApiContext backend) {
   public static void requireStrategy(ApiContext backend, String field, String name) {
     List<String> choices = choices(backend);
     if (!choices.contains(name) && !Strategies.isKnown(name)) {
-      throw Problem.badRequest(field, "unknown strategy" + Nearest.hint(name, choices));
+      throw Problem.badRequest(field, "unknown strategy" + Spelling.hint(name, choices));
     }
   }
 

@@ -7,8 +7,8 @@ import io.vantage.model.Action;
 import io.vantage.model.ActionType;
 import io.vantage.model.Field;
 import io.vantage.model.MatchField;
-import io.vantage.model.Nearest;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.Spelling;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -72,7 +72,7 @@ public final class ActionText {
         } else if (name.matches("mod_(dl|nw)_(src|dst)")) {
           yield setField(name.substring(4), need(argument, name + ":VALUE"));
         }
-        throw new IllegalArgumentException("unknown" + Nearest.hint(name, NAMES));
+        throw new IllegalArgumentException("unknown" + Spelling.hint(name, NAMES));
       }
     };
   }

@@ -3,7 +3,7 @@ package io.vantage.server.text;
 import io.vantage.model.Field;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
-import io.vantage.model.Nearest;
+import io.vantage.model.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -93,7 +93,7 @@ public final class MatchText {
     Optional<Field> field = Field.named(key);
     if (field.isEmpty()) {
       throw new IllegalArgumentException(
-          "unknown field " + name.strip() + Nearest.hint(key, NAMES));
+          "unknown field " + name.strip() + Spelling.hint(key, NAMES));
     }
     try {
       return field.get().parse(value.strip());

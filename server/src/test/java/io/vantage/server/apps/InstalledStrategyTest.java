@@ -45,7 +45,7 @@ class InstalledStrategyTest {
       new Situation(
           0,
           MEMBERS,
-          new TreeMap<>(Map.of(P1, new Situation.Led(Optional.of(R1), Set.of(), MEMBERS))));
+          new TreeMap<>(Map.of(P1, new Situation.Partition(Optional.of(R1), Set.of(), MEMBERS))));
 
   private final TestNetwork network = TestNetwork.withPartitions(1);
   private final Dispatcher dispatcher =

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.Match;
-import io.vantage.model.Nearest;
 import io.vantage.model.SampleMatch;
+import io.vantage.model.Spelling;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -160,7 +160,7 @@ class RuleTextTest {
 
   @Test
   void shouldSuggestTheNearestNameOnlyIfItIsNear() {
-    assertThat(Nearest.to("prot", Set.of("port", "bind"))).contains("port");
-    assertThat(Nearest.to("nothing", Set.of("port", "bind"))).isEmpty();
+    assertThat(Spelling.closest("prot", Set.of("port", "bind"))).contains("port");
+    assertThat(Spelling.closest("nothing", Set.of("port", "bind"))).isEmpty();
   }
 }

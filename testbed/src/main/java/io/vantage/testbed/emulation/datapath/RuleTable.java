@@ -46,7 +46,7 @@ final class RuleTable {
 
   /** Adds a rule, or replaces the one with the same key and continues its counters. */
   void put(Entry added) {
-    mayExpire |= added.rule.isTimed();
+    mayExpire |= added.rule.hasTimeout();
     remove(added.rule).ifPresent(before -> added.count = before.count);
     shapeOf(added.rule).rules.put(values(added.rule.match()), added);
   }

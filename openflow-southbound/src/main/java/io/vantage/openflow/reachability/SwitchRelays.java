@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
  * know its address. A borrowed connection reaches the southbound side like any other; closing it
  * gives it back. Thread-safe.
  */
-public interface SwitchLoans {
+public interface SwitchRelays {
   /** No connection can be borrowed. */
-  SwitchLoans NONE =
-      (dpid, lender) ->
+  SwitchRelays NONE =
+      (dpid, relay) ->
           CompletableFuture.failedFuture(new UnsupportedOperationException("no loans"));
 
   /**
@@ -22,7 +22,7 @@ public interface SwitchLoans {
    *
    * @return completes when the loan is over; fails if there is no such connection
    */
-  CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId lender);
+  CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId relay);
 
   /** Returns whether switches are in their handshake with this replica. */
   default boolean hasHandshakes() {

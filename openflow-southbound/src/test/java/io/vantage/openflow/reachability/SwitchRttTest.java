@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,21 +24,21 @@ class SwitchRttTest {
   @Test
   void shouldPassOnEverySampleUntilTheSwitchGoes() {
     SimulatedSwitch sw = scenario.settledSwitch(1, 1);
-    scenario.replica(1).reach().listen(samples::measured, samples.gone::add);
+    scenario.replica(1).reachability().listen(samples::measured, samples.gone::add);
 
     scenario.time().advance(Duration.ofMillis(INTERVAL_MILLIS * 50));
     sw.disconnect(scenario.replica(1));
     scenario.until(() -> samples.gone.contains(sw.id()));
 
     assertThat(samples.measured).hasSizeBetween(40, 60).containsOnly(sw.id());
-    assertThat(scenario.replica(1).reach().roundTrips(sw.id())).isEmpty();
+    assertThat(scenario.replica(1).reachability().roundTrips(sw.id())).isEmpty();
   }
 
   @Test
   void shouldAskAgainAtOnceWhenAnAnswerTookAnotherTimeThanTheOneBefore() {
     SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 1);
     SimulatedChannel channel = sw.connect(scenario.replica(1));
-    scenario.replica(1).reach().listen(samples::measured, samples.gone::add);
+    scenario.replica(1).reachability().listen(samples::measured, samples.gone::add);
     scenario.time().advance(Duration.ofMillis(2 * INTERVAL_MILLIS));
     assertThat(samples.rtts).isNotEmpty();
 
@@ -56,7 +56,7 @@ class SwitchRttTest {
       scenario.connectToAll(scenario.newSwitch(id, OpenFlowVersion.OF_1_3, 1));
     }
     scenario.time().advance(Duration.ofSeconds(3));
-    scenario.replica(1).reach().listen(samples::measured, samples.gone::add);
+    scenario.replica(1).reachability().listen(samples::measured, samples.gone::add);
 
     scenario.time().advance(Duration.ofSeconds(4));
 

@@ -11,17 +11,17 @@ import java.util.Set;
  * Bounds the memory that all switches together can make a replica hold. When it is used up, whoever
  * holds most loses it, so that a greedy switch cannot crowd out the others. Thread-safe.
  */
-public final class MemoryBudget {
+public final class MemoryLimit {
   private final long limitBytes;
   private final Set<Share> holders = new LinkedHashSet<>();
   private long usedBytes;
 
-  public MemoryBudget(long limitBytes) {
+  public MemoryLimit(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
-  public static MemoryBudget quarterOfHeap() {
-    return new MemoryBudget(Runtime.getRuntime().maxMemory() / 4);
+  public static MemoryLimit quarterOfHeap() {
+    return new MemoryLimit(Runtime.getRuntime().maxMemory() / 4);
   }
 
   /**

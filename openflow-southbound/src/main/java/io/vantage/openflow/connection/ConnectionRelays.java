@@ -4,8 +4,8 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.reach.Reach;
-import io.vantage.openflow.reach.SwitchLoans;
+import io.vantage.openflow.reachability.Reachability;
+import io.vantage.openflow.reachability.SwitchRelays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,12 +26,12 @@ import org.slf4j.LoggerFactory;
  * connection again.
  *
  * <pre>{@code
- * switch <--TCP--> LentHandler <--cluster messages--> BorrowedChannel <--> Connection
+ * switch <--TCP--> RelayHandler <--cluster messages--> RelayedChannel <--> Connection
  *                  (lender)                           (leader)
  * }</pre>
  */
-public final class Loans implements SwitchLoans {
-  private static final Logger LOG = LoggerFactory.getLogger(Loans.class);
+public final class ConnectionRelays implements SwitchRelays {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelays.class);
 
   private static final String BORROW = "switch-borrow";
   private static final String TO_SWITCH = "switch-to";
@@ -42,28 +42,28 @@ public final class Loans implements SwitchLoans {
   private final ReplicaId local;
   private final ClusterMessaging messaging;
   private final BiPredicate<ReplicaId, DatapathId> leads;
-  private final Reach reach;
+  private final Reachability reachability;
   private final AtomicLong lastNumber = new AtomicLong(System.currentTimeMillis() << 16);
-  private final Map<Loan, BorrowedChannel> borrowed = new ConcurrentHashMap<>();
-  private final Map<DatapathId, LentHandler> lent = new ConcurrentHashMap<>();
+  private final Map<Relay, RelayedChannel> borrowed = new ConcurrentHashMap<>();
+  private final Map<DatapathId, RelayHandler> lent = new ConcurrentHashMap<>();
 
   /**
    * Starts to answer others immediately.
    *
    * @param leads whether a replica leads the partition of a switch, as far as is known here
-   * @param reach is notified of lent connections and their round trips
+   * @param reachability is notified of lent connections and their round trips
    */
-  public Loans(
+  public ConnectionRelays(
       OpenFlowServer server,
       ReplicaId local,
       ClusterMessaging messaging,
       BiPredicate<ReplicaId, DatapathId> leads,
-      Reach reach) {
+      Reachability reachability) {
     this.server = server;
     this.local = local;
     this.messaging = messaging;
     this.leads = leads;
-    this.reach = reach;
+    this.reachability = reachability;
     messaging.handle(BORROW, this::lend);
     messaging.handle(TO_SWITCH, this::toSwitch);
     messaging.handle(FROM_SWITCH, this::fromSwitch);
@@ -75,13 +75,13 @@ public final class Loans implements SwitchLoans {
   }
 
   @Override
-  public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId lender) {
-    if (lender.equals(local)) {
-      Optional.ofNullable(lent.get(dpid)).ifPresent(LentHandler::endSoon);
+  public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId relay) {
+    if (relay.equals(local)) {
+      Optional.ofNullable(lent.get(dpid)).ifPresent(RelayHandler::endSoon);
       return CompletableFuture.completedFuture(null);
     }
-    Loan loan = new Loan(messaging, TO_SWITCH, lender, dpid, lastNumber.incrementAndGet());
-    BorrowedChannel channel = new BorrowedChannel(loan);
+    Relay loan = new Relay(messaging, TO_SWITCH, relay, dpid, lastNumber.incrementAndGet());
+    RelayedChannel channel = new RelayedChannel(loan);
     borrowed.put(loan, channel);
     CompletableFuture<Void> over = new CompletableFuture<>();
     channel
@@ -117,12 +117,12 @@ public final class Loans implements SwitchLoans {
   }
 
   private CompletableFuture<byte[]> lend(ReplicaId to, byte[] message) {
-    Loan loan = loan(FROM_SWITCH, to, message);
+    Relay loan = loan(FROM_SWITCH, to, message);
     DatapathId dpid = loan.dpid();
     if (!leads.test(to, dpid)) {
       return refused(to + " does not lead the partition of switch " + dpid);
     }
-    LentHandler already = lent.get(dpid);
+    RelayHandler already = lent.get(dpid);
     if (already != null) {
       return already.passTo(loan);
     }
@@ -138,19 +138,19 @@ public final class Loans implements SwitchLoans {
    *
    * @throws CompletionException if it is busy; to the text of any other, the future adds its class
    */
-  private byte[] lend(Connection connection, Loan loan) {
+  private byte[] lend(Connection connection, Relay loan) {
     DatapathId dpid = loan.dpid();
-    LentHandler handler =
-        new LentHandler(
+    RelayHandler handler =
+        new RelayHandler(
             connection.channel,
             connection.version(),
             loan,
             () -> server.ownConnection(dpid).isPresent(),
-            rtt -> reach.measured(dpid, rtt),
+            rtt -> reachability.measured(dpid, rtt),
             this::ended);
-    reach.lent(dpid, true);
+    reachability.lent(dpid, true);
     if (!server.handOver(connection, handler)) {
-      reach.lent(dpid, lent.containsKey(dpid)); // another request may have come first
+      reachability.lent(dpid, lent.containsKey(dpid)); // another request may have come first
       throw new CompletionException("switch " + dpid + " is busy", null);
     }
     LOG.info("Switch {} lent to {}, which leads its partition", dpid, loan.peer());
@@ -158,12 +158,12 @@ public final class Loans implements SwitchLoans {
     return handler.spoken();
   }
 
-  private void ended(LentHandler handler, boolean connected) {
+  private void ended(RelayHandler handler, boolean connected) {
     DatapathId dpid = handler.loan().dpid();
     lent.remove(dpid, handler);
-    reach.lent(dpid, false);
+    reachability.lent(dpid, false);
     if (server.ownConnection(dpid).isEmpty()) { // else the switch has connected again
-      reach.gone(dpid);
+      reachability.gone(dpid);
     }
     if (connected) {
       server.resume(handler);
@@ -171,24 +171,24 @@ public final class Loans implements SwitchLoans {
   }
 
   private CompletableFuture<byte[]> toSwitch(ReplicaId from, byte[] message) {
-    Loan loan = loan(FROM_SWITCH, from, message);
-    LentHandler handler = lent.get(loan.dpid());
+    Relay loan = loan(FROM_SWITCH, from, message);
+    RelayHandler handler = lent.get(loan.dpid());
     return handler == null ? refused("the loan is over") : handler.write(loan, bytes(message));
   }
 
   private CompletableFuture<byte[]> fromSwitch(ReplicaId from, byte[] message) {
-    BorrowedChannel channel = borrowed.get(loan(TO_SWITCH, from, message));
+    RelayedChannel channel = borrowed.get(loan(TO_SWITCH, from, message));
     return channel == null ? refused("the loan is over") : channel.receive(bytes(message));
   }
 
   /** Returns the loan that a message of the other end is about. */
-  private Loan loan(String subject, ReplicaId peer, byte[] message) {
+  private Relay loan(String subject, ReplicaId peer, byte[] message) {
     ByteBuffer in = ByteBuffer.wrap(message);
-    return new Loan(messaging, subject, peer, new DatapathId(in.getLong()), in.getLong());
+    return new Relay(messaging, subject, peer, new DatapathId(in.getLong()), in.getLong());
   }
 
   private static byte[] bytes(byte[] message) {
-    return Arrays.copyOfRange(message, Loan.HEADER_BYTES, message.length);
+    return Arrays.copyOfRange(message, Relay.HEADER_BYTES, message.length);
   }
 
   private static CompletableFuture<byte[]> refused(String reason) {

@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * that one of them serves, and the alarm. Nothing is committed; an alarm is repeated while the
  * second switch stays, and else expires. Thread-safe; never blocks.
  */
-public final class Twins {
-  private static final Logger LOG = LoggerFactory.getLogger(Twins.class);
+public final class DuplicateDpids {
+  private static final Logger LOG = LoggerFactory.getLogger(DuplicateDpids.class);
   private static final String LOOK = "twin-look";
   private static final String ADDRESS = "twin-address";
   private static final String ALARM = "twin-alarm";
@@ -42,13 +42,14 @@ public final class Twins {
    *
    * @param hasRules whether it lists replicated rules; empty if that is unknown
    */
-  public record Look(String address, Traits traits, Optional<Boolean> hasRules) {}
+  public record ServedSwitch(
+      String address, SwitchFingerprint traits, Optional<Boolean> hasRules) {}
 
   private record About(DatapathId dpid, String text) {}
 
   /** Not loaded at the start. */
   private static final class Messages {
-    static final RecordCodec CODEC = RecordCodec.forMessages(Look.class, About.class);
+    static final RecordCodec CODEC = RecordCodec.forMessages(ServedSwitch.class, About.class);
   }
 
   private static final class Alarm {
@@ -61,7 +62,7 @@ public final class Twins {
   }
 
   private final Cluster cluster;
-  private final Reach reach;
+  private final Reachability reachability;
   private final Clock clock;
   private final Function<DatapathId, Optional<String>> lent;
   private final Map<DatapathId, Alarm> alarms = new ConcurrentHashMap<>();
@@ -71,17 +72,17 @@ public final class Twins {
    * Starts to answer others immediately.
    *
    * @param served returns the look of a switch; fails unless this replica is its master
-   * @param lent see {@link SwitchLoans#lentAddress}
+   * @param lent see {@link SwitchRelays#lentAddress}
    */
-  public Twins(
+  public DuplicateDpids(
       Cluster cluster,
-      Reach reach,
+      Reachability reachability,
       SwitchLoop timers,
       Clock clock,
-      Function<DatapathId, CompletableFuture<Look>> served,
+      Function<DatapathId, CompletableFuture<ServedSwitch>> served,
       Function<DatapathId, Optional<String>> lent) {
     this.cluster = cluster;
-    this.reach = reach;
+    this.reachability = reachability;
     this.clock = clock;
     this.lent = lent;
     handle(LOOK, about -> served.apply(about.dpid()));
@@ -121,8 +122,8 @@ public final class Twins {
   }
 
   /** Asks the master of a switch how it looks. */
-  public CompletableFuture<Look> lookAt(DatapathId dpid, ReplicaId master) {
-    return ask(master, LOOK, new About(dpid, ""), Look.class);
+  public CompletableFuture<ServedSwitch> lookAt(DatapathId dpid, ReplicaId master) {
+    return ask(master, LOOK, new About(dpid, ""), ServedSwitch.class);
   }
 
   /** Returns the address of the switch whose connection to this replica is lent, if one is. */
@@ -132,10 +133,10 @@ public final class Twins {
 
   /** Returns the address of a switch, which for a borrowed connection only the lender knows. */
   public CompletableFuture<String> address(SwitchChannel channel) {
-    Optional<ReplicaId> lender = reach.lender(channel.dpid());
-    return !channel.isBorrowed() || lender.isEmpty()
+    Optional<ReplicaId> relay = reachability.relay(channel.dpid());
+    return !channel.isRelayed() || relay.isEmpty()
         ? completedFuture(channel.address())
-        : ask(lender.get(), ADDRESS, new About(channel.dpid(), ""), About.class)
+        : ask(relay.get(), ADDRESS, new About(channel.dpid(), ""), About.class)
             .handle(
                 (it, error) -> it == null || it.text().isEmpty() ? channel.address() : it.text());
   }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * to it unchanged, and writes what it sends. It still measures the round trip from here, and so
  * notices a switch that has gone silent. Confined to the event loop unless noted.
  */
-final class LentHandler extends ChannelInboundHandlerAdapter {
+final class RelayHandler extends ChannelInboundHandlerAdapter {
   /** Reading stops while more than this is waiting for the borrower. */
   private static final int MOST_BYTES = 256 * 1024;
 
@@ -39,13 +39,13 @@ final class LentHandler extends ChannelInboundHandlerAdapter {
   final OpenFlowVersion version;
   private final BooleanSupplier replaced;
   private final Consumer<Duration> roundTrips;
-  private final BiConsumer<LentHandler, Boolean> ended;
+  private final BiConsumer<RelayHandler, Boolean> ended;
   private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
 
   /** Completes when there is room for more from the borrower. */
   private CompletableFuture<byte[]> written = new CompletableFuture<>();
 
-  private Loan loan;
+  private Relay loan;
   private boolean sending;
   private boolean over;
   private long echoSentNanos;
@@ -56,13 +56,13 @@ final class LentHandler extends ChannelInboundHandlerAdapter {
    * @param roundTrips receives the round trips between this replica and the switch
    * @param ended called when the loan is over, with true if the connection still exists
    */
-  LentHandler(
+  RelayHandler(
       Channel channel,
       OpenFlowVersion version,
-      Loan loan,
+      Relay loan,
       BooleanSupplier replaced,
       Consumer<Duration> roundTrips,
-      BiConsumer<LentHandler, Boolean> ended) {
+      BiConsumer<RelayHandler, Boolean> ended) {
     this.channel = channel;
     this.version = version;
     this.loan = loan;
@@ -71,12 +71,12 @@ final class LentHandler extends ChannelInboundHandlerAdapter {
     this.ended = ended;
   }
 
-  Loan loan() {
+  Relay loan() {
     return loan;
   }
 
   /** Lends the connection to another replica from now on; returns the version. Thread-safe. */
-  CompletableFuture<byte[]> passTo(Loan next) {
+  CompletableFuture<byte[]> passTo(Relay next) {
     return CompletableFuture.supplyAsync(
         () -> {
           if (over) {
@@ -170,7 +170,7 @@ final class LentHandler extends ChannelInboundHandlerAdapter {
       byte[] bytes = gathered.toByteArray();
       gathered.reset();
       sending = true;
-      Loan of = loan;
+      Relay of = loan;
       loan.send(bytes)
           .whenComplete(
               (taken, error) -> channel.eventLoop().execute(() -> passed(of, error == null)));
@@ -178,7 +178,7 @@ final class LentHandler extends ChannelInboundHandlerAdapter {
     channel.config().setAutoRead(gathered.size() < MOST_BYTES);
   }
 
-  private void passed(Loan of, boolean taken) {
+  private void passed(Relay of, boolean taken) {
     if (over || !of.equals(loan)) {
       return;
     }
@@ -191,7 +191,7 @@ final class LentHandler extends ChannelInboundHandlerAdapter {
   }
 
   /** Writes what the borrower sends; completes when there is room for more. Thread-safe. */
-  CompletableFuture<byte[]> write(Loan from, byte[] bytes) {
+  CompletableFuture<byte[]> write(Relay from, byte[] bytes) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     channel
         .eventLoop()

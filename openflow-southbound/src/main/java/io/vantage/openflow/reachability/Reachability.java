@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * messages. The reply reports those of the other replica, for one that has just started. The last
  * report of a replica is kept when it dies. Thread-safe; never blocks.
  */
-public final class Reach {
+public final class Reachability {
   /** How often {@link #tell} reports everything. */
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
@@ -89,7 +89,7 @@ public final class Reach {
    * @param news called when other replicas reach a switch, or its first round trip is known
    * @param elsewhere called when a switch has connected to another replica
    */
-  public Reach(
+  public Reachability(
       Cluster cluster,
       SwitchLoop timers,
       Consumer<DatapathId> news,
@@ -179,7 +179,7 @@ public final class Reach {
   }
 
   /** Returns the replica through whose connection another one serves the switch, if any. */
-  public Optional<ReplicaId> lender(DatapathId dpid) {
+  public Optional<ReplicaId> relay(DatapathId dpid) {
     Set<ReplicaId> lenders = Maps.filterValues(ways(dpid), Way::lent).keySet();
     return lenders.stream().filter(id -> !isSilent(id)).findFirst();
   }

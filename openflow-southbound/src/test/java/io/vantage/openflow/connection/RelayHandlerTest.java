@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A lent connection whose switch is silent or slow, in virtual time. */
-class LentHandlerTest {
+class RelayHandlerTest {
   private final ClusterMessaging messages =
       new FakeCluster(new VirtualTime(), 2, 1).member(1).messaging();
   private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -30,10 +30,10 @@ class LentHandlerTest {
     channel
         .pipeline()
         .addLast(
-            new LentHandler(
+            new RelayHandler(
                 channel,
                 OpenFlowVersion.OF_1_3,
-                new Loan(messages, "switch", new ReplicaId("r2"), new DatapathId(7), 1),
+                new Relay(messages, "switch", new ReplicaId("r2"), new DatapathId(7), 1),
                 () -> replaced,
                 roundTrip -> {},
                 (handler, connected) -> {}));

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * first two are made at once; further ones wait 1, 4, 16 s and so on, up to five minutes. Each
  * comparison that finds nothing to repair takes one step back. Confined to the switch's event loop.
  */
-final class Brake {
+final class RepairBackoff {
   private static final int AT_ONCE = 2;
   private static final long LONGEST_MILLIS = 300_000;
   private static final int MOST_STEPS = 7;
@@ -33,7 +33,7 @@ final class Brake {
     }
   }
 
-  Brake(Clock clock) {
+  RepairBackoff(Clock clock) {
     this.clock = clock;
   }
 

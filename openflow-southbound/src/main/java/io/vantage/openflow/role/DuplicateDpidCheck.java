@@ -4,9 +4,9 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
-import io.vantage.openflow.reach.Traits;
-import io.vantage.openflow.reach.Twins;
-import io.vantage.openflow.reach.Twins.Look;
+import io.vantage.openflow.reachability.DuplicateDpids;
+import io.vantage.openflow.reachability.DuplicateDpids.ServedSwitch;
+import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * that differs only in having none of the rules gets the alarm, but is not refused: simulators may
  * keep a table per connection. Confined to the switch's event loop.
  */
-public final class TwinCheck {
+public final class DuplicateDpidCheck {
   /** A lent connection that is dead ends within two of these once its switch is back. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
@@ -44,8 +44,8 @@ public final class TwinCheck {
   private final SwitchContext context;
   private final SwitchChannel channel;
   private final Mastership mastership;
-  private final Twins twins;
-  private final Supplier<Traits> traits;
+  private final DuplicateDpids duplicates;
+  private final Supplier<SwitchFingerprint> traits;
   private int looksLeft;
   private boolean hasRules;
   private Optional<String> suspected = Optional.empty();
@@ -55,18 +55,21 @@ public final class TwinCheck {
 
   private boolean alarmed;
 
-  public TwinCheck(
-      SwitchContext context, Mastership mastership, Twins twins, Supplier<Traits> traits) {
+  public DuplicateDpidCheck(
+      SwitchContext context,
+      Mastership mastership,
+      DuplicateDpids duplicates,
+      Supplier<SwitchFingerprint> traits) {
     this.context = context;
     this.channel = context.channel();
     this.mastership = mastership;
-    this.twins = twins;
+    this.duplicates = duplicates;
     this.traits = traits;
   }
 
   /** Must be called when the switch has connected, here or to another replica. */
   public void start() {
-    if (looksLeft == 0 && !channel.isBorrowed()) {
+    if (looksLeft == 0 && !channel.isRelayed()) {
       context.after(PAUSE, this::look);
       refuseIfLentOneAnswers(QUICK_LOOKS);
     }
@@ -78,7 +81,7 @@ public final class TwinCheck {
    * leader cannot tell while it is taking the lent one over.
    */
   private void refuseIfLentOneAnswers(int attempts) {
-    Optional<String> lent = twins.lentAddress(channel.dpid());
+    Optional<String> lent = duplicates.lentAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
     if (attempts == 0 || lent.isEmpty() || leader.isEmpty()) {
       return; // the regular looks decide
@@ -87,7 +90,7 @@ public final class TwinCheck {
         () ->
             context.after(PAUSE.dividedBy(QUICK_LOOKS), () -> refuseIfLentOneAnswers(attempts - 1));
     context.whenDone(
-        twins.lookAt(channel.dpid(), leader.get()),
+        duplicates.lookAt(channel.dpid(), leader.get()),
         served -> {
           if (served.address().equals(lent.get()) && !lent.get().equals(channel.address())) {
             refuse(lent.get());
@@ -105,8 +108,9 @@ public final class TwinCheck {
   private void refuse(String served) {
     DatapathId dpid = channel.dpid();
     String address = channel.address();
-    Duration hold = twins.nextHold(dpid);
-    twins.raise(dpid, served, address, channel.refuse("another switch has its datapath id", hold));
+    Duration hold = duplicates.nextHold(dpid);
+    duplicates.raise(
+        dpid, served, address, channel.refuse("another switch has its datapath id", hold));
   }
 
   /** Must be called when the connection ends. */
@@ -119,16 +123,17 @@ public final class TwinCheck {
    *
    * @param listed the rules that were last found on it
    */
-  public CompletableFuture<Look> show(Optional<List<FlowCounters>> listed) {
-    Optional<Boolean> rules = listed.map(Traits::hasRules);
+  public CompletableFuture<ServedSwitch> show(Optional<List<FlowCounters>> listed) {
+    Optional<Boolean> rules = listed.map(SwitchFingerprint::hasRules);
     return channel
         .echo()
-        .thenCompose(alive -> twins.address(channel))
-        .thenApplyAsync(address -> new Look(address, traits.get(), rules), channel.eventLoop());
+        .thenCompose(alive -> duplicates.address(channel))
+        .thenApplyAsync(
+            address -> new ServedSwitch(address, traits.get(), rules), channel.eventLoop());
   }
 
   private void look() {
-    Optional<String> lent = twins.lentAddress(channel.dpid());
+    Optional<String> lent = duplicates.lentAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
     if (lent.isPresent()) {
       conclude(Verdict.OTHER, lent.get());
@@ -138,13 +143,13 @@ public final class TwinCheck {
       conclude(Verdict.UNKNOWN, "");
     } else {
       context.whenDone(
-          twins.lookAt(channel.dpid(), leader.get()),
+          duplicates.lookAt(channel.dpid(), leader.get()),
           this::compare,
           error -> conclude(Verdict.UNKNOWN, ""));
     }
   }
 
-  private void compare(Look served) {
+  private void compare(ServedSwitch served) {
     if (traits.get().contradict(served.traits())) {
       conclude(Verdict.OTHER, served.address());
     } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MOST_RULES) {
@@ -157,14 +162,14 @@ public final class TwinCheck {
       context.whenDone(
           channel.flowStatistics(),
           listed -> {
-            hasRules = Traits.hasRules(listed);
+            hasRules = SwitchFingerprint.hasRules(listed);
             conclude(hasRules ? Verdict.SAME : withoutRules(served), served.address());
           },
           error -> conclude(Verdict.UNKNOWN, ""));
     }
   }
 
-  private Verdict withoutRules(Look served) {
+  private Verdict withoutRules(ServedSwitch served) {
     boolean alike =
         traits.get().equals(served.traits())
             && host(served.address()).equals(host(channel.address()));
@@ -185,7 +190,7 @@ public final class TwinCheck {
       return;
     }
     if (twice && !alarmed) {
-      twins.raise(dpid, served, channel.address(), cleared);
+      duplicates.raise(dpid, served, channel.address(), cleared);
     } else if (!twice && alarmed) {
       end();
       cleared = new CompletableFuture<>();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * other one does. Where a single link between replicas fails, only an elector between them knows
  * both ends, and can move leaders to where everybody reaches them. Not thread-safe.
  */
-final class Reachability {
+final class ElectorReachability {
   private static final double HEARD_MILLIS = 2_000;
   private static final double PATIENCE_MILLIS = 5_000;
 
@@ -21,7 +21,7 @@ final class Reachability {
   /** When a better elector was first seen; infinite if there is none. */
   private double since = Double.POSITIVE_INFINITY;
 
-  Reachability(ReplicaId local) {
+  ElectorReachability(ReplicaId local) {
     this.local = local;
   }
 

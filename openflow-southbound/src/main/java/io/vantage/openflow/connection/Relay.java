@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * @param peer the replica at the other end
  * @param number chosen by the borrower, and never reused
  */
-record Loan(
+record Relay(
     ClusterMessaging messaging, String subject, ReplicaId peer, DatapathId dpid, long number) {
   static final int HEADER_BYTES = 2 * Long.BYTES;
 

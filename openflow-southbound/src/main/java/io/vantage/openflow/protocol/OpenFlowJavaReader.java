@@ -10,10 +10,10 @@ import org.opendaylight.yangtools.yang.common.Uint8;
  * OpenFlowJava as a reader. Its registry is a plain map: filled once, before this class is visible
  * to any thread, and only read afterwards.
  */
-final class Library {
+final class OpenFlowJavaReader {
   private static final DeserializationFactory READER = new DeserializationFactory(registry());
 
-  private Library() {}
+  private OpenFlowJavaReader() {}
 
   private static DeserializerRegistryImpl registry() {
     DeserializerRegistryImpl registry = new DeserializerRegistryImpl();

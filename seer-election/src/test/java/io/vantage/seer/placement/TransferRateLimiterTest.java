@@ -6,12 +6,13 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import org.junit.jupiter.api.Test;
 
-class TransferBudgetTest {
+class TransferRateLimiterTest {
   private static final PartitionId P1 = PartitionId.data(1);
   private static final ReplicaId R1 = new ReplicaId("r1");
   private static final PartitionId P2 = PartitionId.data(2);
 
-  private final TransferBudget budget = new TransferBudget(new PlacementSettings(3, 500, 2_000));
+  private final TransferRateLimiter budget =
+      new TransferRateLimiter(new PlacementSettings(3, 500, 2_000));
 
   @Test
   void shouldAllowSoManyInAnyMinute() {
@@ -82,7 +83,7 @@ class TransferBudgetTest {
 
   @Test
   void shouldKeepAMinimumTermOfManyMinutes() {
-    TransferBudget slow = new TransferBudget(new PlacementSettings(1, 600_000, 2_000));
+    TransferRateLimiter slow = new TransferRateLimiter(new PlacementSettings(1, 600_000, 2_000));
     slow.succeeded(P1, R1, 0);
 
     assertThat(slow.allows(P1, 599_999)).isFalse();

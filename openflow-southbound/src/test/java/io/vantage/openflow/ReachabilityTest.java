@@ -8,7 +8,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.reach.SwitchLoans;
+import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Switches that know one replica of three. */
-class ReachTest {
+class ReachabilityTest {
   private final Scenario scenario = new Scenario(3, 3);
 
   private SimulatedSwitch switchThatKnows(int replica, OpenFlowVersion version) {
@@ -53,7 +53,7 @@ class ReachTest {
     assertThat(took).isLessThan(Duration.ofMillis(100));
 
     scenario.pass(Duration.ofSeconds(20));
-    assertThat(scenario.replica(1).reach().lender(sw.id())).contains(new ReplicaId("r2"));
+    assertThat(scenario.replica(1).reachability().relay(sw.id())).contains(new ReplicaId("r2"));
     assertThat(scenario.masters(sw)).containsExactly(3);
     assertThat(scenario.view(1).topology().switches().get(sw.id()).connected()).isTrue();
   }
@@ -63,15 +63,15 @@ class ReachTest {
     List<DatapathId> asked = new ArrayList<>();
     scenario
         .replica(1)
-        .setLoans(
-            new SwitchLoans() {
+        .setRelays(
+            new SwitchRelays() {
               @Override
               public boolean hasHandshakes() {
                 return true;
               }
 
               @Override
-              public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId lender) {
+              public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId relay) {
                 asked.add(dpid);
                 return new CompletableFuture<>();
               }
@@ -91,8 +91,8 @@ class ReachTest {
     scenario.cluster().elect(scenario.partitionOf(sw), 2);
     scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
 
-    assertThat(scenario.replica(2).channel(sw.id()).orElseThrow().isBorrowed()).isFalse();
-    scenario.until(() -> scenario.replica(1).reach().lender(sw.id()).isEmpty());
+    assertThat(scenario.replica(2).channel(sw.id()).orElseThrow().isRelayed()).isFalse();
+    scenario.until(() -> scenario.replica(1).reachability().relay(sw.id()).isEmpty());
     scenario.until(() -> scenario.allFlowsAdded(sw, BASE_RULES));
   }
 
@@ -121,7 +121,7 @@ class ReachTest {
     sw.connect(scenario.replica(2));
     scenario.pass(Duration.ofSeconds(8));
     scenario.until(
-        () -> scenario.replica(1).channel(sw.id()).filter(SwitchChannel::isBorrowed).isPresent());
+        () -> scenario.replica(1).channel(sw.id()).filter(SwitchChannel::isRelayed).isPresent());
     scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
 
     assertThat(old.isOpen()).isFalse();
@@ -138,7 +138,7 @@ class ReachTest {
     scenario.until(() -> scenario.masters(sw).equals(List.of(2)));
 
     assertThat(scenario.partitionOf(sw)).isEqualTo(PartitionId.data(3));
-    assertThat(scenario.replica(2).channel(sw.id()).orElseThrow().isBorrowed()).isFalse();
+    assertThat(scenario.replica(2).channel(sw.id()).orElseThrow().isRelayed()).isFalse();
   }
 
   @Test
@@ -151,8 +151,8 @@ class ReachTest {
     sw.disconnect(scenario.replica(1));
     scenario.pass(Duration.ofSeconds(10));
 
-    assertThat(scenario.replica(1).reach().of(sw.id())).containsExactly(new ReplicaId("r2"));
-    assertThat(scenario.replica(1).reach().isSilent(new ReplicaId("r2"))).isTrue();
+    assertThat(scenario.replica(1).reachability().of(sw.id())).containsExactly(new ReplicaId("r2"));
+    assertThat(scenario.replica(1).reachability().isSilent(new ReplicaId("r2"))).isTrue();
     assertThat(scenario.view(1).topology().switches().get(sw.id()).connected()).isFalse();
   }
 }

@@ -10,7 +10,7 @@ import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.fake.FakeCluster;
 import io.vantage.openflow.protocol.MessageType;
-import io.vantage.openflow.reach.Reach;
+import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A switch that is connected to r1, and r2 that borrows the connection, over real sockets. */
-class LoansTest {
+class ConnectionRelaysTest {
   private static final ReplicaId R1 = new ReplicaId("r1");
   private static final ReplicaId R2 = new ReplicaId("r2");
   private static final DatapathId DPID = new DatapathId(7);
@@ -49,20 +49,22 @@ class LoansTest {
     final Map<String, Handler> handlers = new ConcurrentHashMap<>();
     final RecordingListener listener = new RecordingListener();
     final OpenFlowServer server;
-    final Reach reach;
-    final Loans loans;
+    final Reachability reachability;
+    final ConnectionRelays relays;
 
     Side(ReplicaId id, OpenFlowSettings settings) {
       this.id = id;
       this.server = new OpenFlowServer(settings, listener);
       VirtualTime time = new VirtualTime();
-      reach =
-          new Reach(
+      reachability =
+          new Reachability(
               new FakeCluster(time, 1, 1).member(1),
               new SwitchLoop(time, "all"),
               any -> {},
               any -> {});
-      loans = new Loans(server, id, this, (replica, switchId) -> replica.equals(R2), reach);
+      relays =
+          new ConnectionRelays(
+              server, id, this, (replica, switchId) -> replica.equals(R2), reachability);
     }
 
     @Override
@@ -97,7 +99,7 @@ class LoansTest {
   }
 
   private SwitchChannel borrow() throws Exception {
-    var unused = borrower.loans.borrow(DPID, R1);
+    var unused = borrower.relays.borrow(DPID, R1);
     sw.handshake13(DPID.value());
     return borrower.listener.connected();
   }
@@ -107,7 +109,7 @@ class LoansTest {
     SwitchChannel channel = borrow();
 
     assertThat(owner.listener.next().detail()).asString().startsWith("r2 controls it");
-    assertThat(channel.isBorrowed()).isTrue();
+    assertThat(channel.isRelayed()).isTrue();
     CompletableFuture<Duration> echo = channel.echo();
     RawSwitch.Frame request = sw.read(ECHO_REQUEST);
     while (request.xid() == -1) { // of r1, which goes on measuring
@@ -122,7 +124,7 @@ class LoansTest {
     byte[] packet =
         RawSwitch.message(4, MessageType.PACKET_IN, 0, RawSwitch.packetIn13("", "00".repeat(60)));
     sw.raw(Arrays.copyOf(packet, 20));
-    var unused = borrower.loans.borrow(DPID, R1);
+    var unused = borrower.relays.borrow(DPID, R1);
     owner.listener.next();
     sw.raw(Arrays.copyOfRange(packet, 20, packet.length));
     sw.handshake13(DPID.value());
@@ -140,7 +142,7 @@ class LoansTest {
     channel.close("given back");
     sw.handshake13(DPID.value());
 
-    assertThat(owner.listener.connected().isBorrowed()).isFalse();
+    assertThat(owner.listener.connected().isRelayed()).isFalse();
     assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
   }
 
@@ -169,18 +171,18 @@ class LoansTest {
 
   @Test
   void shouldKnowASwitchThatConnectsAgainWhileItsOldConnectionIsLent() throws Exception {
-    owner.reach.connected(DPID);
+    owner.reachability.connected(DPID);
     borrow();
     owner.listener.next();
 
     try (RawSwitch again = new RawSwitch((InetSocketAddress) sw.socket.getRemoteSocketAddress())) {
       again.handshake13(DPID.value());
       owner.listener.connected();
-      owner.reach.connected(DPID);
+      owner.reachability.connected(DPID);
       assertThat(sw.isClosedByServer()).isTrue();
       assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
 
-      assertThat(owner.reach.of(DPID)).containsExactly(R1);
+      assertThat(owner.reachability.of(DPID)).containsExactly(R1);
     }
   }
 
@@ -208,17 +210,17 @@ class LoansTest {
 
   @Test
   void shouldShowAConnectionAsLentThoughAnotherRequestForItCameTooLate() throws Exception {
-    owner.reach.connected(DPID);
+    owner.reachability.connected(DPID);
     Runnable twoAtOnce =
         () -> {
-          var unused = borrower.loans.borrow(DPID, R1);
-          unused = borrower.loans.borrow(DPID, R1);
+          var unused = borrower.relays.borrow(DPID, R1);
+          unused = borrower.relays.borrow(DPID, R1);
         };
     owner.server.ownConnection(DPID).orElseThrow().eventLoop().execute(twoAtOnce);
     sw.handshake13(DPID.value());
     borrower.listener.connected();
 
-    assertThat(owner.reach.lender(DPID)).contains(R1);
+    assertThat(owner.reachability.relay(DPID)).contains(R1);
   }
 
   @Test

@@ -6,17 +6,17 @@ import java.util.Optional;
 import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Suggests corrections for misspelt names. */
-public final class Nearest {
+public final class Spelling {
   /** Longer words are no misspelt names. */
   private static final int MAX_LENGTH = 100;
 
   /** Counts missing, extra, wrong and swapped letters. */
   private static final DamerauLevenshteinDistance TYPOS = new DamerauLevenshteinDistance();
 
-  private Nearest() {}
+  private Spelling() {}
 
   /** Returns the most similar candidate, if it is similar enough. */
-  public static Optional<String> to(String word, Collection<String> candidates) {
+  public static Optional<String> closest(String word, Collection<String> candidates) {
     if (word.length() > MAX_LENGTH) {
       return Optional.empty();
     }
@@ -30,7 +30,7 @@ public final class Nearest {
 
   /** Returns the end of an error message: a suggestion, or else all candidates. */
   public static String hint(String word, Collection<String> candidates) {
-    return to(word, candidates)
+    return closest(word, candidates)
         .map(near -> "; did you mean " + near + "?")
         .orElseGet(() -> "; known: " + String.join(", ", candidates));
   }

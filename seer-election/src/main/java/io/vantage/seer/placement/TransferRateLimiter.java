@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A hard limit on leadership transfers: a maximum per minute, and a minimum term. */
-final class TransferBudget {
+final class TransferRateLimiter {
   private static final double MINUTE = 60_000;
 
   /** Back-off after a failed transfer; for the same target, it doubles with each failure. */
@@ -27,7 +27,7 @@ final class TransferBudget {
 
   private record Pause(double sinceMillis, double millis) {}
 
-  TransferBudget(PlacementSettings settings) {
+  TransferRateLimiter(PlacementSettings settings) {
     this.settings = settings;
     this.transfers = EvictingQueue.create(settings.transfersPerMinute());
   }

@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,24 +10,25 @@ import io.vantage.openflow.session.SwitchLoop;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class ReachTest {
+class ReachabilityTest {
   private static final DatapathId DPID = new DatapathId(1);
 
   private final VirtualTime time = new VirtualTime();
   private final FakeCluster cluster = new FakeCluster(time, 2, 1);
 
-  private Reach started(int replica) {
-    return new Reach(cluster.member(replica), new SwitchLoop(time, "all"), dpid -> {}, dpid -> {});
+  private Reachability started(int replica) {
+    return new Reachability(
+        cluster.member(replica), new SwitchLoop(time, "all"), dpid -> {}, dpid -> {});
   }
 
   @Test
   void shouldLearnWhatTheOthersHaveAsSoonAsItHasStarted() {
-    Reach first = started(1);
+    Reachability first = started(1);
     started(2);
     first.connected(DPID);
     time.advance(Duration.ofSeconds(10));
 
-    Reach restarted = started(2);
+    Reachability restarted = started(2);
     restarted.connected(DPID);
     time.advance(Duration.ofMillis(100));
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Two switches with one datapath ID at different replicas. */
-class TwinTest {
+class DuplicateDpidTest {
   private final Scenario scenario = new Scenario(3, 1);
   private final SimulatedSwitch first = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 4);
 
@@ -31,7 +31,7 @@ class TwinTest {
 
   private List<String> alarms() {
     return IntStream.rangeClosed(1, 3)
-        .mapToObj(replica -> scenario.replica(replica).twins.alarm(first.id()))
+        .mapToObj(replica -> scenario.replica(replica).duplicates.alarm(first.id()))
         .flatMap(Optional::stream)
         .toList();
   }

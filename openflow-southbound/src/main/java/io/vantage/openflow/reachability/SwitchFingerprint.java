@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import io.vantage.model.FlowCounters;
 import io.vantage.model.MacAddress;
@@ -17,14 +17,14 @@ import java.util.List;
  * @param model manufacturer, hardware and serial number; blank if unknown
  * @param addresses those of the first ports
  */
-public record Traits(String model, List<MacAddress> addresses, int ports) {
+public record SwitchFingerprint(String model, List<MacAddress> addresses, int ports) {
   private static final int MOST_ADDRESSES = 16;
 
-  public static Traits of(SwitchDescription said, Collection<Port> ports) {
+  public static SwitchFingerprint of(SwitchDescription said, Collection<Port> ports) {
     // The LOCAL port is left out, because it is listed only while it is up.
     List<Port> ordinary =
         ports.stream().filter(port -> PortNumbers.isOrdinary(port.number())).toList();
-    return new Traits(
+    return new SwitchFingerprint(
         String.join(" ", said.manufacturer(), said.hardware(), said.serialNumber()),
         ordinary.stream()
             .sorted(Comparator.comparingInt(Port::number))
@@ -40,12 +40,12 @@ public record Traits(String model, List<MacAddress> addresses, int ports) {
   }
 
   /** Returns what is still certain after a port has changed: the addresses only if it is known. */
-  public Traits after(Port changed) {
-    return addresses.contains(changed.mac()) ? this : new Traits(model, List.of(), 0);
+  public SwitchFingerprint after(Port changed) {
+    return addresses.contains(changed.mac()) ? this : new SwitchFingerprint(model, List.of(), 0);
   }
 
   /** Returns whether these cannot be of one switch, even if ports have come and gone. */
-  public boolean contradict(Traits other) {
+  public boolean contradict(SwitchFingerprint other) {
     return (!model.isBlank() && !other.model.isBlank() && !model.equals(other.model))
         || (ports > 0 && other.ports > 0 && Collections.disjoint(addresses, other.addresses));
   }

@@ -3,7 +3,7 @@ package io.vantage.openflow.fake;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.reach.SwitchLoans;
+import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.util.HashMap;
@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Hands connections of switches from replica to replica at once. */
-final class FakeLoans {
+final class FakeRelays {
   private final Scenario scenario;
   private final Map<DatapathId, SimulatedSwitch> switches = new HashMap<>();
   private final Map<DatapathId, SimulatedChannel> lent = new HashMap<>();
 
-  FakeLoans(Scenario scenario) {
+  FakeRelays(Scenario scenario) {
     this.scenario = scenario;
   }
 
@@ -24,10 +24,10 @@ final class FakeLoans {
     switches.put(sw.id(), sw);
   }
 
-  SwitchLoans of(Southbound borrower, ReplicaId local) {
-    return (id, lender) -> {
+  SwitchRelays of(Southbound borrower, ReplicaId local) {
+    return (id, relay) -> {
       SimulatedSwitch sw = switches.get(id);
-      Southbound owner = scenario.replica(Integer.parseInt(lender.name().substring(1)));
+      Southbound owner = scenario.replica(Integer.parseInt(relay.name().substring(1)));
       SimulatedChannel before = lent.remove(id);
       if (before != null) {
         before.close("lent to another one");
@@ -35,7 +35,7 @@ final class FakeLoans {
         return CompletableFuture.failedFuture(new IllegalStateException("not connected"));
       }
       CompletableFuture<Void> over = new CompletableFuture<>();
-      if (lender.equals(local)) {
+      if (relay.equals(local)) {
         over.complete(null);
       } else {
         lend(sw, owner, borrower, over);
@@ -54,13 +54,13 @@ final class FakeLoans {
                 over.complete(null);
                 return;
               }
-              owner.reach().lent(sw.id(), true);
+              owner.reachability().lent(sw.id(), true);
               sw.disconnect(owner);
               SimulatedChannel channel = sw.connect(borrower);
               lent.put(sw.id(), channel);
               channel.borrow(
                   () -> {
-                    owner.reach().lent(sw.id(), false);
+                    owner.reachability().lent(sw.id(), false);
                     sw.connect(owner);
                     over.complete(null);
                   });

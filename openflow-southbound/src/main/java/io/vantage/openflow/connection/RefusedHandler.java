@@ -6,7 +6,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.vantage.openflow.protocol.MessageType;
 
 /** The end of the pipeline of a refused switch: answers echoes, so that it waits, and no more. */
-final class Refused extends SimpleChannelInboundHandler<ByteBuf> {
+final class RefusedHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
     if (MessageType.of(frame) == MessageType.ECHO_REQUEST && context.channel().isWritable()) {

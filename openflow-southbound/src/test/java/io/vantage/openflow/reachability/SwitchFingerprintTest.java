@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,19 +9,19 @@ import io.vantage.model.SwitchDescription;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TraitsTest {
+class SwitchFingerprintTest {
   private static Port port(int number, long address) {
     return new Port(new DatapathId(1), number, "eth" + number, new MacAddress(address), true, 0);
   }
 
-  private static Traits with(Port... ports) {
-    return Traits.of(SwitchDescription.UNKNOWN, List.of(ports));
+  private static SwitchFingerprint with(Port... ports) {
+    return SwitchFingerprint.of(SwitchDescription.UNKNOWN, List.of(ports));
   }
 
   @Test
   void shouldNotTakeASwitchWhosePortsWereReplacedForItsTwin() {
-    Traits before = with(port(1, 0xa1));
-    Traits now = with(port(2, 0xb2));
+    SwitchFingerprint before = with(port(1, 0xa1));
+    SwitchFingerprint now = with(port(2, 0xb2));
 
     assertThat(before.after(port(1, 0xa1)).contradict(now)).isTrue();
     assertThat(before.after(port(2, 0xb2)).contradict(now)).isFalse();

@@ -1,4 +1,4 @@
-package io.vantage.openflow.reach;
+package io.vantage.openflow.reachability;
 
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
@@ -28,19 +28,20 @@ public final class SwitchRtt {
 
   private final Duration interval;
   private final RandomGenerator random;
-  private final Reach reach;
+  private final Reachability reachability;
   private final IntSupplier switches;
 
   /**
    * @param interval mean time between two echoes to a switch, unless there are too many switches
    * @param random spreads the echoes; used from the event loops, one call at a time
-   * @param reach receives all samples
+   * @param reachability receives all samples
    * @param switches the number of those that are measured
    */
-  public SwitchRtt(Duration interval, RandomGenerator random, Reach reach, IntSupplier switches) {
+  public SwitchRtt(
+      Duration interval, RandomGenerator random, Reachability reachability, IntSupplier switches) {
     this.interval = interval;
     this.random = random;
-    this.reach = reach;
+    this.reachability = reachability;
     this.switches = switches;
   }
 
@@ -69,7 +70,7 @@ public final class SwitchRtt {
     }
 
     private void answered(Duration rtt) {
-      reach.measured(context.dpid(), rtt);
+      reachability.measured(context.dpid(), rtt);
       if (toConfirm > 0) {
         toConfirm--;
       } else if (differs(rtt.toNanos())) {

@@ -22,7 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
  * switch's messages come from there. One cluster message is in flight in each direction; data that
  * accumulates meanwhile goes with the next one. Closing it gives the connection back.
  */
-final class BorrowedChannel extends AbstractChannel {
+final class RelayedChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
   /** Whole messages are sent together up to this many bytes. */
@@ -30,7 +30,7 @@ final class BorrowedChannel extends AbstractChannel {
 
   private record Arrival(byte[] bytes, CompletableFuture<byte[]> taken) {}
 
-  private final Loan loan;
+  private final Relay loan;
   private final ChannelConfig config = new DefaultChannelConfig(this);
   private final Queue<Arrival> inbox = new ConcurrentLinkedQueue<>();
   private volatile boolean open = true;
@@ -39,7 +39,7 @@ final class BorrowedChannel extends AbstractChannel {
   private boolean reading;
   private boolean sending;
 
-  BorrowedChannel(Loan loan) {
+  RelayedChannel(Relay loan) {
     super(null);
     this.loan = loan;
   }
