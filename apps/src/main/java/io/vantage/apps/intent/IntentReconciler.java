@@ -143,8 +143,7 @@ final class IntentReconciler {
   private static Optional<Versioned<Intent>> readable(
       String key, Versioned<Optional<Intent>> entry) {
     if (entry.value().isEmpty()) {
-      LOG.warn(
-          "cannot read intent {}, which another release has stored: it is not maintained", key);
+      LOG.warn("Cannot read the stored intent {}, so it is not maintained", key);
     }
     return entry.value().map(intent -> new Versioned<>(intent, entry.version()));
   }

@@ -10,7 +10,6 @@ import io.vantage.northbound.AppMap;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -36,7 +35,6 @@ public final class Intents implements App {
   /** Prevents a defect from keeping the processor busy. */
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  private final IntentTexts texts;
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
   private volatile AppContext context;
   private volatile Wakeup wakeup;
@@ -46,15 +44,6 @@ public final class Intents implements App {
   // Used on the app's thread only.
   private Optional<IntentReconciler> reconciler = Optional.empty();
   private long nextTryNanos;
-
-  /** Uses the {@link IntentTexts} that {@link ServiceLoader} finds. */
-  public Intents() {
-    this(ServiceLoader.load(IntentTexts.class).findFirst().orElseThrow());
-  }
-
-  Intents(IntentTexts texts) {
-    this.texts = texts;
-  }
 
   @Override
   public String name() {
@@ -66,12 +55,16 @@ public final class Intents implements App {
     context = given;
     wakeup = new Wakeup(given, Duration.ZERO, this::look);
     nextTryNanos = given.nanoTime();
-    intents = given.map(MAP, intent -> texts.write(intent.orElseThrow()), texts::readIntent);
+    intents =
+        given.map(
+            MAP,
+            intent -> IntentCodec.encode(intent.orElseThrow()),
+            text -> IntentCodec.decode(text).intent());
     statuses =
         given.map(
             STATUS_MAP,
-            texts::write,
-            text -> texts.readStatus(text).orElseGet(() -> IntentStatus.unknown(0)));
+            IntentCodec::encode,
+            text -> IntentCodec.decodeStatus(text).orElseGet(() -> IntentStatus.unknown(0)));
     intents.onChange(
         (key, intent) -> {
           changed.add(key);

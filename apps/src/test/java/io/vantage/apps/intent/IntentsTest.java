@@ -45,8 +45,7 @@ class IntentsTest {
   private static final ReplicaId OTHER = new ReplicaId("r2");
   private static final Constraints HALF_A_LINK = withBandwidthMbps(Constraints.NONE, 600);
 
-  private final TextsInMemory texts = new TextsInMemory();
-  private final Fabric fabric = new Fabric(new Intents(texts));
+  private final Fabric fabric = new Fabric(new Intents());
   private List<FakeHost> hosts;
   private final AtomicInteger said = new AtomicInteger();
 
@@ -92,7 +91,7 @@ class IntentsTest {
   }
 
   private void put(String key, Intent intent) {
-    put(key, texts.write(intent));
+    put(key, IntentCodec.encode(intent));
   }
 
   private void put(String key, String text) {
@@ -110,7 +109,7 @@ class IntentsTest {
         .network()
         .view()
         .state(new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), key))
-        .flatMap(entry -> texts.readStatus(entry.value()));
+        .flatMap(entry -> IntentCodec.decodeStatus(entry.value()));
   }
 
   /** What is told of the present version. */
@@ -384,7 +383,15 @@ class IntentsTest {
   }
 
   @Test
-  void shouldLeaveTheRulesOfAnIntentThatAnotherReleaseHasStoredAndMaintainAllOthers() {
+  void shouldMaintainAnIntentThatIsStoredWithAnUnknownField() {
+    put("a", "{\"colour\":\"red\"," + IntentCodec.encode(between(1, 1, 3)).substring(1));
+
+    awaitState("a", State.INSTALLED);
+    assertConnected(1, 3);
+  }
+
+  @Test
+  void shouldLeaveTheRulesOfAnUnreadableIntentAndMaintainAllOthers() {
     installed("a", between(1, 1, 3));
     put("a", "of another release");
     installed("b", between(2, 1, 4));

@@ -5,8 +5,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
-import io.vantage.apps.intent.IntentTexts;
 import io.vantage.apps.intent.Intents;
 import io.vantage.apps.neighbours.Neighbours;
 import io.vantage.apps.segments.Segments;
@@ -45,7 +45,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -69,8 +68,6 @@ final class PolicyWorld {
   private static final Duration GLANCE = Duration.ofMillis(100);
   private static final Duration QUIET = Duration.ofMillis(1200);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final IntentTexts TEXTS =
-      ServiceLoader.load(IntentTexts.class).findFirst().orElseThrow();
 
   /**
    * What a world has seen.
@@ -250,7 +247,7 @@ final class PolicyWorld {
       Intent intent =
           new Intent.PointToPoint(
               new IntentId(1 + number), from.place(), to.place(), match, Constraints.NONE, false);
-      commit(new PutState(partition, key, TEXTS.write(intent), PutState.ANY_VERSION));
+      commit(new PutState(partition, key, IntentCodec.encode(intent), PutState.ANY_VERSION));
     }
   }
 

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.Intents;
+import io.vantage.apps.intent.StoredIntent;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -21,10 +23,10 @@ import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.rest.FlowsResource.FlowSent;
 import io.vantage.server.rest.GroupsResource.GroupSent;
-import io.vantage.server.rest.IntentJson;
 import io.vantage.server.rest.IntentJson.IntentSent;
 import io.vantage.server.rest.Json;
 import io.vantage.server.rest.MetersResource.MeterSent;
+import io.vantage.server.rest.Problem;
 import io.vantage.server.text.ActionText;
 import io.vantage.server.text.MatchText;
 import java.util.Comparator;
@@ -43,7 +45,6 @@ import java.util.function.Predicate;
  */
 record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String> isApp) {
   static final int FORMAT = 1;
-  static final IntentJson INTENTS = new IntentJson();
 
   private static final JsonMapper JSON = Json.TYPES.mapper();
 
@@ -89,12 +90,19 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     return new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), name);
   }
 
-  /** Returns the intents that this release can read, sorted by name. */
+  /** Returns the intents, sorted by name. Fails with a {@link Problem} if one is unreadable. */
   static Map<String, Intent> intents(DesiredState state) {
     Map<String, Intent> all = new TreeMap<>();
     Maps.filterKeys(state.entries(), Export::isIntent)
-        .forEach((key, text) -> INTENTS.readIntent(text).ifPresent(it -> all.put(key.key(), it)));
+        .forEach((key, text) -> all.put(key.key(), intent(key.key(), text)));
     return all;
+  }
+
+  private static Intent intent(String name, String text) {
+    StoredIntent stored = IntentCodec.decode(text);
+    return stored
+        .intent()
+        .orElseThrow(() -> Problem.conflict("intent " + name + ": " + stored.error()));
   }
 
   private Map<String, ObjectNode> switches() {

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
@@ -211,7 +212,7 @@ final class Import {
   }
 
   private void put(String name, Intent intent) {
-    entries.put(Export.intentKey(name), Export.INTENTS.write(intent));
+    entries.put(Export.intentKey(name), IntentCodec.encode(intent));
   }
 
   private void switches(JsonNode section) {

@@ -1,18 +1,12 @@
 package io.vantage.server.rest;
 
 import static io.vantage.model.InvalidFieldException.checkField;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.IntentStatus;
-import io.vantage.apps.intent.IntentTexts;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -37,13 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
-/**
- * Intents as JSON, in requests, responses and the replicated state: there as in the API, but with
- * shorter paths.
- */
-public final class IntentJson implements IntentTexts {
+/** Intents in requests and responses. */
+public final class IntentJson {
   private static final long MAX_ITEMS = 100;
   private static final String HOST =
       "MAC address of a host, for type host-to-host; a request may name a known host by its IP"
@@ -52,21 +42,7 @@ public final class IntentJson implements IntentTexts {
       ": one for type point-to-point; for multi-point, one on one side and any number on the"
           + " other.";
 
-  private static final Types SHORT =
-      new Types()
-          .names(IntentStatus.State.class)
-          .shown(ConnectPoint.class, String.class, ConnectPoint::toString)
-          .sent(ConnectPoint.class, "{}", Json.PlaceAnswer::parse)
-          .shown(Link.class, String.class, link -> link.from() + ">" + link.to())
-          .sent(Link.class, "{}", IntentJson::link);
-
-  private static final JsonMapper JSON = SHORT.mapper();
-
-  private static final Function<JsonNode, Optional<IntentStatus>> STATUS =
-      SHORT.reader(IntentStatus.class);
-
-  private static final Function<JsonNode, Optional<IntentSent>> DEFINITION =
-      Json.TYPES.reader(IntentSent.class);
+  private IntentJson() {}
 
   /** Types of intents. */
   enum Type {
@@ -265,6 +241,11 @@ public final class IntentJson implements IntentTexts {
                   + " many paths.")
           List<IntentPathAnswer> paths,
       @JsonUnwrapped IntentSent definition) {
+    /** Returns a failed intent without a number and a definition. */
+    static IntentAnswer unreadable(String key, String reason) {
+      return new IntentAnswer(key, 0, IntentStatus.State.FAILED, reason, List.of(), null);
+    }
+
     static IntentAnswer of(String key, Intent intent, IntentStatus status, String reason) {
       List<IntentPathAnswer> paths = status.ways().stream().map(IntentPathAnswer::of).toList();
       int number = intent.id().number();
@@ -272,48 +253,7 @@ public final class IntentJson implements IntentTexts {
     }
   }
 
-  private record Stored(int number, @JsonUnwrapped IntentSent definition) {}
-
-  private static Link link(JsonNode text) {
-    List<String> ends = Splitter.on('>').splitToList(text.asText());
-    return new Link(Json.PlaceAnswer.parse(ends.get(0)), Json.PlaceAnswer.parse(ends.get(1)));
-  }
-
-  @Override
-  public String write(Intent intent) {
-    Stored stored = new Stored(intent.id().number(), IntentSent.of(intent));
-    return new String(Json.write(stored), UTF_8);
-  }
-
-  @Override
-  public Optional<Intent> readIntent(String text) {
-    return read(
-        text,
-        json -> {
-          IntentId id = new IntentId(json.path("number").asInt());
-          return DEFINITION.apply(json).map(read -> read.as(id));
-        });
-  }
-
   private static Host noHost(String end, HostName name) {
     throw Problem.badRequest(end, "must be a MAC address, got " + name);
-  }
-
-  @Override
-  public String write(IntentStatus status) {
-    return JSON.valueToTree(status).toString();
-  }
-
-  @Override
-  public Optional<IntentStatus> readStatus(String text) {
-    return read(text, STATUS);
-  }
-
-  private static <T> Optional<T> read(String text, Function<JsonNode, Optional<T>> meaning) {
-    try {
-      return meaning.apply(JSON.readTree(text));
-    } catch (JsonProcessingException | RuntimeException e) {
-      return Optional.empty(); // another release has written it
-    }
   }
 }

@@ -1,10 +1,11 @@
 package io.vantage.server.rest;
 
 import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.IntentStatus;
-import io.vantage.apps.intent.IntentTexts;
 import io.vantage.apps.intent.Intents;
+import io.vantage.apps.intent.StoredIntent;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.Host;
 import io.vantage.network.NetworkCommand.AddToCounter;
@@ -28,7 +29,6 @@ import java.util.Optional;
  */
 @Description("Connections between hosts or ports that the controller keeps up.")
 record IntentsResource(ApiContext backend) {
-  private static final IntentTexts TEXTS = new IntentJson();
   private static final String MAP = StateKey.ofMap(Intents.MAP);
   private static final Duration READ_YOUR_WRITE = Duration.ofSeconds(10);
 
@@ -41,7 +41,7 @@ record IntentsResource(ApiContext backend) {
       @Description("Only intents in this state.") Optional<IntentStatus.State> state) {
     Optional<String> idle = idle();
     return backend.view().states(Intent.OWNER, MAP).values().stream()
-        .flatMap(stored -> answer(stored, idle).stream())
+        .map(stored -> answer(stored, idle))
         .filter(intent -> state.isEmpty() || intent.state() == state.get())
         .toList();
   }
@@ -54,32 +54,26 @@ record IntentsResource(ApiContext backend) {
         : Optional.of("app " + Intent.OWNER + " is not running, so intents are not maintained");
   }
 
-  /** Returns an intent; empty if another release has stored it in a form of its own. */
-  private Optional<IntentAnswer> answer(StateEntry stored, Optional<String> idle) {
+  private IntentAnswer answer(StateEntry stored, Optional<String> idle) {
     String key = stored.key().key();
     StateKey ofStatus = new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), key);
     IntentStatus status =
         backend
             .view()
             .state(ofStatus)
-            .flatMap(told -> TEXTS.readStatus(told.value()))
+            .flatMap(told -> IntentCodec.decodeStatus(told.value()))
             .filter(told -> told.version() == stored.version())
             .orElseGet(() -> IntentStatus.unknown(stored.version()));
-    return TEXTS
-        .readIntent(stored.value())
-        .map(intent -> IntentAnswer.of(key, intent, status, idle.orElse(status.reason())));
+    StoredIntent read = IntentCodec.decode(stored.value());
+    return read.intent()
+        .map(intent -> IntentAnswer.of(key, intent, status, idle.orElse(status.reason())))
+        .orElseGet(() -> IntentAnswer.unreadable(key, read.error()));
   }
 
   @Route("GET intents/{intent}")
   @Description("Returns an intent with its state and paths")
   IntentAnswer getIntent(Json.Key intent) {
-    return answer(require(intent), idle())
-        .orElseThrow(
-            () ->
-                Problem.conflict(
-                    "another release has stored intent "
-                        + intent.name()
-                        + " in a form that this one cannot read; replace or delete it"));
+    return answer(require(intent), idle());
   }
 
   private Optional<StateEntry> stored(String key) {
@@ -100,7 +94,7 @@ record IntentsResource(ApiContext backend) {
     check(body);
     String key = intent.name();
     Optional<StateEntry> before = stored(key);
-    Optional<Intent> known = before.flatMap(stored -> TEXTS.readIntent(stored.value()));
+    Optional<Intent> known = before.flatMap(stored -> IntentCodec.decode(stored.value()).intent());
     Intent wanted = body.as(known.map(Intent::id).orElseGet(this::newId), this::host);
     long version = before.map(StateEntry::version).orElse(PutState.ABSENT);
     if (!known.equals(Optional.of(wanted)) && !put(key, wanted, version)) {
@@ -153,7 +147,8 @@ record IntentsResource(ApiContext backend) {
     StateKey where = where(key);
     try {
       Receipt receipt =
-          backend.commit(new PutState(partition(where), where, TEXTS.write(intent), expected));
+          backend.commit(
+              new PutState(partition(where), where, IntentCodec.encode(intent), expected));
       ApiContext.await(
           backend.network().await(receipt, READ_YOUR_WRITE),
           READ_YOUR_WRITE.plusSeconds(1),
@@ -168,9 +163,7 @@ record IntentsResource(ApiContext backend) {
   }
 
   private IntentAnswer shown(String key) {
-    return stored(key)
-        .flatMap(entry -> answer(entry, idle()))
-        .orElseThrow(() -> changedMeanwhile(key));
+    return stored(key).map(entry -> answer(entry, idle())).orElseThrow(() -> changedMeanwhile(key));
   }
 
   private static Problem changedMeanwhile(String key) {

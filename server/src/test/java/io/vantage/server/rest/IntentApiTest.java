@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.IntentStatus.State;
 import io.vantage.apps.intent.IntentStatus.Way;
@@ -132,20 +133,44 @@ class IntentApiTest {
   }
 
   @Test
-  void shouldShowAllOthersIfOneIntentIsOfAnotherRelease() {
-    put("web", PAIR);
-    put("mail", PAIR);
-    StateKey where = new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), "web");
-    api.submit(
-        new PutState(
-            api.view.partitionOf(where), where, "{\"type\":\"tunnel\"}", PutState.ANY_VERSION));
+  void shouldShowAnIntentThatIsStoredWithAnUnknownField() {
+    JsonNode before = put("web", PAIR);
+
+    store("web", "{\"colour\":\"red\"," + stored("web").substring(1));
 
     assertThat(api.get("/api/v1/intents").path("total").asInt()).isEqualTo(1);
-    Answer answer = api.send("GET", "/api/v1/intents/web", "");
-    assertThat(answer.status()).isEqualTo(409);
-    assertThat(answer.body().path("detail").asText()).endsWith("replace or delete it");
+    assertThat(api.get("/api/v1/intents/web")).isEqualTo(before);
+  }
+
+  @Test
+  void shouldShowAnUnreadableIntentAsFailedAndRefuseToExportIt() {
+    put("web", PAIR);
+    put("mail", PAIR);
+
+    store("web", "{\"number\":1,\"type\":\"tunnel\"}");
+
+    assertThat(api.get("/api/v1/intents").path("total").asInt()).isEqualTo(2);
+    JsonNode shown = api.get("/api/v1/intents/web");
+    assertThat(shown.path("state").asText()).isEqualTo("FAILED");
+    assertThat(shown.path("reason").asText()).contains("tunnel").endsWith("replace or delete it");
+    Answer export = api.send("GET", "/api/v1/export", "");
+    assertThat(export.status()).isEqualTo(409);
+    assertThat(export.body().path("detail").asText()).contains("intent web", "tunnel");
     assertThat(api.send("DELETE", "/api/v1/intents/web", "").status()).isEqualTo(200);
     put("web", PAIR);
+  }
+
+  private String stored(String id) {
+    return api.view.state(keyOf(id)).orElseThrow().value();
+  }
+
+  private void store(String id, String text) {
+    api.submit(
+        new PutState(api.view.partitionOf(keyOf(id)), keyOf(id), text, PutState.ANY_VERSION));
+  }
+
+  private static StateKey keyOf(String id) {
+    return new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), id);
   }
 
   @ParameterizedTest
@@ -224,11 +249,10 @@ class IntentApiTest {
             List.of(
                 new Way(path, Optional.of(new Path(from, to, List.of(other))), ""),
                 new Way(path.reversed(), Optional.empty(), "no two paths")));
-    IntentJson texts = new IntentJson();
 
-    String text = texts.write(status);
+    String text = IntentCodec.encode(status);
 
-    assertThat(texts.readStatus(text)).contains(status);
-    assertThat(new JsonMapper().readTree(text).path("ways")).hasSize(2);
+    assertThat(IntentCodec.decodeStatus(text)).contains(status);
+    assertThat(new JsonMapper().readTree(text).path("paths")).hasSize(2);
   }
 }

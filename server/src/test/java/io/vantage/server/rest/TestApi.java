@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.PartitionId;
@@ -399,7 +400,7 @@ public final class TestApi implements AutoCloseable {
     IntentStatus status = new IntentStatus(state, "", version, List.of());
     StateKey key = new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), intent);
     PartitionId partition = view.partitionOf(key);
-    submit(new PutState(partition, key, new IntentJson().write(status), PutState.ANY_VERSION));
+    submit(new PutState(partition, key, IntentCodec.encode(status), PutState.ANY_VERSION));
   }
 
   /** Confirms or refuses a rule like its switch. */
