@@ -82,6 +82,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- Atomix reads private fields of java.util for its zero-copy collections. -->
+    <!-- The JVMs of tests need these options of scripts/run-java too. -->
     <jvm.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</jvm.opens>
     <jvm.attach>-XX:+StartAttachListener -Djdk.attach.allowAttachSelf=true</jvm.attach>
   </properties>
@@ -431,6 +432,20 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
+          <executions>
+            <execution>
+              <!-- scripts/assemble copies the jars that this file lists. -->
+              <id>list-dependencies</id>
+              <phase>package</phase>
+              <goals>
+                <goal>build-classpath</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <outputFile>${project.build.directory}/classpath</outputFile>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -491,7 +506,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- In no phase: 'vantage sbom' runs it, for the module that has all libraries. -->
+          <!-- Bound to no phase. packaging/sbom runs it for the testbed, which depends on all that is shipped. -->
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.3</version>

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,14 @@ class LauncherTest {
       List.of(
           "vantage",
           "pom.xml",
-          "docs/commands.md",
-          "scripts/completion.bash",
+          "packaging/build",
+          "packaging/sbom",
+          "scripts/build",
+          "scripts/common.bash",
+          "scripts/find-java",
+          "scripts/install-jdk",
+          "scripts/run-java",
+          "scripts/test",
           "server/src/main/resources/io/vantage/server/doctor.sh");
   private static final List<String> TOOLS =
       List.of(
@@ -36,6 +43,7 @@ class LauncherTest {
           "nproc",
           "readlink",
           "sed",
+          "sort",
           "timeout");
 
   @TempDir private Path clone;
@@ -45,7 +53,7 @@ class LauncherTest {
   void copy() throws IOException {
     for (String file : NEEDED) {
       Files.createDirectories(clone.resolve(file).getParent());
-      Files.copy(PROJECT.resolve(file), clone.resolve(file));
+      Files.copy(PROJECT.resolve(file), clone.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
     }
     for (String tool : TOOLS) {
       program(programs.resolve(tool), "exec /usr/bin/" + tool + " \"$@\"");
@@ -72,18 +80,20 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', 'Usage: vantage [-hV] COMMAND'",
-    "--help, 'Usage: vantage [-hV] COMMAND'",
-    "help run, Usage: vantage run ",
-    "cluster start --help, Usage: vantage cluster start ",
-    "--version, vantage 1.",
+    "build --help, Usage: vantage build",
+    "test --help, Usage: vantage test ",
     "package --help, Usage: vantage package ",
     "sbom --help, Usage: vantage sbom",
-    "completion, #!/usr/bin/env bash",
   })
-  void shouldAnswerWithoutABuild(String words, String answer) throws IOException {
+  void shouldExplainTheCommandsOfACheckoutWithoutABuild(String words, String answer)
+      throws IOException {
     assertThat(vantage(words)).startsWith(answer);
     assertThat(clone.resolve("target")).doesNotExist();
+  }
+
+  @Test
+  void shouldSayWhatToInstallIfItCannotInstallIt() throws IOException {
+    assertThat(vantage("--help")).contains("apt-get install openjdk-17-jdk-headless maven");
   }
 
   @Test

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The return of a replica that has ended because of its disk. The launcher starts a new process
- * ({@code supervise} in {@code vantage}), which waits until the disk works again.
+ * ({@code scripts/supervise}), which waits until the disk works again.
  *
  * @param count restarts in quick succession; 0 in a process that a user has started
  */

@@ -1,13 +1,10 @@
 package io.vantage.testbed;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.server.Node;
-import io.vantage.server.cli.ApiClient;
 import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.LoggingSetup;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.SingleReplica;
-import io.vantage.server.cli.Table;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
@@ -35,16 +32,14 @@ import picocli.CommandLine.Command;
 final class WarmUpCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int ROUNDS = 3;
-  private static final List<String> READS =
-      List.of("cluster", "replicas", "partitions", "topology", "flows", "groups", "meters");
+  private static final List<String> LIST_COMMANDS =
+      List.of("replicas", "partitions", "switches", "links", "hosts", "flows", "groups", "meters");
 
   private final List<Map<String, ?>> members = List.of(member("r1"), member("r2"));
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter nowhere = new PrintWriter(PrintWriter.nullWriter());
-    Main.commandLine().usage(nowhere);
-    new Table("A").row(new JsonMapper().readTree("{\"a\":[1]}").toPrettyString()).print(nowhere);
+    run("--help");
     try (Scratch scratch = Scratch.inMemory("vantage-warm-up");
         Node first = start("r1", scratch.path())) {
       try (Node second = start("r2", scratch.path())) {
@@ -106,7 +101,13 @@ final class WarmUpCommand implements Callable<Integer> {
   }
 
   private static void read(Node replica) {
-    ApiClient api = new ApiClient(List.of("http://127.0.0.1:" + replica.httpPort()), PATIENCE);
-    READS.forEach(api::get);
+    LIST_COMMANDS.forEach(list -> run(list + " --url http://127.0.0.1:" + replica.httpPort()));
+  }
+
+  private static void run(String command) {
+    PrintWriter nowhere = new PrintWriter(PrintWriter.nullWriter());
+    if (Main.commandLine().setOut(nowhere).execute(command.split(" ")) != ExitCode.OK) {
+      throw new IllegalStateException("'vantage " + command + "' failed");
+    }
   }
 }

@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.NodeProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedHost;
@@ -108,7 +109,8 @@ public final class BenchScaleCommand extends LocalCommand {
         new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), false, settings);
     try (Scratch scratch = Scratch.onDisk("vantage-scale");
         ClusterProcesses cluster =
-            new ClusterProcesses(scratch.path(), plan, List.of("-Xmx" + heap + "m"))) {
+            new ClusterProcesses(
+                scratch.path(), plan, NodeProcess.Jit.OPTIMIZING, "-Xmx" + heap + "m")) {
       stages =
           new Stages(
               cluster,

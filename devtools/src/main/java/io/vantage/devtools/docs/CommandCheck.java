@@ -21,7 +21,7 @@ record CommandCheck(CommandLine vantage) {
   private static final String LAUNCHER = "(\\.{0,2}/)*vantage";
 
   /** Commands that the launcher handles itself. */
-  private static final Set<String> OWN = Set.of("build", "package", "sbom", "test");
+  private static final Set<String> OWN = Set.of("build", "docs", "package", "sbom", "test");
 
   /** Returns the problems of a page, each with its place. */
   List<String> problems(Page page) {

@@ -1,6 +1,5 @@
 package io.vantage.devtools.docs;
 
-import com.google.common.collect.ImmutableMap;
 import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.cli.Main;
 import java.io.IOException;
@@ -8,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,42 +30,21 @@ public final class DocsCommand extends LocalCommand {
   private Optional<Path> out = Optional.empty();
 
   @Option(
-      names = "--renew",
-      description = "First rewrites the files of the repository that are generated from the code.")
-  private boolean renew;
-
-  @Option(
       names = "--man",
       paramLabel = "DIR",
       description = "Also writes man pages to this folder.")
   private Optional<Path> man = Optional.empty();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     CommandLine vantage = Main.commandLine();
-    // The launcher uses these before anything is built.
-    Map<String, String> generated =
-        ImmutableMap.of(
-            "docs/commands.md",
-            Reference.commands(vantage),
-            "scripts/completion.bash",
-            AutoComplete.bash("vantage", vantage) + "\n");
     List<String> problems = new ArrayList<>();
-    for (String name : generated.keySet()) {
-      Path file = HOME.resolve(name);
-      String text = generated.get(name);
-      if (renew) {
-        Files.writeString(file, text);
-      } else if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-        problems.add(name + " is out of date; run 'vantage docs --renew'");
-      }
-    }
     if (man.isPresent()) {
       ManPage.writeAll(vantage, man.get());
     }
     Path docs = HOME.resolve("docs");
     Path folder = out.orElse(HOME.resolve("target/docs")).toAbsolutePath();
-    Book book = Book.read(docs, Reference.CHAPTER, Reference.pages());
+    Book book = Book.read(docs, Reference.CHAPTER, Reference.pages(vantage));
     Site site = new Site(HOME, docs, book);
     site.write(folder);
     problems.addAll(Javadoc.write(HOME, folder));

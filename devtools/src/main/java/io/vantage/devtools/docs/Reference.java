@@ -34,11 +34,12 @@ final class Reference {
    *
    * @throws IOException if that fails
    */
-  static List<Page> pages() throws IOException, InterruptedException {
+  static List<Page> pages(CommandLine vantage) throws IOException {
     return SingleReplica.ask(
         replica -> {
           String url = "http://127.0.0.1:" + replica.httpPort();
           return List.of(
+              page("commands", commands(vantage)),
               page("configuration", configuration()),
               page("rest", rest(read(url, "/api/v1/docs"), read(url, DOCUMENT))),
               page("java", JAVA),
@@ -50,8 +51,8 @@ final class Reference {
     return Page.of(FOLDER + name + ".md", markdown);
   }
 
-  /** Generates the page of the commands, which has a file. */
-  static String commands(CommandLine vantage) {
+  /** Generates the page with the help of all commands. */
+  private static String commands(CommandLine vantage) {
     vantage.setUsageHelpAutoWidth(false);
     StringBuilder text =
         new StringBuilder(

@@ -39,7 +39,7 @@ class DocsCommandTest {
     assertThat(complaints.toString()).isEmpty();
     assertThat(code).isZero();
     assertThat(home.resolve("tutorial.html")).exists();
-    assertThat(home.resolve("commands.html")).content().contains("vantage seer explain");
+    assertThat(home.resolve("reference/commands.html")).content().contains("vantage seer explain");
     assertThat(home.resolve("reference/configuration.html")).content().contains("echo-interval");
     assertThat(home.resolve("reference/rest.html"))
         .content()

@@ -6,97 +6,79 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Builds the command that runs {@code vantage node} in a new process. */
+/**
+ * Builds the command line that runs {@code vantage node} in a new process.
+ *
+ * <p>The JVM options come from {@code scripts/run-java}. Users override them with the environment
+ * variable {@code VANTAGE_NODE_OPTS}.
+ */
 public final class NodeProcess {
-  private static final List<String> ALWAYS =
-      List.of(
-          // Atomix reads private fields of these packages.
-          "--add-opens=java.base/java.util=ALL-UNNAMED",
-          "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED",
-          "-Xshare:auto",
-          "-XX:+ExitOnOutOfMemoryError",
-          // The compilers wait until code is hot. With lower thresholds, they take almost half of
-          // the CPU time of a start, mostly for code that loads a snapshot and never runs again.
-          "-XX:Tier3InvocationThreshold=1000",
-          "-XX:Tier3MinInvocationThreshold=500",
-          "-XX:Tier3CompileThreshold=5000",
-          "-XX:Tier4InvocationThreshold=300000",
-          "-XX:Tier4MinInvocationThreshold=30000",
-          "-XX:Tier4CompileThreshold=600000",
-          "-XX:Tier4BackEdgeThreshold=600000");
+  /** The just-in-time compilers that the replica uses. */
+  public enum Jit {
+    /** Both compilers, as in production. */
+    OPTIMIZING("local-replica"),
 
-  /**
-   * Disables the optimising compiler for replicas that share a machine with each other, switches
-   * and hosts: in the first minutes it would cost more CPU time than it saves, and distort
-   * measurements. The quick one soon finishes, thanks to the low threshold; otherwise code that
-   * runs ten times a second, like SEER, would be interpreted for minutes.
-   */
-  public static final List<String> QUICK_COMPILER =
-      List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1");
+    /** Only the quick compiler, for replicas that share a machine with switches and hosts. */
+    QUICK("quick-replica");
+
+    private final String workload;
+
+    Jit(String workload) {
+      this.workload = workload;
+    }
+  }
 
   private NodeProcess() {}
 
-  /**
-   * Returns the command line, with the class path of this process. The launcher, if there is one,
-   * restarts the replica after a failure of its disk.
-   */
+  /** Returns the command line of a replica that is restarted after a failure of its disk. */
   public static List<String> command(LocalReplica replica) {
-    List<String> supervisor =
-        inHome("vantage").map(file -> List.of(file.toString(), "supervise")).orElse(List.of());
-    return command(supervisor, replica, QUICK_COMPILER);
+    return command(List.of(script("supervise")), replica, Jit.QUICK, List.of());
   }
 
   /**
-   * Returns the command line with additional JVM options; {@code VANTAGE_NODE_OPTS} overrides them.
+   * Returns the command line of a replica that stops as soon as the process {@code owner} exits.
+   *
+   * @param jvmOptions additional JVM options, without spaces
    */
+  public static List<String> commandWith(
+      ProcessHandle owner, LocalReplica replica, Jit jit, List<String> jvmOptions) {
+    List<String> command = command(List.of(), replica, jit, jvmOptions);
+    command.addAll(List.of("--until-end-of", Long.toString(owner.pid())));
+    return command;
+  }
+
   private static List<String> command(
-      List<String> supervisor, LocalReplica replica, List<String> jvmOptions) {
+      List<String> supervisor, LocalReplica replica, Jit jit, List<String> jvmOptions) {
+    String overrides = Strings.nullToEmpty(System.getenv("VANTAGE_NODE_OPTS"));
     List<String> command = new ArrayList<>();
-    for (String bin : List.of("/usr/bin/setsid", "/bin/setsid")) {
-      if (command.isEmpty() && Files.isExecutable(Path.of(bin))) {
-        command.add(bin);
-      }
-    }
+    Stream.of("/usr/bin/setsid", "/bin/setsid")
+        .filter(setsid -> Files.isExecutable(Path.of(setsid)))
+        .findFirst()
+        .ifPresent(command::add);
+    command.add("env");
+    command.add("JAVA_HOME=" + System.getProperty("java.home"));
+    command.add("VANTAGE_OPTS=" + String.join(" ", jvmOptions) + " " + overrides);
+    command.add("bash"); // env would take a path that contains '=' for a variable
     command.addAll(supervisor);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ALWAYS);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(jvmOptions);
-    // The class archive halves the startup time.
-    inHome("target/vantage.jsa").ifPresent(file -> command.add("-XX:SharedArchiveFile=" + file));
-    String variable = System.getenv("VANTAGE_NODE_OPTS");
-    if (variable != null || jvmOptions.stream().noneMatch(option -> option.startsWith("-Xmx"))) {
-      command.addAll(options(variable));
-    }
+    command.addAll(List.of(script("run-java"), jit.workload, "-cp", classPath()));
     command.addAll(
         List.of(Main.class.getName(), "node", "--config", replica.configFile().toString()));
     return command;
   }
 
-  /** Returns the options in an environment variable, which may be unset or empty. */
-  static List<String> options(String variable) {
-    String text = Strings.nullToEmpty(variable).strip();
-    return text.isEmpty() ? List.of("-Xmx1g") : List.of(text.split("\\s+"));
-  }
-
   /**
-   * Returns the command line of a replica that stops when {@code user} ends, however that happens.
-   *
-   * @param jvmOptions additional JVM options; {@code VANTAGE_NODE_OPTS} overrides them
+   * Returns the class path of a replica, which the launcher provides. Tests that Maven or an IDE
+   * runs directly have no launcher, and use their own class path.
    */
-  public static List<String> commandWith(
-      ProcessHandle user, LocalReplica replica, List<String> jvmOptions) {
-    List<String> command = new ArrayList<>(command(List.of(), replica, jvmOptions));
-    command.addAll(List.of("--until-end-of", Long.toString(user.pid())));
-    return command;
+  private static String classPath() {
+    return System.getProperty("vantage.replica.classpath", System.getProperty("java.class.path"));
   }
 
-  /** Returns a file of the installation, if it exists. */
-  private static Optional<Path> inHome(String file) {
-    return Optional.ofNullable(System.getProperty("vantage.home"))
-        .map(home -> Path.of(home, file))
-        .filter(Files::isRegularFile);
+  private static String script(String name) {
+    return Path.of(System.getProperty("vantage.home", ""), "scripts", name)
+        .toAbsolutePath()
+        .toString();
   }
 }

@@ -61,12 +61,6 @@ class ApiClientTest {
     assertThat(run.err()).contains("has 64 MiB, but a jar may have at most 16");
   }
 
-  @Test
-  void shouldTakeAnEmptyVariableForNoOptions() {
-    assertThat(NodeProcess.options("")).isEqualTo(NodeProcess.options(null));
-    assertThat(NodeProcess.options(" -Xmx2g  -ea ")).containsExactly("-Xmx2g", "-ea");
-  }
-
   /** Reads the beginning of each change and closes its connection without a response. */
   private static void breakConnections(ServerSocket server, AtomicInteger requests) {
     while (true) {

@@ -152,7 +152,7 @@ public final class DemoCommand extends LocalCommand {
             .collect(joining(", ")));
     LocalClusterPlan plan =
         new LocalClusterPlan(replicas, replicas, List.of("dhcp", "forwarding"), "text");
-    return new ClusterProcesses(directory, plan.throughRelay(), NodeProcess.QUICK_COMPILER);
+    return new ClusterProcesses(directory, plan.throughRelay(), NodeProcess.Jit.QUICK);
   }
 
   private LabNetwork startNetwork(

@@ -127,8 +127,7 @@ final class ExperimentRunCommand extends PlacingCommand {
         new LocalClusterPlan(cell.replicas(), cell.partitions(), List.of(), "text").throughRelay();
     try (Scratch files = Scratch.onDisk("vantage-experiment");
         WanEmulator emulator = new WanEmulator(cell.sites(), cell.places());
-        ClusterProcesses cluster =
-            new ClusterProcesses(files.path(), plan, NodeProcess.QUICK_COMPILER);
+        ClusterProcesses cluster = new ClusterProcesses(files.path(), plan, NodeProcess.Jit.QUICK);
         EmulatedNetwork network =
             new EmulatedNetwork(cell.sites().topology(), emulator::controllers)) {
       List<String> switches = cluster.awaitNetwork(network.size());

@@ -42,6 +42,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private static final Duration ANSWER = Duration.ofSeconds(30);
   private static final Duration STOP = Duration.ofSeconds(10);
 
+  private final NodeProcess.Jit jit;
   private final List<String> jvmOptions;
   private final LocalCluster cluster;
   private final List<LocalReplica> replicas;
@@ -49,7 +50,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** Starts the replicas and waits until all are ready. */
   public ClusterProcesses(Path directory, LocalClusterPlan plan) {
-    this(directory, plan, List.of());
+    this(directory, plan, NodeProcess.Jit.OPTIMIZING);
   }
 
   /**
@@ -57,8 +58,10 @@ public final class ClusterProcesses implements AutoCloseable {
    *
    * @param jvmOptions overridden by those in the environment variable {@code VANTAGE_NODE_OPTS}
    */
-  public ClusterProcesses(Path directory, LocalClusterPlan plan, List<String> jvmOptions) {
-    this.jvmOptions = List.copyOf(jvmOptions);
+  public ClusterProcesses(
+      Path directory, LocalClusterPlan plan, NodeProcess.Jit jit, String... jvmOptions) {
+    this.jit = jit;
+    this.jvmOptions = List.of(jvmOptions);
     cluster = new LocalCluster(directory);
     await("the addresses of the replicas to be free", FREE, () -> isFree(cluster, plan.replicas()));
     try {
@@ -122,7 +125,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   private void start(LocalReplica replica) {
     try {
-      replica.start(NodeProcess.commandWith(ProcessHandle.current(), replica, jvmOptions));
+      replica.start(NodeProcess.commandWith(ProcessHandle.current(), replica, jit, jvmOptions));
     } catch (IOException e) {
       throw new IllegalStateException("the replica could not be started: " + e.getMessage(), e);
     }

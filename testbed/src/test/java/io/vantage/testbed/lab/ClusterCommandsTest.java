@@ -48,33 +48,22 @@ class ClusterCommandsTest {
   /** Runs a command of a user whose home lies below the test's directory. */
   private Said type(String user, String... words) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xlog:disable", "-Xshare:auto"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    // Where these options have the launcher's class path, its class archive fits.
-    command.addAll(words(System.getenv("VANTAGE_NODE_OPTS")));
-    Path home = Path.of(System.getProperty("vantage.home"));
-    Path archive = home.resolve("target/vantage.jsa");
-    if (Files.exists(archive)) { // without it, Java would not use its own either
-      command.add("-XX:SharedArchiveFile=" + archive);
-    }
-    command.add("-Dvantage.home=" + home);
+    String home = System.getProperty("vantage.home");
+    String classPath =
+        System.getProperty("vantage.replica.classpath", System.getProperty("java.class.path"));
+    command.addAll(List.of(home + "/scripts/run-java", "command", "-Dvantage.home=" + home));
+    command.addAll(List.of("-cp", classPath));
     command.add(Main.class.getName());
     command.addAll(List.of(words));
     Path said = directory.resolve("said");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("HOME", Files.createDirectories(directory.resolve(user)).toString());
     Process process = builder.redirectOutput(said.toFile()).start();
     assertThat(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
         .as("ends: " + command)
         .isTrue();
     return new Said(process.exitValue(), Files.readString(said));
-  }
-
-  private static List<String> words(String options) {
-    return options == null || options.isBlank()
-        ? List.of()
-        : List.of(options.strip().split("\\s+"));
   }
 
   @AfterEach

@@ -29,7 +29,8 @@ class ClusterProcessesTest {
     Process user = new ProcessBuilder("sleep", "600").start();
     try {
       ProcessHandle process =
-          replica.start(NodeProcess.commandWith(user.toHandle(), replica, List.of()));
+          replica.start(
+              NodeProcess.commandWith(user.toHandle(), replica, NodeProcess.Jit.QUICK, List.of()));
       await()
           .ignoreExceptions()
           .untilAsserted(

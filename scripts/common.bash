@@ -1,0 +1,38 @@
+# shellcheck shell=bash
+# Functions for the scripts that work on a checkout of the sources.
+
+home=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
+
+# Its time is that of the last successful build. It contains the home directory of the JDK that was used.
+stamp=$home/target/built
+
+say() { echo "vantage: $*" >&2; }
+
+die() {
+  say "$*"
+  exit 1
+}
+
+project_version() { sed -En 's|.*<version>(.*)</version>.*|\1|p;T;q' "$home/pom.xml"; }
+
+# Prints the usage of a script that takes no arguments and exits, if there are any.
+# Usage: refuse_arguments USAGE "$@"
+refuse_arguments() {
+  [ $# -gt 1 ] || return 0
+  echo "$1"
+  [[ $2 == -h || $2 == --help ]] && exit
+  exit 2
+}
+
+# Installs a JDK and Maven if they are missing, and selects that JDK.
+use_jdk() {
+  "$home/scripts/install-jdk" || exit
+  JAVA_HOME=$("$home/scripts/find-java" javac) || exit
+  export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
+}
+
+# Gives the files that root has built, for example through 'sudo mn', to the owner of the sources. Otherwise the owner
+# could not build again.
+restore_owner() {
+  [ -O "$home" ] || chown -Rh --reference="$home" "$home/target" "$home"/*/target 2>/dev/null || true
+}
