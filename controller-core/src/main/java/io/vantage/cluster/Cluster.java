@@ -1,6 +1,5 @@
 package io.vantage.cluster;
 
-import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -23,20 +22,16 @@ public interface Cluster extends AutoCloseable {
   List<Replica> members();
 
   /** Returns the members as the cluster stores them, and their change in progress. */
-  default Roster roster() {
-    return Roster.of(members());
-  }
+  Roster roster();
 
   /** Returns why this replica takes no part in the cluster, such as that it was removed. */
-  default Optional<String> exclusion() {
-    return Optional.empty();
-  }
+  Optional<String> exclusion();
 
   /**
    * Sets what this replica needs besides the logs before it has joined, and another one may leave
    * in its place. The condition is checked on any thread, and must not block.
    */
-  default void joinOnlyIf(BooleanSupplier condition) {}
+  void joinOnlyIf(BooleanSupplier condition);
 
   /**
    * Begins a change of members, or cancels the one in progress. Completes when a majority knows of
@@ -44,11 +39,7 @@ public interface Cluster extends AutoCloseable {
    * no further effect. Fails with {@link MemberChangeException} if it is refused, and with {@link
    * java.util.concurrent.TimeoutException} if the outcome is unknown.
    */
-  default CompletableFuture<Void> changeMembers(MemberChange change) {
-    return change.equals(MemberChange.NONE)
-        ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(new MemberChangeException("these members are fixed"));
-  }
+  CompletableFuture<Void> changeMembers(MemberChange change);
 
   /** Returns the IDs of all members, in the same order. */
   default List<ReplicaId> ids() {
@@ -76,23 +67,17 @@ public interface Cluster extends AutoCloseable {
    * cluster finishes it by itself once a majority knows of it. Repeating it has no further effect.
    * Fails like {@link #changeMembers}.
    */
-  default CompletableFuture<Void> addPartition(PartitionId id) {
-    return CompletableFuture.failedFuture(new MemberChangeException("these partitions are fixed"));
-  }
+  CompletableFuture<Void> addPartition(PartitionId id);
 
   /**
    * Registers a listener for the number of data partitions; it must not block. It is called once
    * the number is known, which an empty disk must learn from the others, and after each change.
    * Until then, {@link #partitions} has the configured ones.
    */
-  default void onPartitionCount(Consumer<PartitionCount> listener) {
-    listener.accept(PartitionCount.of(partitions().size() - 1));
-  }
+  void onPartitionCount(Consumer<PartitionCount> listener);
 
   /** Calls {@link PartitionLog#onLeadership} of every partition, including later ones. */
-  default void onLeadership(Consumer<Leadership> listener) {
-    partitions().values().forEach(log -> log.onLeadership(listener));
-  }
+  void onLeadership(Consumer<Leadership> listener);
 
   ClusterMessaging messaging();
 
@@ -101,34 +86,14 @@ public interface Cluster extends AutoCloseable {
     return Collections.min(partitions().values().stream().map(PartitionLog::level).toList());
   }
 
-  /**
-   * Completes if the cluster is at this level, or reaches it within seconds, as a new one does.
-   * Fails with {@link LevelTooLowException} otherwise.
-   *
-   * @param what what needs it, such as "adding a member"
-   */
-  default CompletableFuture<Void> requireLevel(Level needed, String what) {
-    return Async.until(() -> !level().isBelow(needed), Duration.ofSeconds(3))
-        .thenAccept(
-            reached -> {
-              if (!reached) {
-                throw new LevelTooLowException(what, needed, level());
-              }
-            });
-  }
-
   /** Asks all members for the highest level that they support; leaves out those that are silent. */
-  default CompletableFuture<Map<ReplicaId, Level>> supportedLevels() {
-    return CompletableFuture.completedFuture(Map.of(local(), Level.SUPPORTED));
-  }
+  CompletableFuture<Map<ReplicaId, Level>> supportedLevels();
 
   /**
    * Raises the level of the system partition; the other partitions follow. This cannot be undone,
    * and members that do not support the level stop.
    */
-  default CompletableFuture<Void> raiseLevel(Level level) {
-    return CompletableFuture.completedFuture(null);
-  }
+  CompletableFuture<Void> raiseLevel(Level level);
 
   /**
    * Sends a request to all other members. Completes when a majority of the cluster, including this

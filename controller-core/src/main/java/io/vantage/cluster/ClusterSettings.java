@@ -43,17 +43,6 @@ public record ClusterSettings(
         dataPartitions);
   }
 
-  /** Creates the settings of a founder. */
-  public ClusterSettings(
-      ReplicaId local,
-      List<Replica> members,
-      int dataPartitions,
-      Path directory,
-      Timing timing,
-      Limits limits) {
-    this(local, members, false, dataPartitions, directory, timing, limits);
-  }
-
   public ClusterSettings withDataPartitions(int number) {
     return new ClusterSettings(local, members, joins, number, directory, timing, limits);
   }

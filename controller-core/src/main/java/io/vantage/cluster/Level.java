@@ -11,17 +11,14 @@ import static com.google.common.base.Preconditions.checkArgument;
  * before it.
  */
 public record Level(int number) implements Comparable<Level> {
-  /** The level of clusters that were formed before release 1.0. */
-  public static final Level V0 = new Level(0);
+  /** The level at which every log starts. It is the level of release 1.0. */
+  public static final Level FIRST = new Level(1);
 
-  /** Release 1.0: unreadable updates are skipped; members and partitions can change. */
-  public static final Level V1 = new Level(1);
-
-  /** The highest level of this release. */
-  public static final Level SUPPORTED = V1;
+  /** The highest level that this release supports. */
+  public static final Level SUPPORTED = new Level(1);
 
   public Level {
-    checkArgument(number >= 0 && number <= 100, "level must be 0..100, not %s", number);
+    checkArgument(number >= 1 && number <= 100, "level must be 1..100, not %s", number);
   }
 
   public boolean isBelow(Level other) {

@@ -2,7 +2,6 @@ package io.vantage.cluster;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -61,22 +60,16 @@ public interface PartitionLog {
   CompletableFuture<Void> awaitApplied(long index, Duration deadline);
 
   /** Returns the level that the local state machine has reached. */
-  default Level level() {
-    return Level.SUPPORTED;
-  }
+  Level level();
 
   /**
    * Has all replicas hash their states at the same index, as they also do from time to time. One
    * that differs from the majority replaces its state. Fails after a minute without a result.
    */
-  default CompletableFuture<StateHashes> compareStates() {
-    return CompletableFuture.completedFuture(new StateHashes(appliedIndex(), Map.of()));
-  }
+  CompletableFuture<StateHashes> compareStates();
 
   /** Returns the latest alarm of each kind, for a day. */
-  default List<PartitionAlarm> alarms() {
-    return List.of();
-  }
+  List<PartitionAlarm> alarms();
 
   /** Returns the index of the last log entry that the local state machine has applied. */
   long appliedIndex();
@@ -85,17 +78,13 @@ public interface PartitionLog {
    * Returns whether the local state is far behind the leader's, as after a disconnection: by more
    * than {@link #MAX_LAG} entries, or by a snapshot that it is being sent.
    */
-  default boolean lags() {
-    return false;
-  }
+  boolean lags();
 
   /**
    * Returns why the local state does not follow the log, if that is so. The state is then stale and
    * this replica does not lead; it recovers by itself where possible.
    */
-  default Optional<String> fault() {
-    return Optional.empty();
-  }
+  Optional<String> fault();
 
   /**
    * Transfers leadership to another replica; can be called on any replica. Requests are held
@@ -112,10 +101,8 @@ public interface PartitionLog {
    *
    * @param replicas those not listed come last
    */
-  default void preferSuccessors(List<ReplicaId> replicas) {}
+  void preferSuccessors(List<ReplicaId> replicas);
 
   /** Returns the preferred successors of the leader, best first; empty if there are none. */
-  default List<ReplicaId> preferredSuccessors() {
-    return List.of();
-  }
+  List<ReplicaId> preferredSuccessors();
 }

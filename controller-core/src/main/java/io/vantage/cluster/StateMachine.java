@@ -31,7 +31,7 @@ public interface StateMachine {
    */
   default void check(byte[] update) {}
 
-  /** Sets the level of the updates and snapshots that follow. The first is {@link Level#V0}. */
+  /** Sets the level of the updates and snapshots that follow. The first is {@link Level#FIRST}. */
   default void enter(Level level) {}
 
   /** The complete state at one moment; later updates do not change it. Thread-safe. */

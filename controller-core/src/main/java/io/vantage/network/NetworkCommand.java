@@ -29,7 +29,7 @@ import java.util.Set;
 public sealed interface NetworkCommand {
   /** Returns the first level that has this command; below it, every replica refuses it. */
   default Level since() {
-    return Level.V0;
+    return Level.FIRST;
   }
 
   /** A command for the system partition. */
@@ -209,10 +209,6 @@ public sealed interface NetworkCommand {
 
   /** Records a switch as not connected, unless it is known, so that it can have rules. */
   record DeclareSwitch(SwitchInfo description) implements ForSwitch {
-    @Override
-    public Level since() {
-      return Level.V1;
-    }
 
     @Override
     public DatapathId dpid() {
@@ -237,12 +233,7 @@ public sealed interface NetworkCommand {
 
   /** Changes many ports of a switch in one step, which costs about as much as changing one. */
   record UpdatePorts(DatapathId dpid, List<Port> changed, List<Integer> removed)
-      implements ForSwitch {
-    @Override
-    public Level since() {
-      return Level.V1;
-    }
-  }
+      implements ForSwitch {}
 
   /**
    * Adds a link to the partition of the switch where it starts. If it is the first link at its

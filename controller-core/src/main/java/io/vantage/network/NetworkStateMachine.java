@@ -29,7 +29,7 @@ public final class NetworkStateMachine implements StateMachine {
   private final List<NetworkEvent> pending = new ArrayList<>();
 
   private volatile PartitionState state;
-  private volatile Level level = Level.V0;
+  private volatile Level level = Level.FIRST;
 
   NetworkStateMachine(PartitionId partition, Listeners listeners, SwitchCopies copies) {
     this.partition = partition;
@@ -72,8 +72,8 @@ public final class NetworkStateMachine implements StateMachine {
     try {
       result = apply(decode(update), term);
     } catch (IncompatibleUpdateException e) {
-      // From level 1 on, no release can read it at this level. Before, a newer one might.
-      throw level.isBelow(Level.V1) ? e : new IllegalArgumentException(e.getMessage(), e);
+      // No release can read the command at this level, so every replica skips it.
+      throw new IllegalArgumentException(e.getMessage(), e);
     } finally {
       pending.forEach(event -> listeners.tell(partition, index, event));
       pending.clear();

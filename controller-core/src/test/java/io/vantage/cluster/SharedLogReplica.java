@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * One of several members that use the logs of a {@link SingleReplicaCluster}, and so never lag
  * behind each other. Once closed, it neither leads, commits nor sends.
  */
-public final class SharedLogReplica implements Cluster {
+public final class SharedLogReplica implements FixedCluster {
   private final SingleReplicaCluster shared;
   private final ReplicaId local;
   private final SortedMap<PartitionId, PartitionLog> logs = new TreeMap<>();
@@ -84,7 +84,7 @@ public final class SharedLogReplica implements Cluster {
     closed = true;
   }
 
-  private final class Log implements PartitionLog {
+  private final class Log implements HealthyPartitionLog {
     private final PartitionLog log;
 
     Log(PartitionLog log) {

@@ -25,7 +25,7 @@ import java.util.function.Function;
  * says otherwise. Messages reach {@link #local} and what {@link #answer} has been told. In virtual
  * time all of it happens on the test's thread, while time passes.
  */
-public final class SingleReplicaCluster implements Cluster {
+public final class SingleReplicaCluster implements FixedCluster {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private final ReplicaId local;
@@ -179,7 +179,7 @@ public final class SingleReplicaCluster implements Cluster {
     logs.values().forEach(log -> ((Log) log).thread.shutdownNow());
   }
 
-  private final class Log implements PartitionLog {
+  private final class Log implements HealthyPartitionLog {
     private final PartitionId id;
     private final StateMachine machine;
     private final ExecutorService thread;

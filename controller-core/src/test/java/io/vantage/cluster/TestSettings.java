@@ -11,7 +11,13 @@ public record TestSettings(ClusterSettings given) {
   public static TestSettings lan(ReplicaId local, List<Replica> members, Path directory) {
     return new TestSettings(
         new ClusterSettings(
-            local, members, members.size(), directory, Timing.of(400, 80), Limits.defaults()));
+            local,
+            members,
+            false,
+            members.size(),
+            directory,
+            Timing.of(400, 80),
+            Limits.defaults()));
   }
 
   private TestSettings with(int dataPartitions, Timing timing, Limits limits) {

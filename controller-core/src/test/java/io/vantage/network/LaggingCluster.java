@@ -1,8 +1,9 @@
 package io.vantage.network;
 
-import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Committed;
+import io.vantage.cluster.FixedCluster;
+import io.vantage.cluster.HealthyPartitionLog;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
@@ -134,7 +135,7 @@ final class LaggingCluster {
     }
 
     /** The cluster as parts of this member see it; {@code hooked} if it tells of proposals. */
-    private final class Facade implements Cluster {
+    private final class Facade implements FixedCluster {
       private final boolean hooked;
 
       Facade(boolean hooked) {
@@ -255,7 +256,7 @@ final class LaggingCluster {
   }
 
   /** A log as one part of a member sees it. */
-  private final class Handle implements PartitionLog {
+  private final class Handle implements HealthyPartitionLog {
     private final Log log;
     private final boolean hooked;
 

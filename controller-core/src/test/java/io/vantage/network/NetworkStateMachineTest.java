@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.vantage.cluster.IncompatibleUpdateException;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
@@ -156,13 +155,10 @@ class NetworkStateMachineTest {
   }
 
   @Test
-  void shouldStopAtAnUnreadableCommandOnlyWhileANewerReleaseMightReadIt() {
+  void shouldSkipAnUnreadableCommand() {
     StateMachine machine = view.stateMachine(P1);
     byte[] unreadable = {NetworkTypes.VERSION, 127};
     assertThatThrownBy(() -> machine.check(unreadable)).hasMessageContaining("not known here");
-    assertThatThrownBy(() -> machine.apply(++index, 1, 0, unreadable))
-        .isInstanceOf(IncompatibleUpdateException.class);
-    machine.enter(Level.V1);
     assertThatThrownBy(() -> machine.apply(++index, 1, 0, unreadable))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -173,7 +169,6 @@ class NetworkStateMachineTest {
     Random random = new Random(1);
     for (PartitionId partition : List.of(PartitionId.SYSTEM, P1)) {
       StateMachine machine = view.stateMachine(partition);
-      machine.enter(Level.V1);
       for (int round = 0; round < 100; round++) {
         for (NetworkCommand command : SampleCommands.all()) {
           byte[] update = NetworkTypes.CODEC.encode(command);

@@ -3,7 +3,6 @@ package io.vantage.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.model.DatapathId;
@@ -90,7 +89,7 @@ class PartitionCopyTest {
   @Test
   void shouldNotDisconnectASwitchByDeclaringIt() {
     NetworkCommand.ConnectSwitch connect = TestNetwork.connectCommand(SWITCH, 1);
-    view.stateMachine(DATA.get(0)).enter(Level.V1);
+
     apply(0, new DeclareSwitch(connect.description()));
     assertThat(view.topology().switches().get(SWITCH).connected()).isFalse();
 

@@ -5,6 +5,7 @@ import io.vantage.devtools.bench.BenchScaleCommand;
 import io.vantage.devtools.bench.BenchTasksCommand;
 import io.vantage.devtools.docs.DocsCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
+import io.vantage.devtools.mutations.MutateCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,6 +18,7 @@ import picocli.CommandLine.ScopeType;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       FaultTestCommand.class,
+      MutateCommand.class,
       DocsCommand.class,
       BenchFailoverCommand.class,
       BenchScaleCommand.class,

@@ -52,8 +52,7 @@ final class SwitchSession {
     this.shared = shared;
     this.context = new SwitchContext(channel, shared.network, shared.clock);
     this.role = new RoleKeeper(context, shared.mastership, this::mastered, this::unmastered);
-    this.reporter =
-        new SwitchReporter(context, sw, ports, baseRules, shared.mastership.cluster()::level);
+    this.reporter = new SwitchReporter(context, sw, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer, shared.listings);
     this.twinCheck =

@@ -60,7 +60,7 @@ public final class Node implements AutoCloseable {
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
 
   private final NodeSettings settings;
-  private final PlainPeers plainPeers;
+
   private final Identity identity;
   private final Optional<Reloading<SslContext>> switchTls;
   private final ScheduledExecutorService files = Async.thread("credentials");
@@ -78,11 +78,11 @@ public final class Node implements AutoCloseable {
    */
   public Node(NodeSettings settings) {
     this.settings = settings;
-    this.plainPeers = new PlainPeers(settings.dataDirectory());
-    this.identity = identity(settings, plainPeers.tls);
+    PeerTls peerTls = new PeerTls();
+    this.identity = identity(settings, peerTls);
     this.switchTls = settings.openflow().tls().map(Node::switchTls);
     OpenFlowSettings listening = openflow();
-    this.controller = new Controller(settings, Controller.Environment.real(plainPeers.tls));
+    this.controller = new Controller(settings, Controller.Environment.real(peerTls));
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
     this.switches = new OpenFlowServer(listening, southbound);
@@ -133,7 +133,7 @@ public final class Node implements AutoCloseable {
    */
   public static void check(NodeSettings settings) {
     if (settings.credentials().isPresent()) {
-      identity(settings, new PeerTls(false));
+      identity(settings, new PeerTls());
     }
     settings.openflow().tls().ifPresent(Node::switchTls);
   }
@@ -171,7 +171,7 @@ public final class Node implements AutoCloseable {
     try {
       identity.refresh();
       switchTls.ifPresent(Reloading::refresh);
-      plainPeers.look(controller.cluster());
+
     } catch (RuntimeException e) {
       LOG.error("cannot refresh the credentials", e);
     }

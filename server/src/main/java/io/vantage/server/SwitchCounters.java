@@ -3,12 +3,10 @@ package io.vantage.server;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowRule;
 import io.vantage.model.PortCounters;
 import io.vantage.openflow.Southbound;
 import io.vantage.southbound.SwitchChannel;
@@ -26,13 +24,9 @@ final class SwitchCounters {
   private static final String PORTS = "port-counters";
   private static final String RULES = "listed-rules";
 
-  /** What releases before 1.0 know instead. */
-  private static final String COMPLETE_RULES = "rule-counters";
-
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(
-          DatapathId.class, Ports.class, CompleteRules.class, Action.class, Rules.class);
+      RecordCodec.forMessages(DatapathId.class, Ports.class, Action.class, Rules.class);
 
   private record Ports(List<PortCounters> all) {}
 
@@ -47,24 +41,6 @@ final class SwitchCounters {
     }
   }
 
-  private record CompleteRule(FlowRule rule, long packets, long bytes, long durationMillis) {}
-
-  private record CompleteRules(List<CompleteRule> all) {
-    static CompleteRules of(Rules rules) {
-      return new CompleteRules(
-          rules.all.stream()
-              .filter(FlowCounters::isComplete)
-              .map(it -> new CompleteRule(it.rule(), it.packets(), it.bytes(), it.durationMillis()))
-              .toList());
-    }
-
-    List<FlowCounters> counters() {
-      return all.stream()
-          .map(it -> new FlowCounters(it.rule, it.packets, it.bytes, it.durationMillis))
-          .toList();
-    }
-  }
-
   private final ClusterMessaging messaging;
   private final Southbound southbound;
   private final Executor coder = Async.workers("rule-counters", 1, 10_000);
@@ -74,15 +50,13 @@ final class SwitchCounters {
     this.messaging = messaging;
     this.southbound = southbound;
     serve(PORTS, dpid -> portsHere(dpid).thenApply(Ports::new).thenApply(CODEC::encode));
-    serve(RULES, dpid -> rulesHere(dpid, rules -> rules));
-    serve(COMPLETE_RULES, dpid -> rulesHere(dpid, CompleteRules::of));
+    serve(RULES, this::rulesHere);
   }
 
   /** Works away from the threads of the network, which carry Raft's messages too. */
-  private CompletableFuture<byte[]> rulesHere(DatapathId dpid, Function<Rules, Record> form) {
+  private CompletableFuture<byte[]> rulesHere(DatapathId dpid) {
     return CompletableFuture.supplyAsync(
-        () -> CODEC.encode(form.apply(Rules.fitting(southbound.rulesOn(dpid).orElse(List.of())))),
-        coder);
+        () -> CODEC.encode(Rules.fitting(southbound.rulesOn(dpid).orElse(List.of()))), coder);
   }
 
   private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> answer) {
@@ -118,15 +92,7 @@ final class SwitchCounters {
     return here.isPresent() || leader.isEmpty()
         ? CompletableFuture.completedFuture(here.orElse(List.of()))
         : ask(leader.get(), RULES, dpid)
-            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all, coder)
-            .exceptionallyCompose(
-                failure ->
-                    !ReplicaMessaging.isOfOlderRelease(failure)
-                        ? CompletableFuture.failedFuture(failure)
-                        : ask(leader.get(), COMPLETE_RULES, dpid)
-                            .thenApplyAsync(
-                                answer -> CODEC.decode(answer, CompleteRules.class).counters(),
-                                coder));
+            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all, coder);
   }
 
   private CompletableFuture<byte[]> ask(ReplicaId leader, String subject, DatapathId dpid) {

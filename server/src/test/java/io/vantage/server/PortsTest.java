@@ -201,7 +201,7 @@ class PortsTest {
       throws Exception {
     Credentials files = trusted.equals("ours") ? ours : foreign;
     List<X509Certificate> own = Pem.certificates(files.certificate("r2"));
-    PeerTls tls = new PeerTls(false);
+    PeerTls tls = new PeerTls();
     Replica r2 = new Replica(new ReplicaId("r2"), "127.0.0.77", peerPort);
     tls.use(
         r2.id(),
@@ -285,7 +285,7 @@ class PortsTest {
 
     Identity identity =
         new Identity(
-            settings("local", Map.of("http.names", List.of("c.example.org"))), new PeerTls(false));
+            settings("local", Map.of("http.names", List.of("c.example.org"))), new PeerTls());
 
     assertThat(Credentials.endsSoon(identity.keys().chain().get(0))).isFalse();
     assertThat(Credentials.hostsIn(identity.keys().chain().get(0)))
@@ -295,13 +295,5 @@ class PortsTest {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)))
           .isEqualTo("rw-------");
     }
-  }
-
-  @Test
-  void shouldAdmitPlainReplicasOnlyWithTheDataOfAReleaseWithoutTls(@TempDir Path data)
-      throws IOException {
-    Files.createFile(data.resolve("lock"));
-    assertThat(new PlainPeers(data).tls.allowsPlain()).isTrue();
-    assertThat(new PlainPeers(directory.resolve("machine/data")).tls.allowsPlain()).isFalse();
   }
 }

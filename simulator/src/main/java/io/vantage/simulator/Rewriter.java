@@ -35,6 +35,9 @@ import sun.misc.Unsafe;
 final class Rewriter implements ClassFileTransformer {
   private static final String REPLACEMENTS = Type.getInternalName(Replacements.class);
 
+  /** The only package of the simulator that is rewritten. */
+  private static final String NETWORK = "io/vantage/simulator/network/";
+
   /** The JDK itself, and tools that only observe. */
   private static final List<String> LEFT_ALONE =
       List.of(
@@ -148,7 +151,8 @@ final class Rewriter implements ClassFileTransformer {
   private static boolean isRewritten(String name, ProtectionDomain domain) {
     return LEFT_ALONE.stream().noneMatch(name::startsWith)
         && domain != null
-        && !SIMULATOR.getCodeSource().equals(domain.getCodeSource());
+        && (name.replace('.', '/').startsWith(NETWORK)
+            || !SIMULATOR.getCodeSource().equals(domain.getCodeSource()));
   }
 
   @Override

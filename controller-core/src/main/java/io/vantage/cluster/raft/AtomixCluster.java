@@ -21,7 +21,6 @@ import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.cluster.raft.engine.ReplicaResources;
 import io.vantage.cluster.raft.engine.ReplicatedService;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
@@ -29,7 +28,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -80,10 +78,7 @@ public final class AtomixCluster implements Cluster {
         settings,
         transport,
         diskFailed,
-        Workaround.all(),
-        (id, onStop) ->
-            new ReplicatedService(
-                machines.apply(id), Workaround.all().contains(Workaround.REQUEST_IDS), onStop));
+        (id, onStop) -> new ReplicatedService(machines.apply(id), onStop));
   }
 
   /** A factory for a partition's service, which calls {@code onStop} when it has to stop. */
@@ -95,7 +90,6 @@ public final class AtomixCluster implements Cluster {
       ClusterSettings configured,
       Transport transport,
       Consumer<Throwable> diskFailed,
-      Set<Workaround> workarounds,
       Services services) {
     Optional<PartitionCount> stored = ReplicaDirectory.partitions(configured.directory());
     this.settings =
@@ -110,8 +104,7 @@ public final class AtomixCluster implements Cluster {
     var unused =
         diskWatch.scheduleWithFixedDelay(
             disk::checkFiles, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
-    ReplicaResources shared =
-        new ReplicaResources(settings, workarounds, messaging, disk, sessionThreads);
+    ReplicaResources shared = new ReplicaResources(settings, messaging, disk, sessionThreads);
     open =
         new OpenPartitions(
             shared,
@@ -123,18 +116,10 @@ public final class AtomixCluster implements Cluster {
       open.open();
     } catch (RuntimeException e) {
       close();
-      throw e instanceof StorageException ? new IllegalStateException(explain(e), e) : e;
+      throw e instanceof StorageException ? new IllegalStateException(e.getMessage(), e) : e;
     }
     AtomixPartition system = engine(PartitionId.SYSTEM);
     memberRequests = new MemberRequests(system.replica, system.reconfiguration);
-  }
-
-  /** The engine's lock of a directory holds the name of the replica that has first used it. */
-  private String explain(RuntimeException ofStorage) {
-    return String.valueOf(ofStorage.getMessage()).contains("storage lock")
-        ? "%s holds the data of another replica; %s needs an empty data directory, which the others fill"
-            .formatted(settings.directory(), local())
-        : ofStorage.getMessage();
   }
 
   @Override
@@ -164,8 +149,7 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public CompletableFuture<Void> changeMembers(MemberChange change) {
-    return requireChangeable("changing members")
-        .thenCompose(reached -> memberRequests.submit(change));
+    return memberRequests.submit(change);
   }
 
   @Override
@@ -176,9 +160,12 @@ public final class AtomixCluster implements Cluster {
   @Override
   public CompletableFuture<Void> addPartition(PartitionId id) {
     BooleanSupplier serves =
-        () -> partitions.containsKey(id) && !engine(id).level().isBelow(Level.V1);
-    return requireChangeable("adding a partition")
-        .thenCompose(reached -> memberRequests.add(id))
+        () ->
+            partitions.containsKey(id)
+                && engine(id).replica.isCaughtUp()
+                && !engine(id).level().isBelow(engine(PartitionId.SYSTEM).level());
+    return memberRequests
+        .add(id)
         .thenCompose(counted -> Async.until(serves, settings.timing().proposal()))
         .thenCompose(
             served ->
@@ -186,13 +173,6 @@ public final class AtomixCluster implements Cluster {
                     ? CompletableFuture.completedFuture(null)
                     : CompletableFuture.failedFuture(
                         new TimeoutException(id + " has no leader yet")));
-  }
-
-  /** The system partition decides: one that was just added has not reached its level yet. */
-  private CompletableFuture<Void> requireChangeable(String what) {
-    return engine(PartitionId.SYSTEM).level().isBelow(Level.V1)
-        ? requireLevel(Level.V1, what)
-        : CompletableFuture.completedFuture(null);
   }
 
   @Override

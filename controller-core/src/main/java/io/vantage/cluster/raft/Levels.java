@@ -3,7 +3,6 @@ package io.vantage.cluster.raft;
 import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.Collections;
@@ -72,12 +71,6 @@ final class Levels {
         .messaging
         .requestInternal(other, SUBJECT, new byte[0], PAUSE)
         .thenAccept(answer -> levels.put(other, new Level(answer[0])))
-        .exceptionally(
-            error -> {
-              if (ReplicaMessaging.isOfOlderRelease(error)) {
-                levels.put(other, Level.V0);
-              }
-              return null;
-            });
+        .exceptionally(error -> null);
   }
 }

@@ -29,7 +29,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
 
   private static final String PARTITIONS = "partitions";
-  private static final Pattern COUNT = Pattern.compile("(\\d{1,4})(?:\\+(\\d{1,4}))?\n");
+  private static final Pattern COUNT = Pattern.compile("(\\d{1,4}) (\\d{1,4})\n");
 
   /** Free space needed per log, in files; the engine needs room for three to create another. */
   private static final long FREE_FILES = 4;
@@ -84,23 +84,25 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   /** Returns the partitions that a directory holds; empty until a cluster has filled it. */
   static Optional<PartitionCount> partitions(Path path) {
     Path file = path.resolve(PARTITIONS);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
     try {
-      // The releases before 1.0 wrote one number, and could leave half of it.
-      Matcher numbers = COUNT.matcher(Files.exists(file) ? Files.readString(file) : "");
-      if (!numbers.matches()) {
-        return Optional.empty();
-      }
-      int first = Integer.parseInt(numbers.group(1));
-      int added = numbers.group(2) == null ? 0 : Integer.parseInt(numbers.group(2));
-      return Optional.of(new PartitionCount(first, first + added));
+      Matcher numbers = COUNT.matcher(Files.readString(file));
+      checkState(
+          numbers.matches(),
+          "%s is damaged. Start with an empty data directory, and the other replicas will fill it",
+          file);
+      return Optional.of(
+          new PartitionCount(
+              Integer.parseInt(numbers.group(1)), Integer.parseInt(numbers.group(2))));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }
   }
 
   static void store(PartitionCount count, Path path) {
-    int added = count.now() - count.first();
-    String text = count.first() + (added == 0 ? "" : "+" + added) + "\n";
+    String text = count.first() + " " + count.now() + "\n";
     try {
       LogFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
     } catch (IOException e) {

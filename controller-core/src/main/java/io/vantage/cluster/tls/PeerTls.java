@@ -35,14 +35,22 @@ public final class PeerTls {
 
   private final Map<ReplicaId, X509Certificate> seen = new ConcurrentHashMap<>();
   private volatile Optional<Contexts> contexts = Optional.empty();
-  private volatile boolean allowsPlain;
+  private final boolean required;
+
+  /** Creates TLS without an identity. Call {@link #use} before the first connection. */
+  public PeerTls() {
+    this(true);
+  }
+
+  private PeerTls(boolean required) {
+    this.required = required;
+  }
 
   /**
-   * @param allowsPlain whether plain TCP is used with replicas that speak no TLS, and with all
-   *     until {@link #use} is called
+   * Returns an instance that uses plain TCP, for tests and benchmarks that have no certificates.
    */
-  public PeerTls(boolean allowsPlain) {
-    this.allowsPlain = allowsPlain;
+  public static PeerTls plaintext() {
+    return new PeerTls(false);
   }
 
   /**
@@ -71,15 +79,6 @@ public final class PeerTls {
         .protocols(SslProtocols.TLS_v1_3)
         .keyStoreType(Tls.IN_MEMORY)
         .build();
-  }
-
-  public boolean allowsPlain() {
-    return allowsPlain;
-  }
-
-  /** Refuses plain TCP from now on, also on open connections. */
-  public void forbidPlain() {
-    allowsPlain = false;
   }
 
   /** Returns the latest certificate of each replica that has used TLS with this one. */
@@ -117,7 +116,7 @@ public final class PeerTls {
 
   /** Throws if a connection is not encrypted but must be. */
   public void requireAllowed(boolean encrypted) throws SSLPeerUnverifiedException {
-    if (!encrypted && !allowsPlain) {
+    if (!encrypted && required) {
       throw new SSLPeerUnverifiedException("it does not use TLS");
     }
   }

@@ -15,7 +15,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
-import io.vantage.concurrent.Budget;
+import io.vantage.concurrent.SharedLimit;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,11 +53,11 @@ final class PeerPort extends ChannelInitializer<Channel> {
   private final Transport.Receiver receiver;
   private final Consumer<ReplicaId> left;
   private final WarningLimiter warnings = new WarningLimiter(LOG, 5, Duration.ofMinutes(1));
-  private final Budget strangers = Budget.ofPlaces(MAX_CONNECTIONS);
-  private final Budget replicas = Budget.ofPlaces(MAX_CONNECTIONS);
+  private final SharedLimit strangers = SharedLimit.ofConnections(MAX_CONNECTIONS);
+  private final SharedLimit replicas = SharedLimit.ofConnections(MAX_CONNECTIONS);
 
   /** For unfinished frames and unread answers. */
-  private final Budget memory = Budget.ofBytes(3L * PeerFrame.LIMIT);
+  private final SharedLimit memory = SharedLimit.ofBytes(3L * PeerFrame.LIMIT);
 
   /**
    * @param left called when a replica's connection has ended
@@ -93,11 +93,11 @@ final class PeerPort extends ChannelInitializer<Channel> {
   /** One connection. Confined to its event loop, except where noted. */
   private final class Caller extends LengthFieldBasedFrameDecoder {
     private final Channel channel;
-    private final Budget.Share unfinished;
-    private final Budget.Share unread;
-    private Budget.Share place;
+    private final SharedLimit.Share unfinished;
+    private final SharedLimit.Share unread;
+    private SharedLimit.Share place;
     private ReplicaId from;
-    private boolean encrypted;
+
     private long unansweredBytes;
 
     Caller(Channel channel) {
@@ -118,7 +118,7 @@ final class PeerPort extends ChannelInitializer<Channel> {
       }
     }
 
-    private void hold(Budget.Share share, long amount) {
+    private void hold(SharedLimit.Share share, long amount) {
       if (!share.hold(amount)) {
         evict();
       }
@@ -182,7 +182,7 @@ final class PeerPort extends ChannelInitializer<Channel> {
       if (from == null && frame instanceof PeerFrame.Hello hello) {
         greet(hello);
       } else if (from != null && frame instanceof PeerFrame.Request request) {
-        tls.requireAllowed(encrypted);
+
         place.progress();
         unfinished.progress();
         long id = request.id();
@@ -202,7 +202,7 @@ final class PeerPort extends ChannelInitializer<Channel> {
       tls.identify(caller, channel);
       checkState(hello.to().equals(local.name()), "%s calls %s", caller, hello.to());
       from = caller;
-      encrypted = channel.pipeline().get(SslHandler.class) != null;
+
       place.close();
       place = replicas.open(this::evict);
       hold(place, 1);
@@ -246,7 +246,7 @@ final class PeerPort extends ChannelInitializer<Channel> {
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
       super.channelInactive(context);
-      List.of(place, unfinished, unread).forEach(Budget.Share::close);
+      List.of(place, unfinished, unread).forEach(SharedLimit.Share::close);
       if (from != null) {
         left.accept(from);
       }

@@ -14,8 +14,8 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.flush.FlushConsolidationHandler;
-import io.netty.handler.ssl.SslHandler;
 import io.vantage.cluster.OverloadedException;
+import io.vantage.cluster.RemoteFailureException;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,9 +78,6 @@ final class TcpPeer {
   private boolean connecting;
   private boolean lost;
   private boolean closed;
-
-  /** Whether the last connection has ended during its handshake, as with a release without TLS. */
-  private boolean handshakeFailed;
 
   /** The last failure of TLS that was logged. */
   private String refusal = "";
@@ -200,18 +196,14 @@ final class TcpPeer {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel fresh) {
-                Optional<SslHandler> secure =
-                    handshakeFailed && tls.allowsPlain()
-                        ? Optional.empty()
-                        : tls.calling(remote.id(), fresh.alloc());
-                secure.ifPresent(fresh.pipeline()::addLast);
+                tls.calling(remote.id(), fresh.alloc()).ifPresent(fresh.pipeline()::addLast);
                 // Frames that are written one right after the other leave together.
                 fresh
                     .pipeline()
                     .addLast(
                         new FlushConsolidationHandler(FLUSH_AT_ONCE, true),
                         PeerFrame.splitter(),
-                        new Outbound(secure));
+                        new Outbound());
               }
             })
         .connect(address)
@@ -301,12 +293,8 @@ final class TcpPeer {
   }
 
   private final class Outbound extends SimpleChannelInboundHandler<ByteBuf> {
-    private final Optional<SslHandler> secure;
-    private boolean identified;
 
-    Outbound(Optional<SslHandler> secure) {
-      this.secure = secure;
-    }
+    private boolean identified;
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws IOException {
@@ -315,7 +303,7 @@ final class TcpPeer {
         identified = true;
         refusal = "";
       }
-      tls.requireAllowed(secure.isPresent());
+
       heard = System.nanoTime();
       pauseNanos = SHORTEST_PAUSE_NANOS;
       PeerFrame frame = PeerFrame.decode(bytes);
@@ -324,7 +312,7 @@ final class TcpPeer {
       } else if (frame instanceof PeerFrame.Failure failure) {
         take(failure.id())
             .completeExceptionally(
-                new IOException(remote.id() + " could not answer: " + failure.reason()));
+                new RemoteFailureException(remote.id() + " could not answer: " + failure.reason()));
       } else {
         throw new IllegalStateException("unexpected " + frame.getClass().getSimpleName());
       }
@@ -334,7 +322,7 @@ final class TcpPeer {
     public void channelInactive(ChannelHandlerContext context) {
       if (channel == context.channel()) {
         channel = null;
-        handshakeFailed = secure.filter(it -> !it.handshakeFuture().isSuccess()).isPresent();
+
         long pause = pauseNanos;
         notBefore = System.nanoTime() + pause;
         pauseNanos = Math.min(2 * pause, LONGEST_PAUSE_NANOS);

@@ -45,7 +45,7 @@ public final class TcpTransport implements Transport {
 
   /** Creates a transport without TLS, for tests and benchmarks. */
   public TcpTransport() {
-    this(new PeerTls(true));
+    this(PeerTls.plaintext());
   }
 
   @Override

@@ -13,7 +13,6 @@ import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
@@ -178,7 +177,6 @@ class AddPartitionTest {
                 size,
                 directory,
                 network,
-                Workaround.all(),
                 settings ->
                     settings
                         .withDataPartitions(configured)

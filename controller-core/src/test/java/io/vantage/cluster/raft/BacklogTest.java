@@ -12,14 +12,11 @@ import io.vantage.cluster.TransferOutcome.Aborted;
 import io.vantage.cluster.raft.engine.ApplyManager;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +25,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that has come back and has much to apply. */
 @InVirtualTime
@@ -45,10 +40,8 @@ class BacklogTest {
     network.close();
   }
 
-  private LocalCluster cluster(Workaround workaround, boolean enabled) {
-    Set<Workaround> workarounds =
-        enabled ? Workaround.all() : EnumSet.complementOf(EnumSet.of(workaround));
-    return LocalCluster.inMemory(3, directory, network, 1, workarounds);
+  private LocalCluster cluster() {
+    return LocalCluster.inMemory(3, directory, network, 1);
   }
 
   private static RaftReplica relaunchStuck(
@@ -62,7 +55,7 @@ class BacklogTest {
   private static void applyNothingUntil(CountDownLatch free, LocalCluster cluster) {
     cluster.services(
         (id, onStop) ->
-            new ReplicatedService(new RecordingMachine(), true, onStop) {
+            new ReplicatedService(new RecordingMachine(), onStop) {
               @Override
               public byte[] apply(Commit<byte[]> commit) {
                 if (id.equals(P1)) {
@@ -73,12 +66,11 @@ class BacklogTest {
             });
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldStandForElectionThoughMuchIsLeftToApply(boolean enabled) {
+  @Test
+  void shouldStandForElectionThoughMuchIsLeftToApply() {
     CountDownLatch free = new CountDownLatch(1);
     LongAdder polls = new LongAdder();
-    try (LocalCluster cluster = cluster(Workaround.STAND, enabled).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId late = cluster.follower(P1);
       cluster.stop(late);
       cluster.log(cluster.leader(P1), P1).propose(RecordingMachine.update("a")).join();
@@ -93,21 +85,16 @@ class BacklogTest {
             return true;
           });
       network.isolate(late, cluster.ids());
-      if (enabled) {
-        Awaitility.await().atMost(SOON).until(() -> polls.sum() >= 4);
-      } else {
-        Awaitility.await().during(Duration.ofSeconds(3)).until(() -> polls.sum() == 0);
-      }
+      Awaitility.await().atMost(SOON).until(() -> polls.sum() >= 4);
       free.countDown();
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldHandABacklogToTheStateMachineInSlices(boolean enabled) {
+  @Test
+  void shouldHandABacklogToTheStateMachineInSlices() {
     CountDownLatch free = new CountDownLatch(1);
     int entries = 1500;
-    try (LocalCluster cluster = cluster(Workaround.SLICES, enabled).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId late = cluster.follower(P1);
       cluster.stop(late);
       ReplicaId leader = cluster.leader(P1);
@@ -117,13 +104,9 @@ class BacklogTest {
       RaftReplica replica = relaunchStuck(cluster, late, free);
       Awaitility.await().atMost(SOON).until(() -> replica.getCommitIndex() > entries);
       ApplyManager manager = (ApplyManager) replica.getServiceManager();
-      if (enabled) {
-        Awaitility.await()
-            .during(Duration.ofMillis(500))
-            .until(() -> onRaftThread(replica, manager::handedOver) < entries / 2);
-      } else {
-        assertThat(onRaftThread(replica, manager::handedOver)).isGreaterThan(entries);
-      }
+      Awaitility.await()
+          .during(Duration.ofMillis(500))
+          .until(() -> onRaftThread(replica, manager::handedOver) < entries / 2);
       free.countDown();
       Awaitility.await().atMost(SOON).until(() -> replica.backlog() == 0);
     }
@@ -132,7 +115,7 @@ class BacklogTest {
   @Test
   void shouldTakeProposalsAsSoonAsItHasCaughtUp() {
     CountDownLatch free = new CountDownLatch(1);
-    try (LocalCluster cluster = cluster(Workaround.SLICES, true).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId late = cluster.follower(P1);
       cluster.log(cluster.leader(P1), P1).propose(RecordingMachine.update("a")).join();
       cluster.stop(late);
@@ -151,7 +134,7 @@ class BacklogTest {
   @Test
   void shouldNotLeadAtARequestWhileMuchIsLeftToApply() {
     CountDownLatch free = new CountDownLatch(1);
-    try (LocalCluster cluster = cluster(Workaround.SLICES, true).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId late = cluster.follower(P1);
       ReplicaId leader = cluster.leader(P1);
       for (int i = 0; i < 300; i++) {
@@ -171,7 +154,7 @@ class BacklogTest {
   @Test
   void shouldHaveStartedOnlyWhenItsLogIsAppliedAlsoWhenAllComeBackAtOnce() {
     CountDownLatch free = new CountDownLatch(1);
-    try (LocalCluster cluster = cluster(Workaround.SLICES, true).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       cluster.log(cluster.leader(P1), P1).propose(RecordingMachine.update("a")).join();
       cluster.ids().forEach(cluster::stop);
       applyNothingUntil(free, cluster);

@@ -1,7 +1,6 @@
 package io.vantage.cluster.raft;
 
 import io.atomix.primitive.service.Commit;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.ReplicatedService;
@@ -32,12 +31,12 @@ final class BareService extends ReplicatedService {
   private long count;
 
   BareService(Consumer<Throwable> onStop) {
-    super(NONE, false, onStop);
+    super(NONE, onStop);
   }
 
   @Override
   public byte[] apply(Commit<byte[]> commit) {
-    level = Level.SUPPORTED;
+
     Batch batch = Batch.decode(commit.value());
     List<Batch.Answer.Result> results = new ArrayList<>(batch.updates().size());
     for (int i = 0; i < batch.updates().size(); i++) {

@@ -6,7 +6,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.ReplicatedService;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -109,7 +108,6 @@ public final class ClusterBenchmark {
               members,
               directory,
               network,
-              Workaround.all(),
               settings -> settings.withDataPartitions(partitions - 1).withTiming(timing));
       for (ReplicaId from : cluster.ids()) {
         for (ReplicaId to : cluster.ids()) {
@@ -224,7 +222,6 @@ public final class ClusterBenchmark {
                     3,
                     directory.resolve("round" + round + bare),
                     network,
-                    Workaround.all(),
                     settings -> settings.withDataPartitions(1))) {
           cluster.services(bare ? BARE : network());
           cluster.start();
@@ -243,7 +240,7 @@ public final class ClusterBenchmark {
 
   /** The state machine of the network, a view of its own for each replica. */
   private static AtomixCluster.Services network() {
-    return (id, onStop) -> new ReplicatedService(view(id).stateMachine(id), true, onStop);
+    return (id, onStop) -> new ReplicatedService(view(id).stateMachine(id), onStop);
   }
 
   private static LocalView view(PartitionId id) {

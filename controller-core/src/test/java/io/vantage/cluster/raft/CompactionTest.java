@@ -3,11 +3,13 @@ package io.vantage.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
+import io.atomix.storage.journal.Indexed;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.Compactor;
-import io.vantage.cluster.raft.engine.Workaround;
+import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
@@ -15,16 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs stay short, and what they held comes back from snapshots. */
 @InVirtualTime
@@ -40,12 +39,11 @@ class CompactionTest {
     network.close();
   }
 
-  private LocalCluster cluster(Set<Workaround> workarounds) {
+  private LocalCluster cluster() {
     return new LocalCluster(
         3,
         directory,
         network,
-        workarounds,
         settings ->
             settings
                 .withDataPartitions(1)
@@ -66,36 +64,25 @@ class CompactionTest {
     assertThat(load.failed()).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldKeepTheLogShortUnderLoad(boolean compact) {
-    Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
-    if (!compact) {
-      workarounds.remove(Workaround.COMPACT);
-    }
-    try (LocalCluster cluster = cluster(workarounds).start()) {
+  @Test
+  void shouldKeepTheLogShortUnderLoad() {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId at = cluster.follower(P1);
       for (int part = 0; part < 2; part++) {
         write(cluster, at, "part" + part + "-", 4 << 20);
-        if (compact) {
-          Awaitility.await()
-              .atMost(SOON)
-              .until(() -> cluster.ids().stream().allMatch(id -> logBytes(id) < 3 << 20));
-        }
+        Awaitility.await()
+            .atMost(SOON)
+            .until(() -> cluster.ids().stream().allMatch(id -> logBytes(id) < 3 << 20));
       }
-      if (!compact) {
-        Awaitility.await().atMost(SOON).until(() -> logBytes(at) > 7 << 20);
-      } else {
-        // A slow follower may have been sent a snapshot.
-        assertThat(cluster.machine(cluster.leader(P1), P1).restores()).isZero();
-      }
+      // A slow follower may have been sent a snapshot.
+      assertThat(cluster.machine(cluster.leader(P1), P1).restores()).isZero();
     }
   }
 
   /** Whoever becomes leader reads the last segment once per follower, entry by entry. */
   @Test
   void shouldKeepSegmentsSmallSoThatANewLeaderHasLittleToRead() throws IOException {
-    try (LocalCluster cluster = cluster(Workaround.all()).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId leader = cluster.leader(P1);
       write(cluster, leader, "u", 2 << 20);
       for (ReplicaId id : cluster.ids()) {
@@ -114,7 +101,7 @@ class CompactionTest {
 
   @Test
   void shouldBringALaggingAndAnEmptyReplicaUpToDateByALargeSnapshot() throws IOException {
-    try (LocalCluster cluster = cluster(Workaround.all()).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId lagging = cluster.follower(P1);
       ReplicaId leader = cluster.leader(P1);
       cluster.log(leader, P1).propose(RecordingMachine.update("first")).join();
@@ -141,35 +128,32 @@ class CompactionTest {
   }
 
   @Test
-  void shouldStopRatherThanApplyBehindAGap() throws IOException {
-    Set<Workaround> workarounds =
-        EnumSet.complementOf(EnumSet.of(Workaround.LOST_SNAPSHOT, Workaround.LOST_STATE));
-    try (LocalCluster cluster = cluster(workarounds).start()) {
+  void shouldStopRatherThanApplyBehindAGap() {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId leader = cluster.leader(P1);
-      ReplicaId wiped = cluster.follower(P1);
-      cluster.stop(wiped);
-      compactWithBallast(cluster, leader, "ballast1000");
-      cluster.launch(wiped);
-      Awaitility.await().atMost(SOON).until(() -> cluster.machine(wiped, P1).size() > 0);
-      // Again if the leader has a snapshot by now that it has not sent yet, or is another one.
-      for (int i = 0; i < 5 && cluster.at(wiped).engine(P1).stopped().isEmpty(); i++) {
-        cluster.stop(wiped);
-        delete(directory.resolve(wiped.name()));
-        cluster.launch(wiped);
-        AtomixPartition partition = cluster.at(wiped).engine(P1);
-        Awaitility.await()
-            .atMost(SOON)
-            .until(() -> partition.stopped().isPresent() || cluster.machine(wiped, P1).size() > 0);
-      }
-      assertThat(cluster.at(wiped).engine(P1).stopped().get()).hasMessageContaining("is missing");
-      assertThat(cluster.machine(wiped, P1).applied()).isEmpty();
+      ReplicaId follower = cluster.follower(P1);
+      cluster.log(leader, P1).propose(RecordingMachine.update("first")).join();
+      cluster.agreed(P1);
+      network.isolate(follower, cluster.ids());
+      RaftReplica replica = cluster.at(follower).engine(P1).replica;
+      Indexed<InitializeEntry> afterGap =
+          new Indexed<>(
+              replica.getCommitIndex() + 10, new InitializeEntry(replica.getTerm(), 1), 0);
+
+      CompletableFuture<?> applied =
+          LocalCluster.onRaftThread(replica, () -> replica.getServiceManager().apply(afterGap));
+
+      assertThat(applied).isCompletedExceptionally();
+      Awaitility.await().atMost(SOON).until(() -> cluster.log(follower, P1).fault().isPresent());
+      assertThat(cluster.log(follower, P1).fault().get()).contains("is missing");
       cluster.log(leader, P1).propose(RecordingMachine.update("alive")).join();
+      assertThat(cluster.machine(follower, P1).applied()).containsExactly("first");
     }
   }
 
   @Test
   void shouldComeBackFromItsOwnSnapshotWhenAllRestart() {
-    try (LocalCluster cluster = cluster(Workaround.all()).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId leader = cluster.leader(P1);
       compactWithBallast(cluster, leader, "ballast3000000");
       cluster.log(leader, P1).propose(RecordingMachine.update("last")).join();

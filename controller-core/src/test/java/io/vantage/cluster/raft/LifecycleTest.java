@@ -15,7 +15,6 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TestSettings;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.TcpTransport;
 import java.io.IOException;
@@ -50,11 +49,7 @@ class LifecycleTest {
 
   private LocalCluster cluster() {
     return new LocalCluster(
-        3,
-        directory,
-        new TcpTransport(),
-        Workaround.all(),
-        settings -> settings.withDataPartitions(2));
+        3, directory, new TcpTransport(), settings -> settings.withDataPartitions(2));
   }
 
   @Test

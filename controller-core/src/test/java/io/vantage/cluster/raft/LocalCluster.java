@@ -12,7 +12,6 @@ import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.Transport;
 import java.io.IOException;
@@ -51,33 +50,19 @@ final class LocalCluster implements AutoCloseable {
   private final int port = freePort();
   private final Path directory;
   private final Transport transport;
-  private final Set<Workaround> workarounds;
+
   private final UnaryOperator<TestSettings> adjust;
   private AtomixCluster.Services services;
 
-  LocalCluster(
-      int size,
-      Path directory,
-      Transport transport,
-      Set<Workaround> workarounds,
-      UnaryOperator<TestSettings> adjust) {
+  /** Creates a cluster with one data partition, unless {@code adjust} changes that. */
+  LocalCluster(int size, Path directory, Transport transport, UnaryOperator<TestSettings> adjust) {
     this.directory = directory;
     this.transport = transport;
-    this.workarounds = workarounds;
-    this.adjust = adjust;
+
+    this.adjust = settings -> adjust.apply(settings.withDataPartitions(1));
     for (int number = 1; number <= size; number++) {
       members.add(address(id(number)));
     }
-  }
-
-  /** With one data partition and all workarounds. */
-  LocalCluster(int size, Path directory, Transport transport, UnaryOperator<TestSettings> adjust) {
-    this(
-        size,
-        directory,
-        transport,
-        Workaround.all(),
-        settings -> adjust.apply(settings.withDataPartitions(1)));
   }
 
   /** Runs a task on the thread of a replica's engine and waits for what it returns. */
@@ -96,20 +81,11 @@ final class LocalCluster implements AutoCloseable {
   }
 
   static LocalCluster inMemory(int size, Path directory, InMemoryNetwork network, int partitions) {
-    return inMemory(size, directory, network, partitions, Workaround.all());
-  }
 
-  static LocalCluster inMemory(
-      int size,
-      Path directory,
-      InMemoryNetwork network,
-      int partitions,
-      Set<Workaround> workarounds) {
     return new LocalCluster(
         size,
         directory,
         network,
-        workarounds,
         settings ->
             settings.withDataPartitions(partitions).withTiming(ClusterSettings.Timing.of(500, 80)));
   }
@@ -156,19 +132,15 @@ final class LocalCluster implements AutoCloseable {
         adjust.apply(TestSettings.lan(replica, configured, directory.resolve(replica.name())));
     ClusterSettings settings = (joins ? given.joining() : given).given();
     Consumer<Throwable> onDiskFailure = failure -> diskFailures.put(replica, failure);
-    boolean requestIds = workarounds.contains(Workaround.REQUEST_IDS);
+
     AtomixCluster.Services recording =
         (partition, onStop) -> {
           own.put(partition, new RecordingMachine());
-          return new ReplicatedService(own.get(partition), requestIds, onStop);
+          return new ReplicatedService(own.get(partition), onStop);
         };
     AtomixCluster cluster =
         new AtomixCluster(
-            settings,
-            transport,
-            onDiskFailure,
-            workarounds,
-            services != null ? services : recording);
+            settings, transport, onDiskFailure, services != null ? services : recording);
     running.put(replica, cluster);
     cluster.onLeadership(this::record);
     return cluster.start();
@@ -283,8 +255,7 @@ final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     List.copyOf(running.keySet()).forEach(this::stop);
-    if (workarounds.containsAll(Set.of(Workaround.VOTE_GUARD, Workaround.KEEP_VOTE))
-        && !rivals.isEmpty()) {
+    if (!rivals.isEmpty()) {
       throw new AssertionError("two leaders in a term: " + rivals);
     }
   }

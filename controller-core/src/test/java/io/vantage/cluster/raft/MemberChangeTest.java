@@ -138,8 +138,7 @@ class MemberChangeTest {
     Files.move(directory.resolve("r2"), directory.resolve("r3"));
 
     assertThatThrownBy(() -> cluster.launch(id(3)))
-        .hasMessageContaining(
-            "holds the data of another replica; r3 needs an empty data directory");
+        .hasMessageContaining("holds the data of another replica. Give r3 an empty data directory");
   }
 
   /** Whoever leads a partition at that moment dies, and returns a second later. */

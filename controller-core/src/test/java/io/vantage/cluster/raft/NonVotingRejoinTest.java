@@ -7,7 +7,6 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Disk;
 import io.vantage.simulator.Simulation;
@@ -17,10 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -28,8 +25,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica dies with its disk, and another takes its place under its name. */
 @InVirtualTime
@@ -45,13 +40,9 @@ class NonVotingRejoinTest {
   }
 
   /** The update is on two of three disks; one of them is lost, the other cannot be reached. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotElectALeaderThatLacksWhatWasOnTheLostDisk(boolean enabled) throws IOException {
-    Set<Workaround> workarounds =
-        enabled ? Workaround.all() : EnumSet.complementOf(EnumSet.of(Workaround.EMPTY_DISK));
-    try (LocalCluster cluster =
-        LocalCluster.inMemory(3, directory, network, 1, workarounds).start()) {
+  @Test
+  void shouldNotElectALeaderThatLacksWhatWasOnTheLostDisk() throws IOException {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId replaced = cluster.follower(P1);
       ReplicaId behind = other(cluster, leader, replaced);
@@ -66,7 +57,7 @@ class NonVotingRejoinTest {
 
       cluster.launch(replaced);
 
-      shouldWaitForTheLeaderThatHasAll(cluster, enabled, leader);
+      shouldWaitForTheLeaderThatHasAll(cluster, leader);
     }
   }
 
@@ -87,36 +78,25 @@ class NonVotingRejoinTest {
     }
   }
 
-  private static void shouldWaitForTheLeaderThatHasAll(
-      LocalCluster cluster, boolean enabled, ReplicaId leader) {
-    if (enabled) {
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(10))
-          .during(Duration.ofSeconds(2))
-          .until(
-              () ->
-                  cluster.ids().stream()
-                      .filter(id -> !id.equals(leader))
-                      .noneMatch(id -> cluster.log(id, P1).isSettledLeader()));
-      cluster.launch(leader);
-      assertThat(cluster.agreed(P1)).containsExactly("before", "kept");
-    } else {
-      cluster.leader(P1);
-      assertThat(cluster.agreed(P1)).containsExactly("before");
-    }
+  private static void shouldWaitForTheLeaderThatHasAll(LocalCluster cluster, ReplicaId leader) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(10))
+        .during(Duration.ofSeconds(2))
+        .until(
+            () ->
+                cluster.ids().stream()
+                    .filter(id -> !id.equals(leader))
+                    .noneMatch(id -> cluster.log(id, P1).isSettledLeader()));
+    cluster.launch(leader);
+    assertThat(cluster.agreed(P1)).containsExactly("before", "kept");
   }
 
   /** A virtual machine goes back to a snapshot, or somebody restores a copy of its disk. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotElectALeaderThatLacksWhatADiskHeldBeforeItWasSetBack(boolean enabled)
-      throws InterruptedException {
+  @Test
+  void shouldNotElectALeaderThatLacksWhatADiskHeldBeforeItWasSetBack() throws InterruptedException {
     Disk disk = Simulation.current().orElseThrow().disk();
     disk.track();
-    Set<Workaround> workarounds =
-        enabled ? Workaround.all() : EnumSet.complementOf(EnumSet.of(Workaround.EMPTY_DISK));
-    try (LocalCluster cluster =
-        LocalCluster.inMemory(3, directory, network, 1, workarounds).start()) {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId setBack = cluster.follower(P1);
       ReplicaId behind = other(cluster, leader, setBack);
@@ -133,7 +113,7 @@ class NonVotingRejoinTest {
 
       cluster.launch(setBack);
 
-      shouldWaitForTheLeaderThatHasAll(cluster, enabled, leader);
+      shouldWaitForTheLeaderThatHasAll(cluster, leader);
     }
   }
 

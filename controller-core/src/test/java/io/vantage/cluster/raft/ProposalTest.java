@@ -17,14 +17,12 @@ import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.UpdateFailedException;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.raft.storage.EngineField;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,8 +37,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @InVirtualTime
 class ProposalTest {
@@ -61,7 +57,6 @@ class ProposalTest {
         3,
         directory,
         network,
-        Workaround.all(),
         settings ->
             adjust.apply(
                 settings.withDataPartitions(1).withTiming(ClusterSettings.Timing.of(500, 80))));
@@ -334,15 +329,9 @@ class ProposalTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotApplyTwiceWhatIsSentAgainInANewSession(boolean requestIds) {
-    Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
-    if (!requestIds) {
-      workarounds.remove(Workaround.REQUEST_IDS);
-    }
-    try (LocalCluster cluster =
-        LocalCluster.inMemory(3, directory, network, 1, workarounds).start()) {
+  @Test
+  void shouldNotApplyTwiceWhatIsSentAgainInANewSession() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       for (ReplicaId from : cluster.ids()) {
         for (ReplicaId to : cluster.ids()) {
           network.delay(from, to, Duration.ofMillis(3));
@@ -373,11 +362,7 @@ class ProposalTest {
       Awaitility.await().atMost(SOON).until(load::isIdle);
       assertThat(load.failed()).isEmpty();
       List<String> problems = load.problemsIn(cluster.agreed(P1));
-      if (requestIds) {
-        assertThat(problems).isEmpty();
-      } else {
-        assertThat(problems).isNotEmpty().allMatch(problem -> problem.startsWith("twice"));
-      }
+      assertThat(problems).isEmpty();
     }
   }
 

@@ -292,7 +292,7 @@ class RecoveryTest {
     try (LocalCluster cluster = cluster()) {
       cluster.services(
           (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), true, onStop) {
+              new ReplicatedService(new RecordingMachine(), onStop) {
                 @Override
                 public byte[] apply(Commit<byte[]> commit) {
                   if (id.equals(P1)) {
@@ -316,7 +316,7 @@ class RecoveryTest {
     try (LocalCluster cluster = cluster()) {
       cluster.services(
           (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), true, onStop) {
+              new ReplicatedService(new RecordingMachine(), onStop) {
                 private boolean slow = id.equals(P1);
 
                 @Override
@@ -345,7 +345,7 @@ class RecoveryTest {
     try (LocalCluster cluster = cluster()) {
       cluster.services(
           (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), true, onStop) {
+              new ReplicatedService(new RecordingMachine(), onStop) {
                 @Override
                 public void restore(BackupInput input) {
                   restores.incrementAndGet();
@@ -372,7 +372,7 @@ class RecoveryTest {
     try (LocalCluster cluster = cluster()) {
       cluster.services(
           (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), true, onStop) {
+              new ReplicatedService(new RecordingMachine(), onStop) {
                 @Override
                 public void backup(BackupOutput output) {
                   if (id.equals(P1) && !failed.getAndSet(true)) {

@@ -1,6 +1,7 @@
 package io.vantage.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.PartitionCount;
 import java.io.IOException;
@@ -15,9 +16,9 @@ class ReplicaDirectoryTest {
   @TempDir private Path directory;
 
   @Test
-  void shouldKeepTheFormatOfOlderReleasesUntilAPartitionIsAdded() {
+  void shouldStoreTheInitialAndTheCurrentNumberOfPartitions() {
     ReplicaDirectory.store(PartitionCount.of(12), directory);
-    assertThat(directory.resolve("partitions")).hasContent("12\n");
+    assertThat(directory.resolve("partitions")).hasContent("12 12\n");
     assertThat(ReplicaDirectory.partitions(directory)).contains(PartitionCount.of(12));
 
     ReplicaDirectory.store(new PartitionCount(12, 14), directory);
@@ -26,9 +27,10 @@ class ReplicaDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "1"})
-  void shouldNotBelieveWhatAnOlderReleaseLeftHalfWritten(String torn) throws IOException {
+  void shouldRefuseADamagedFile(String torn) throws IOException {
     Files.writeString(directory.resolve("partitions"), torn);
 
-    assertThat(ReplicaDirectory.partitions(directory)).isEmpty();
+    assertThatThrownBy(() -> ReplicaDirectory.partitions(directory))
+        .hasMessageContaining("is damaged");
   }
 }

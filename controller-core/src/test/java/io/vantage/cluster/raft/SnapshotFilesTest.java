@@ -17,7 +17,6 @@ import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.SnapshotFiles;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -27,9 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -138,14 +135,10 @@ class SnapshotFilesTest {
     assertThat(directory.resolve("damaged")).exists();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldTakeTheWholeSnapshotOfANewLeaderWhenThatOfTheOldOneBrokeOff(boolean enabled) {
-    Set<Workaround> workarounds =
-        enabled ? Workaround.all() : EnumSet.complementOf(EnumSet.of(Workaround.RESTART_INSTALL));
+  @Test
+  void shouldTakeTheWholeSnapshotOfANewLeaderWhenThatOfTheOldOneBrokeOff() {
     try (InMemoryNetwork network = new InMemoryNetwork(1);
-        LocalCluster cluster =
-            LocalCluster.inMemory(3, directory, network, 1, workarounds).start()) {
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId follower = cluster.follower(P1);
       RaftReplica replica = cluster.at(follower).engine(P1).replica;
       network.isolate(follower, cluster.ids());
@@ -153,7 +146,7 @@ class SnapshotFilesTest {
       send(cluster, follower, term + 1, 0, "sizeold ");
       send(cluster, follower, term + 2, 0, "sizenew ");
       send(cluster, follower, term + 2, 1, "leader");
-      assertThat(read(replica.getSnapshotStore())).isEqualTo(enabled ? "new leader" : "old leader");
+      assertThat(read(replica.getSnapshotStore())).isEqualTo("new leader");
     }
   }
 

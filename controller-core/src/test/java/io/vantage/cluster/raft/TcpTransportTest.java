@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.TcpTransport;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,11 +25,7 @@ class TcpTransportTest {
 
   private LocalCluster cluster(int size) {
     return new LocalCluster(
-        size,
-        directory,
-        new TcpTransport(),
-        Workaround.all(),
-        settings -> settings.withDataPartitions(2));
+        size, directory, new TcpTransport(), settings -> settings.withDataPartitions(2));
   }
 
   private LocalCluster cluster(int electionMillis, int heartbeatMillis) {
@@ -38,7 +33,6 @@ class TcpTransportTest {
         3,
         directory,
         new TcpTransport(),
-        Workaround.all(),
         settings ->
             settings
                 .withDataPartitions(1)

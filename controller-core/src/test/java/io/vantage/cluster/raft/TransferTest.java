@@ -14,15 +14,12 @@ import io.vantage.cluster.TransferOutcome.AlreadyThere;
 import io.vantage.cluster.TransferOutcome.Moved;
 import io.vantage.cluster.TransferOutcome.Reason;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -235,33 +232,19 @@ class TransferTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldHoldRequestsInsteadOfRejectingThem(boolean hold) {
-    Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
-    if (!hold) {
-      workarounds.remove(Workaround.HOLD);
-    }
-    try (LocalCluster cluster =
-        LocalCluster.inMemory(3, directory, network, 1, workarounds).start()) {
+  @Test
+  void shouldHoldRequestsInsteadOfRejectingThem() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       List<Load> loads = new ArrayList<>();
       for (ReplicaId id : cluster.ids()) {
         loads.add(new Load(id + "-", () -> cluster.log(id, P1), 0, true).start(16));
       }
-      int transfers = 0;
-      // Which request finds nobody is left to chance: without the workaround one does, sooner or
-      // later.
-      while (transfers < 10 || (!hold && rejected(cluster) == 0 && transfers < 500)) {
+      for (int transfers = 0; transfers < 10; transfers++) {
         ReplicaId leader = cluster.leader(P1);
         cluster.log(leader, P1).transfer(next(cluster, leader), LIMIT).join();
-        transfers++;
       }
       settle(loads);
-      if (hold) {
-        assertThat(rejected(cluster)).isZero();
-      } else {
-        assertThat(rejected(cluster)).isPositive();
-      }
+      assertThat(rejected(cluster)).isZero();
     }
   }
 

@@ -13,7 +13,6 @@ import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -23,15 +22,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** At most one vote per term (Raft, section 5.2). */
 @InVirtualTime
@@ -85,21 +80,11 @@ class VoteTest {
     }
   }
 
-  /** Either workaround alone prevents the second vote; without both the engine gives it. */
-  @ParameterizedTest
-  @CsvSource({"true,true,false", "true,false,false", "false,true,false", "false,false,true"})
-  void shouldNotGrantASecondVoteInATermAfterItsLeaderWasLost(
-      boolean guard, boolean keep, boolean granted) {
-    Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
-    if (!guard) {
-      workarounds.remove(Workaround.VOTE_GUARD);
-    }
-    if (!keep) {
-      workarounds.remove(Workaround.KEEP_VOTE);
-    }
+  /** The engine alone forgets its vote when it loses the leader of the same term. */
+  @Test
+  void shouldNotGrantASecondVoteInATermAfterItsLeaderWasLost() {
     try (InMemoryNetwork network = new InMemoryNetwork(1);
-        LocalCluster cluster =
-            LocalCluster.inMemory(3, directory, network, 0, workarounds).start()) {
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 0).start()) {
       PartitionId system = PartitionId.SYSTEM;
       cluster.leader(system);
       ReplicaId voter = cluster.follower(system);
@@ -120,21 +105,37 @@ class VoteTest {
               },
               replica.getThreadContext())
           .join();
-      assertThat(vote(cluster, voter, second, term)).isEqualTo(granted);
+      assertThat(vote(cluster, voter, second, term)).isFalse();
+      // Either of the two workarounds suffices, so check the second one on its own too.
+      assertThat(LocalCluster.onRaftThread(replica, replica::getLastVotedFor))
+          .isEqualTo(MemberId.from(first.name()));
+    }
+  }
+
+  /** The vote file alone must prevent a second vote, even if the engine has forgotten the first. */
+  @Test
+  void shouldNotGrantASecondVoteThatTheEngineWouldGrant() {
+    try (InMemoryNetwork network = new InMemoryNetwork(1);
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 0).start()) {
+      ReplicaId voter = cluster.follower(PartitionId.SYSTEM);
+      RaftReplica replica = cluster.at(voter).engine(PartitionId.SYSTEM).replica;
+      network.isolate(voter, cluster.ids());
+      long term = replica.getTerm() + 5;
+      List<ReplicaId> others = cluster.at(voter).others();
+
+      assertThat(vote(cluster, voter, others.get(0), term)).isTrue();
+      CompletableFuture.runAsync(() -> replica.setLastVotedFor(null), replica.getThreadContext())
+          .join();
+
+      assertThat(vote(cluster, voter, others.get(1), term)).isFalse();
     }
   }
 
   /** Else a leader without them could be elected by it and others that never had them. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotVoteForWhoLacksTheEntriesOfItsSnapshot(boolean enabled) {
-    Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
-    if (!enabled) {
-      workarounds.remove(Workaround.EMPTY_LOG);
-    }
+  @Test
+  void shouldNotVoteForWhoLacksTheEntriesOfItsSnapshot() {
     try (InMemoryNetwork network = new InMemoryNetwork(1);
-        LocalCluster cluster =
-            LocalCluster.inMemory(3, directory, network, 0, workarounds).start()) {
+        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 0).start()) {
       PartitionId system = PartitionId.SYSTEM;
       ReplicaId leader = cluster.leader(system);
       ReplicaId voter = cluster.follower(system);
@@ -154,7 +155,7 @@ class VoteTest {
           .join();
 
       long term = replica.getTerm() + 5;
-      assertThat(vote(cluster, voter, leader, term, 999)).isEqualTo(!enabled);
+      assertThat(vote(cluster, voter, leader, term, 999)).isFalse();
       assertThat(vote(cluster, voter, leader, term + 1, 1000)).isTrue();
     }
   }

@@ -23,7 +23,6 @@ import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.cluster.raft.storage.ReopeningLogReader;
 import io.vantage.cluster.raft.storage.WipingLogWriter;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -34,7 +33,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,10 +44,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each defect of the engine, with its workaround and without. */
+/** Tests the workarounds for defects of the engine. devtools/mutations puts each defect back. */
 @InVirtualTime
 class WorkaroundTest {
   private static final PartitionId P1 = PartitionId.data(1);
@@ -65,19 +61,16 @@ class WorkaroundTest {
     network.close();
   }
 
-  private LocalCluster cluster(Workaround workaround, boolean enabled) {
-    Set<Workaround> workarounds =
-        enabled ? Workaround.all() : EnumSet.complementOf(EnumSet.of(workaround));
-    return LocalCluster.inMemory(3, directory, network, 1, workarounds);
+  private LocalCluster cluster() {
+    return LocalCluster.inMemory(3, directory, network, 1);
   }
 
   private RaftReplica leaderOf(LocalCluster cluster) {
     return cluster.at(cluster.leader(P1)).engine(P1).replica;
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldSettleWhenTheAnswersToTheFirstAppendAreLost(boolean enabled) {
+  @Test
+  void shouldSettleWhenTheAnswersToTheFirstAppendAreLost() {
     // A follower's answers are lost from the first append with entries until the next without; in
     // every term, since another leader would settle.
     Set<ReplicaId> silent = ConcurrentHashMap.newKeySet();
@@ -98,18 +91,9 @@ class WorkaroundTest {
           }
           return true;
         });
-    try (LocalCluster cluster = cluster(Workaround.NUDGE, enabled)) {
+    try (LocalCluster cluster = cluster()) {
       cluster.ids().forEach(cluster::launch);
-      if (enabled) {
-        cluster.leader(P1);
-      } else {
-        Awaitility.await()
-            .atMost(SOON)
-            .during(Duration.ofSeconds(2))
-            .until(
-                () ->
-                    cluster.ids().stream().noneMatch(id -> cluster.log(id, P1).isSettledLeader()));
-      }
+      cluster.leader(P1);
     }
   }
 
@@ -117,7 +101,7 @@ class WorkaroundTest {
   @Test
   void shouldSendAnIdleFollowerOneHeartbeatAtATime() throws InterruptedException {
     AtomicInteger sent = new AtomicInteger();
-    try (LocalCluster cluster = cluster(Workaround.NUDGE, true).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId follower = cluster.follower(P1);
       TimeUnit.SECONDS.sleep(2);
       network.filter(
@@ -132,10 +116,9 @@ class WorkaroundTest {
     assertThat(sent.get()).isBetween(45, 55);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotLeadOnInACutBecauseItsClockWasSetBack(boolean enabled) throws InterruptedException {
-    try (LocalCluster cluster = cluster(Workaround.CLOCK_SET_BACK, enabled).start()) {
+  @Test
+  void shouldNotLeadOnInACutBecauseItsClockWasSetBack() throws InterruptedException {
+    try (LocalCluster cluster = cluster().start()) {
       cluster.leader(P1);
       TimeUnit.SECONDS.sleep(2);
       Simulation.current().orElseThrow().here().jump(Duration.ofHours(1));
@@ -146,14 +129,13 @@ class WorkaroundTest {
       network.isolate(old, cluster.ids());
       TimeUnit.SECONDS.sleep(10);
 
-      assertThat(cluster.log(old, P1).isSettledLeader()).isNotEqualTo(enabled);
+      assertThat(cluster.log(old, P1).isSettledLeader()).isFalse();
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldOfferAParkedCommandAgainWhoseGapHasClosed(boolean enabled) {
-    try (LocalCluster cluster = cluster(Workaround.UNSTICK, enabled).start()) {
+  @Test
+  void shouldOfferAParkedCommandAgainWhoseGapHasClosed() {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId leader = cluster.leader(P1);
       cluster.log(leader, P1).propose(RecordingMachine.update("a")).join();
       RaftReplica replica = leaderOf(cluster);
@@ -180,31 +162,22 @@ class WorkaroundTest {
             session.registerCommand(request.sequenceNumber(), new PendingCommand(request, answer));
             return null;
           });
-      if (enabled) {
-        answer.orTimeout(20, TimeUnit.SECONDS).join();
-        assertThat(cluster.agreed(P1)).containsExactly("a", "parked");
-        assertThat(replica.maintenance.resubmittedCommands.sum()).isPositive();
-      } else {
-        assertThat(answer.completeOnTimeout(null, 1, TimeUnit.SECONDS).join()).isNull();
-      }
+      answer.orTimeout(20, TimeUnit.SECONDS).join();
+      assertThat(cluster.agreed(P1)).containsExactly("a", "parked");
+      assertThat(replica.maintenance.resubmittedCommands.sum()).isPositive();
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldCloseTheReadersOfFollowersWhenALeadershipEnds(boolean enabled) throws IOException {
-    try (LocalCluster cluster = cluster(Workaround.CLOSE_READERS, enabled).start()) {
+  @Test
+  void shouldCloseTheReadersOfFollowersWhenALeadershipEnds() throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
       for (ReplicaId id : cluster.ids()) {
         cluster.log(cluster.leader(P1), P1).propose(RecordingMachine.update("u" + id)).join();
       }
       move(cluster, 3);
       int before = openReaders();
       move(cluster, 12);
-      if (enabled) {
-        Awaitility.await().atMost(SOON).until(() -> openReaders() - before < 8);
-      } else {
-        assertThat(openReaders() - before).isGreaterThan(16);
-      }
+      Awaitility.await().atMost(SOON).until(() -> openReaders() - before < 8);
     }
   }
 
@@ -233,19 +206,17 @@ class WorkaroundTest {
     return count;
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldWriteTheLogThroughTheWipingWriter(boolean enabled) {
-    try (LocalCluster cluster = cluster(Workaround.WIPE, enabled).start()) {
-      assertThat(leaderOf(cluster).getLogWriter() instanceof WipingLogWriter).isEqualTo(enabled);
+  @Test
+  void shouldWriteTheLogThroughTheWipingWriter() {
+    try (LocalCluster cluster = cluster().start()) {
+      assertThat(leaderOf(cluster).getLogWriter()).isInstanceOf(WipingLogWriter.class);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotLeadInATermThatItHasLearntFromAnother(boolean enabled) {
+  @Test
+  void shouldNotLeadInATermThatItHasLearntFromAnother() {
     Set<Long> termsItLedIn = ConcurrentHashMap.newKeySet();
-    try (LocalCluster cluster = cluster(Workaround.STEP_DOWN, enabled).start()) {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId old = cluster.leader(P1);
       cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
       cluster.agreed(P1);
@@ -263,15 +234,11 @@ class WorkaroundTest {
       long later = cluster.log(anotherLeader(cluster, old), P1).leadership().term();
       RaftReplica replica = cluster.at(old).engine(P1).replica;
       Awaitility.await().atMost(SOON).until(() -> replica.getTerm() >= later);
-      if (enabled) {
-        assertThat(onRaftThread(replica, replica::getRole)).isNotEqualTo(RaftServer.Role.LEADER);
-        network.filter((from, to, subject, answer, payload) -> true);
-        cluster.log(old, P1).propose(RecordingMachine.update("second")).join();
-        assertThat(cluster.agreed(P1)).containsExactly("first", "second");
-        assertThat(termsItLedIn).doesNotContain(later);
-      } else {
-        Awaitility.await().atMost(SOON).until(() -> termsItLedIn.contains(later));
-      }
+      assertThat(onRaftThread(replica, replica::getRole)).isNotEqualTo(RaftServer.Role.LEADER);
+      network.filter((from, to, subject, answer, payload) -> true);
+      cluster.log(old, P1).propose(RecordingMachine.update("second")).join();
+      assertThat(cluster.agreed(P1)).containsExactly("first", "second");
+      assertThat(termsItLedIn).doesNotContain(later);
     }
   }
 
@@ -292,18 +259,16 @@ class WorkaroundTest {
             id -> id != null);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldReadTheLogThroughTheReopeningReader(boolean enabled) {
-    try (LocalCluster cluster = cluster(Workaround.REOPEN_READER, enabled).start()) {
-      assertThat(leaderOf(cluster).getLogReader() instanceof ReopeningLogReader).isEqualTo(enabled);
+  @Test
+  void shouldReadTheLogThroughTheReopeningReader() {
+    try (LocalCluster cluster = cluster().start()) {
+      assertThat(leaderOf(cluster).getLogReader()).isInstanceOf(ReopeningLogReader.class);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotLetAnOldFirstAppendWipeTheLog(boolean enabled) {
-    try (LocalCluster cluster = cluster(Workaround.STALE_APPEND, enabled).start()) {
+  @Test
+  void shouldNotLetAnOldFirstAppendWipeTheLog() {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId leader = cluster.leader(P1);
       for (int i = 0; i < 20; i++) {
         cluster.log(leader, P1).propose(RecordingMachine.update("u" + i)).join();
@@ -331,11 +296,7 @@ class WorkaroundTest {
           .orTimeout(5, TimeUnit.SECONDS)
           .join();
       long after = onRaftThread(replica, () -> replica.getLogWriter().getLastIndex());
-      if (enabled) {
-        assertThat(after).isEqualTo(last);
-      } else {
-        assertThat(after).isLessThan(last);
-      }
+      assertThat(after).isEqualTo(last);
     }
   }
 
@@ -400,10 +361,9 @@ class WorkaroundTest {
             .join());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotCommitWhatTheClusterNeverAgreedOnBecauseOfAnEmptyFirstAppend(boolean enabled) {
-    try (LocalCluster cluster = cluster(Workaround.STALE_APPEND, enabled).start()) {
+  @Test
+  void shouldNotCommitWhatTheClusterNeverAgreedOnBecauseOfAnEmptyFirstAppend() {
+    try (LocalCluster cluster = cluster().start()) {
       ReplicaId old = cluster.leader(P1);
       cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
       cluster.agreed(P1);
@@ -423,19 +383,10 @@ class WorkaroundTest {
       AppendRequest heartbeat = emptyFirstAppend(other, term(cluster, other), last);
       AppendResponse answer = append(cluster, old, other, heartbeat);
       assertThat(answer.succeeded()).isTrue();
-      if (enabled) {
-        assertThat(replica.getCommitIndex()).isLessThan(last);
-        network.heal();
-        phantom.orTimeout(20, TimeUnit.SECONDS).join();
-        assertThat(cluster.agreed(P1)).containsExactly("first", "second", "phantom");
-      } else {
-        Awaitility.await()
-            .atMost(SOON)
-            .untilAsserted(
-                () ->
-                    assertThat(cluster.machine(old, P1).applied())
-                        .containsExactly("first", "phantom"));
-      }
+      assertThat(replica.getCommitIndex()).isLessThan(last);
+      network.heal();
+      phantom.orTimeout(20, TimeUnit.SECONDS).join();
+      assertThat(cluster.agreed(P1)).containsExactly("first", "second", "phantom");
     }
   }
 

@@ -67,7 +67,7 @@ class TcpPeerTest {
               new ReplicaId("r1"),
               there,
               replica -> answers.next(),
-              new PeerTls(true),
+              PeerTls.plaintext(),
               loop,
               () -> {});
       for (int i = 0; i < 2; i++) {
@@ -139,7 +139,7 @@ class TcpPeerTest {
         new ReplicaId("r1"),
         remote,
         replica -> new InetSocketAddress(replica.host(), replica.port()),
-        new PeerTls(true),
+        PeerTls.plaintext(),
         loop,
         whenEnded);
   }

@@ -165,7 +165,9 @@ final class ApiClients {
         .thenCompose(receipt -> read(key, value, receipt));
   }
 
-  /** Checks a promise of docs/promises.md: a read that names a change shows it, on any replica. */
+  /**
+   * Checks a promise of docs/guarantees.md: a read that names a change shows it, on any replica.
+   */
   private CompletableFuture<Void> read(StateKey key, long value, Receipt receipt) {
     List<SimulatedReplica> ready =
         world.cluster.running().stream().filter(SimulatedReplica::isReady).toList();

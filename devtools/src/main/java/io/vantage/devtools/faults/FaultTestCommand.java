@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Joiner;
-import io.vantage.cluster.raft.engine.Workaround;
 import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.local.Scratch;
@@ -99,15 +98,6 @@ public final class FaultTestCommand extends LocalCommand {
   private int jobs = Runtime.getRuntime().availableProcessors();
 
   @Option(
-      names = "--without",
-      split = ",",
-      paramLabel = "WORKAROUND",
-      description =
-          "Disables workarounds for defects of the Raft engine, to see what the hunt"
-              + " finds without them; names as in the code, separated by commas.")
-  private List<Workaround> without = List.of();
-
-  @Option(
       names = "--log",
       paramLabel = "LEVEL",
       description =
@@ -129,7 +119,7 @@ public final class FaultTestCommand extends LocalCommand {
     Seeds tried = checked(this::tried);
     Optional<PrintWriter> file = checked(() -> steps.map(FaultTestCommand::open));
     SimulatedCluster.log(seed.isPresent() ? LogLevel.OFF : log);
-    Workaround.disable(without);
+
     try (Scratch scratch = SimulatedCluster.scratch(seed.isPresent() ? 1 : jobs)) {
       return seed.isPresent()
           ? tell(seed.get(), scratch.path(), file)
@@ -305,7 +295,7 @@ public final class FaultTestCommand extends LocalCommand {
   /** Returns the command that shows a seed, with the options that its history depends on. */
   private String command(long number) {
     String sizes = Joiner.on(',').join(replicas);
-    String disabled = without.isEmpty() ? "" : " --without " + Joiner.on(',').join(without);
-    return "scripts/devtools fault-test --seed " + number + " --replicas " + sizes + disabled;
+
+    return "scripts/devtools fault-test --seed " + number + " --replicas " + sizes;
   }
 }

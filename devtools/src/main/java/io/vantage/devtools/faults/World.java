@@ -4,7 +4,6 @@ import com.google.common.base.Throwables;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
@@ -15,6 +14,7 @@ import io.vantage.simulator.Simulation;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
+import io.vantage.testbed.simulated.SimulatedTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class World {
   void disturb(boolean on) {
     noisy = on;
     SplittableRandom random = simulation.random("jitter");
-    InMemoryNetwork network = cluster.network();
+    SimulatedTransport network = cluster.network();
     for (ReplicaId from : cluster.ids()) {
       for (ReplicaId to : cluster.ids()) {
         network.loss(from, to, on ? 0.02 : 0);

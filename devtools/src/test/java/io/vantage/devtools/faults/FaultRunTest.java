@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.cluster.raft.engine.Workaround;
+import io.vantage.devtools.mutations.Mutation;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -12,9 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,14 +90,29 @@ class FaultRunTest {
   }
 
   /**
-   * Without this workaround a replica whose disk was set back helps to elect a leader that lacks
-   * updates. These faults lead to that in every third life; the first one tried did when this was
-   * written.
+   * With this mutation, a replica whose disk was rolled back helps to elect a leader that lacks
+   * updates.
    */
   @Test
-  void shouldFindWhatWasMended() {
-    Workaround.disable(Set.of(Workaround.EMPTY_DISK));
-    try {
+  void shouldFindAKnownDefect(@TempDir Path classes) throws IOException, InterruptedException {
+    Path checkout = Path.of(System.getProperty("vantage.home"));
+    Mutation.read(checkout, "empty-disk").compile(checkout, classes);
+    Path output = directory.resolve("output");
+
+    Mutation.java(classes, RollBack.class.getName(), List.of(directory.toString()))
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile())
+        .start()
+        .waitFor();
+
+    assertThat(output).content().contains(RollBack.FOUND);
+  }
+
+  /** Runs faults that expose the mutation with about every third seed. */
+  static final class RollBack {
+    static final String FOUND = "a violation was found";
+
+    public static void main(String[] args) throws Exception {
       List<Fault> faults =
           List.of(
               new Fault(200, Fault.Kind.NARROW, 730, 378, 3731),
@@ -115,13 +128,14 @@ class FaultRunTest {
               new Fault(9739, Fault.Kind.FULL_DISK, 586, 190, 3158),
               new Fault(10220, Fault.Kind.FULL_DISK, 458, 34, 1872),
               new Fault(11841, Fault.Kind.FREEZE, 189, 71, 1780));
-      boolean found =
-          LongStream.rangeClosed(4, 15)
-              .mapToObj(seed -> live(new Plan(seed, 3, 2, true, "vantage", faults)))
-              .anyMatch(life -> !life.isClean());
-      assertThat(found).isTrue();
-    } finally {
-      Workaround.disable(Set.of());
+      for (long seed = 4; seed <= 15; seed++) {
+        Plan plan = new Plan(seed, 3, 2, true, "vantage", faults);
+        if (!FaultRun.run(plan, Path.of(args[0]), Optional.empty()).isClean()) {
+          System.out.println(FOUND);
+          break;
+        }
+      }
+      System.exit(0);
     }
   }
 }

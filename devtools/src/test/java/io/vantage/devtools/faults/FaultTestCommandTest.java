@@ -27,8 +27,7 @@ class FaultTestCommandTest {
         "--seed=1 --seeds=1..3",
         "--seeds=1..1 --minutes=1",
         "--seeds=1..1 --steps=steps",
-        "--seed=1 --steps=no/such/directory/steps",
-        "--seeds=1..1 --without=EMPTYDISK"
+        "--seed=1 --steps=no/such/directory/steps"
       })
   void shouldRefuseWhatWouldTryNothing(String arguments) {
     StringWriter errors = new StringWriter();

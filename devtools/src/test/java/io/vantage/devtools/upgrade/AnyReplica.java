@@ -18,6 +18,20 @@ public interface AnyReplica extends AutoCloseable {
   /** Returns why it does not follow its partitions. */
   List<String> faults();
 
+  int level();
+
+  /** Compares the states of all replicas, and returns the differences and alarms. */
+  List<String> stateProblems(int replicas);
+
+  boolean leadsSystemPartition();
+
+  CompletableFuture<?> finishUpgrade(boolean force);
+
+  CompletableFuture<?> holdUpgrade(boolean hold);
+
+  /** Returns the periodic check that finishes an upgrade automatically. */
+  Runnable upgradeCheck();
+
   @Override
   void close();
 }

@@ -2,15 +2,19 @@ package io.vantage.devtools.upgrade;
 
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.StateHashes;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
+import io.vantage.network.Upgrade;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.Controller;
 import io.vantage.server.config.SettingsReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +26,7 @@ public final class ControllerReplica implements AnyReplica {
   /** Small files, so that snapshots are written and sent. */
   private static final Limits LIMITS = new Limits(8, 20_000, 16 << 10, 32 << 10, 64 << 10);
 
-  Controller controller;
+  private Controller controller;
 
   @Override
   public CompletableFuture<Void> start(
@@ -59,6 +63,46 @@ public final class ControllerReplica implements AnyReplica {
     return controller.cluster().partitions().values().stream()
         .flatMap(log -> log.fault().stream())
         .toList();
+  }
+
+  @Override
+  public int level() {
+    return controller.cluster().level().number();
+  }
+
+  @Override
+  public List<String> stateProblems(int replicas) {
+    List<String> problems = new ArrayList<>();
+    for (PartitionLog log : controller.cluster().partitions().values()) {
+      StateHashes hashes = log.compareStates().join();
+      if (hashes.byReplica().size() != replicas || !hashes.areEqual()) {
+        problems.add(log.id() + ": " + hashes);
+      }
+      log.alarms().forEach(alarm -> problems.add(log.id() + ": " + alarm));
+    }
+    return problems;
+  }
+
+  @Override
+  public boolean leadsSystemPartition() {
+    return controller.cluster().partition(PartitionId.SYSTEM).isSettledLeader();
+  }
+
+  @Override
+  public CompletableFuture<?> finishUpgrade(boolean force) {
+    return Upgrade.finish(controller.cluster(), force);
+  }
+
+  @Override
+  public CompletableFuture<?> holdUpgrade(boolean hold) {
+    return hold
+        ? Upgrade.hold(controller.cluster(), controller.network())
+        : controller.network().change(() -> new NetworkCommand.RemoveConfiguration(Upgrade.KEY));
+  }
+
+  @Override
+  public Runnable upgradeCheck() {
+    return new Upgrade(controller.cluster(), controller.network().view())::check;
   }
 
   @Override

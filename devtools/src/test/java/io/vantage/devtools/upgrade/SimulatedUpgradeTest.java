@@ -1,22 +1,15 @@
 package io.vantage.devtools.upgrade;
 
-import static io.vantage.cluster.PartitionId.SYSTEM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
-import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Level;
-import io.vantage.cluster.LevelTooLowException;
-import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.StateHashes;
-import io.vantage.cluster.transport.InMemoryNetwork;
-import io.vantage.network.Network;
-import io.vantage.network.NetworkCommand;
 import io.vantage.network.Upgrade;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.simulator.Simulation;
+import io.vantage.testbed.simulated.SimulatedTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,25 +23,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas of this release and of the one before in one cluster, in virtual time. */
+/** Replicas of this release and of the next one in one cluster, in virtual time. */
 @Tag("slow")
 class SimulatedUpgradeTest {
   private static final List<String> IDS = List.of("r1", "r2", "r3");
   private static final Duration LOAD = Duration.ofMillis(1500);
-  private static ClassLoader old;
+  private static final int OLD_LEVEL = Level.SUPPORTED.number();
+  private static final ClassLoader OLD = SimulatedUpgradeTest.class.getClassLoader();
+
+  private static ClassLoader next;
 
   @TempDir Path directory;
   private final Map<String, AnyReplica> ready = new TreeMap<>();
   private final List<String> acknowledged = new ArrayList<>();
   private Simulation simulation;
-  private InMemoryNetwork network;
+  private SimulatedTransport network;
   private boolean loading = true;
   private long longestPause;
 
   @BeforeAll
-  static void buildOldRelease() throws Exception {
-    old = PreviousRelease.classes();
-    for (ClassLoader release : List.of(old, SimulatedUpgradeTest.class.getClassLoader())) {
+  static void buildNextRelease(@TempDir Path classes) throws Exception {
+    next = NextRelease.build(classes);
+    for (ClassLoader release : List.of(next, OLD)) {
       Thread.currentThread().setContextClassLoader(release); // where it looks for services
       Class.forName(BuiltInApps.class.getName(), true, release);
       Class.forName(Strategies.class.getName(), true, release);
@@ -61,19 +57,18 @@ class SimulatedUpgradeTest {
         Long.getLong("seed", 1),
         () -> {
           load(0, simulation.now());
-          IDS.forEach(id -> replace(id, getClass().getClassLoader()));
-          requireEqualStates(Level.V0);
-          IDS.forEach(id -> replace(id, old));
-          replace("r1", getClass().getClassLoader());
-          assertThatThrownBy(() -> Upgrade.finish(cluster("r1"), true).join())
+          IDS.forEach(id -> replace(id, next));
+          requireEqualStates(OLD_LEVEL);
+          IDS.forEach(id -> replace(id, OLD));
+          replace("r1", next);
+          assertThatThrownBy(() -> ready.get("r1").finishUpgrade(true).join())
               .hasMessageContaining("r2 still runs an older release");
-          assertThatThrownBy(() -> cluster("r1").requireLevel(Level.V1, "this").join())
-              .hasCauseInstanceOf(LevelTooLowException.class);
-          IDS.subList(1, 3).forEach(id -> replace(id, getClass().getClassLoader()));
-          Upgrade.finish(cluster("r2"), false).join();
-          IDS.forEach(id -> replace(id, getClass().getClassLoader()));
+
+          IDS.subList(1, 3).forEach(id -> replace(id, next));
+          ready.get("r2").finishUpgrade(false).join();
+          IDS.forEach(id -> replace(id, next));
           loading = false;
-          requireEqualStates(Level.V1);
+          requireEqualStates(NextRelease.LEVEL);
           assertThat(acknowledged).hasSizeGreaterThan(500);
           ready.values().forEach(replica -> assertThat(acknowledged).allMatch(replica::has));
           System.out.printf(
@@ -88,19 +83,19 @@ class SimulatedUpgradeTest {
         3,
         () -> {
           ready.remove("r3").close();
-          IDS.subList(0, 2).forEach(id -> replace(id, getClass().getClassLoader()));
-          assertThatThrownBy(() -> Upgrade.finish(cluster("r1"), false).join())
+          IDS.subList(0, 2).forEach(id -> replace(id, next));
+          assertThatThrownBy(() -> ready.get("r1").finishUpgrade(false).join())
               .hasMessageContaining("r3 does not answer");
-          Upgrade.finish(cluster("r1"), true).join();
-          AnyReplica late = create(old);
+          ready.get("r1").finishUpgrade(true).join();
+          AnyReplica late = create(OLD);
           var unused = start("r3", late);
           simulation.sleep(LOAD);
           assertThat(late.faults()).isNotEmpty().allMatch(why -> why.contains("has stopped here"));
           ready.get("r1").put("meanwhile").join();
           ready.put("r3", late);
-          replace("r3", getClass().getClassLoader());
+          replace("r3", next);
           assertThat(ready.get("r3").has("meanwhile")).isTrue();
-          requireEqualStates(Level.V1);
+          requireEqualStates(NextRelease.LEVEL);
         });
   }
 
@@ -109,25 +104,24 @@ class SimulatedUpgradeTest {
     inOldCluster(
         4,
         () -> {
-          IDS.forEach(id -> replace(id, getClass().getClassLoader()));
-          Network state = ((ControllerReplica) ready.get("r1")).controller.network();
-          Cluster leading =
-              cluster(cluster("r1").partition(SYSTEM).leadership().leader().get().name());
-          Upgrade upgrade = new Upgrade(leading, state.view());
+          IDS.forEach(id -> replace(id, next));
+          AnyReplica leader =
+              ready.values().stream().filter(AnyReplica::leadsSystemPartition).findFirst().get();
+          Runnable upgrade = leader.upgradeCheck();
           long grace = Upgrade.GRACE.dividedBy(Upgrade.INTERVAL);
-          Upgrade.hold(leading, state).join();
-          look(upgrade, 2 * grace);
-          state.change(() -> new NetworkCommand.RemoveConfiguration(Upgrade.KEY)).join();
-          look(upgrade, grace);
-          requireEqualStates(Level.V0);
-          look(upgrade, 1);
-          requireEqualStates(Level.V1);
+          leader.holdUpgrade(true).join();
+          repeat(upgrade, 2 * grace);
+          leader.holdUpgrade(false).join();
+          repeat(upgrade, grace);
+          requireEqualStates(OLD_LEVEL);
+          repeat(upgrade, 1);
+          requireEqualStates(NextRelease.LEVEL);
         });
   }
 
-  private void look(Upgrade upgrade, long times) {
+  private void repeat(Runnable upgrade, long times) {
     for (int i = 0; i < times; i++) {
-      upgrade.check();
+      upgrade.run();
       simulation.sleep(Duration.ofMillis(5));
     }
   }
@@ -137,8 +131,8 @@ class SimulatedUpgradeTest {
       simulation = own;
       own.run(
           () -> {
-            network = new InMemoryNetwork(seed);
-            IDS.forEach(id -> ready.put(id, create(old)));
+            network = new SimulatedTransport(seed);
+            IDS.forEach(id -> ready.put(id, create(OLD)));
             IDS.stream()
                 .map(id -> start(id, ready.get(id)))
                 .toList()
@@ -172,9 +166,9 @@ class SimulatedUpgradeTest {
   private void replace(String id, ClassLoader release) {
     ready.remove(id).close();
     simulation.sleep(LOAD);
-    AnyReplica next = create(release);
-    start(id, next).join();
-    ready.put(id, next);
+    AnyReplica replica = create(release);
+    start(id, replica).join();
+    ready.put(id, replica);
     simulation.sleep(LOAD);
   }
 
@@ -199,20 +193,11 @@ class SimulatedUpgradeTest {
                 });
   }
 
-  private Cluster cluster(String id) {
-    return ((ControllerReplica) ready.get(id)).controller.cluster();
-  }
-
-  private void requireEqualStates(Level level) {
+  private void requireEqualStates(int level) {
     simulation.sleep(LOAD);
-    for (PartitionLog log : cluster("r1").partitions().values()) {
-      StateHashes hashes = log.compareStates().join();
-      assertThat(hashes.byReplica()).hasSize(3);
-      assertThat(hashes.areEqual()).as("%s", hashes).isTrue();
-    }
-    for (String id : IDS) {
-      assertThat(cluster(id).level()).isEqualTo(level);
-      cluster(id).partitions().values().forEach(log -> assertThat(log.alarms()).isEmpty());
+    for (AnyReplica replica : ready.values()) {
+      assertThat(replica.stateProblems(IDS.size())).isEmpty();
+      assertThat(replica.level()).isEqualTo(level);
     }
   }
 }

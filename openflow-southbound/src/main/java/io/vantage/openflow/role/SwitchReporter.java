@@ -1,7 +1,6 @@
 package io.vantage.openflow.role;
 
 import com.google.common.collect.Lists;
-import io.vantage.cluster.Level;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +42,7 @@ public final class SwitchReporter {
 
   private final SwitchContext context;
   private final SwitchInfo sw;
-  private final Supplier<Level> level;
+
   private final List<FlowRule> baseRules;
   private final Map<Integer, Port> ports = new TreeMap<>(Integer::compareUnsigned);
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
@@ -54,12 +52,8 @@ public final class SwitchReporter {
   private boolean due;
 
   public SwitchReporter(
-      SwitchContext context,
-      SwitchInfo sw,
-      List<Port> ports,
-      List<FlowRule> baseRules,
-      Supplier<Level> level) {
-    this.level = level;
+      SwitchContext context, SwitchInfo sw, List<Port> ports, List<FlowRule> baseRules) {
+
     this.context = context;
     this.sw = sw.withConnected(true);
     this.baseRules = baseRules;
@@ -161,7 +155,7 @@ public final class SwitchReporter {
     changed.removeIf(port -> port.equals(surplus.get(port.number())));
     surplus.keySet().removeAll(ports.keySet());
     List<Integer> removed = List.copyOf(surplus.keySet());
-    if (changed.size() + removed.size() > 1 && !level.get().isBelow(Level.V1)) {
+    if (changed.size() + removed.size() > 1) {
       Lists.partition(changed, PORTS_PER_COMMAND)
           .forEach(part -> changes.add(new UpdatePorts(id, part, List.of())));
       Lists.partition(removed, PORTS_PER_COMMAND)

@@ -1,8 +1,9 @@
 package io.vantage.openflow.fake;
 
-import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Committed;
+import io.vantage.cluster.FixedCluster;
+import io.vantage.cluster.HealthyPartitionLog;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
@@ -107,7 +108,7 @@ public final class FakeCluster {
   }
 
   /** One replica's view of the cluster. */
-  public final class Member implements Cluster {
+  public final class Member implements FixedCluster {
     private final ReplicaId id;
     private final LocalView view = new LocalView(partitions);
     private final Network network;
@@ -169,7 +170,7 @@ public final class FakeCluster {
     public void close() {}
   }
 
-  private final class Log implements PartitionLog {
+  private final class Log implements HealthyPartitionLog {
     private final PartitionId id;
     private final Member member;
     private final StateMachine machine;

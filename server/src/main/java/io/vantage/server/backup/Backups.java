@@ -9,7 +9,6 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
@@ -196,12 +195,7 @@ public record Backups(
 
   /** Commits a difference; returns when this replica shows it. */
   void apply(Difference difference) {
-    if (difference.addsSwitches()) {
-      await(
-          cluster.requireLevel(Level.V1, "restoring switches that have not connected"),
-          DEADLINE,
-          NO_MAJORITY);
-    }
+
     List<List<NetworkCommand>> windows = new ArrayList<>();
     difference.steps(view).forEach(step -> windows.addAll(windows(step)));
     windows.forEach(window -> commit(window, INTERRUPTED));

@@ -201,11 +201,6 @@ public final class Difference {
         .toList();
   }
 
-  /** Returns whether switches are added, which needs a command that old replicas do not know. */
-  boolean addsSwitches() {
-    return !switches.put().isEmpty();
-  }
-
   /**
    * Returns the commands in steps, each of which must be committed before the next. Apps stop
    * before their state changes, and start after it is complete. What a rule refers to exists before

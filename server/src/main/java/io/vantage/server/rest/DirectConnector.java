@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
 
 import io.javalin.http.Context;
-import io.vantage.concurrent.Budget;
+import io.vantage.concurrent.SharedLimit;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -39,8 +39,8 @@ final class DirectConnector extends ServerConnector {
   private static final int PLACES = 512;
   private static final int CHECK_SECONDS = 2;
 
-  private final Budget strangers = Budget.ofPlaces(PLACES);
-  private final Map<String, Budget> holders = new ConcurrentHashMap<>();
+  private final SharedLimit strangers = SharedLimit.ofConnections(PLACES);
+  private final Map<String, SharedLimit> holders = new ConcurrentHashMap<>();
 
   /**
    * @param tls if present, the port speaks HTTPS as well as HTTP
@@ -104,7 +104,7 @@ final class DirectConnector extends ServerConnector {
 
   /** One connection. Thread-safe. */
   final class Client extends SocketChannelEndPoint {
-    private final AtomicReference<Budget.Share> place =
+    private final AtomicReference<SharedLimit.Share> place =
         new AtomicReference<>(strangers.open(this::close));
     private volatile String holder = "";
     private volatile BooleanSupplier isValid = () -> true;
@@ -118,13 +118,13 @@ final class DirectConnector extends ServerConnector {
       isValid = whileValid;
       if (!name.equals(holder)) {
         holder = name;
-        moveTo(holders.computeIfAbsent(name, fresh -> Budget.ofPlaces(PLACES)));
+        moveTo(holders.computeIfAbsent(name, fresh -> SharedLimit.ofConnections(PLACES)));
       }
       place.get().progress();
     }
 
-    private void moveTo(Budget places) {
-      Budget.Share share = places.open(this::close);
+    private void moveTo(SharedLimit places) {
+      SharedLimit.Share share = places.open(this::close);
       place.getAndSet(share).close();
       share.hold(1);
       if (!isOpen()) {

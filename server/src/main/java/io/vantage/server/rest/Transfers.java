@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
 
 import io.javalin.http.Context;
-import io.vantage.concurrent.Budget;
+import io.vantage.concurrent.SharedLimit;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.ServletOutputStream;
@@ -28,8 +28,8 @@ final class Transfers {
 
   private static final Duration GRACE = Duration.ofSeconds(15);
 
-  private final Budget bodies = Budget.ofBytes(Runtime.getRuntime().maxMemory() / 8);
-  private final Budget answers = Budget.ofBytes(Runtime.getRuntime().maxMemory() / 8);
+  private final SharedLimit bodies = SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
+  private final SharedLimit answers = SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
 
   /** Sets an answer that is computed as it is sent, and keeps about so many bytes until then. */
   static void stream(Context context, InputStream answer, long retainedBytes) {
@@ -68,7 +68,7 @@ final class Transfers {
     final CompletableFuture<byte[]> whole = new CompletableFuture<>();
     private final long begunNanos = System.nanoTime();
     private final int maxBytes;
-    private final Budget.Share share;
+    private final SharedLimit.Share share;
     private final List<byte[]> parts = new ArrayList<>();
     private byte[] part = new byte[0];
     private int filled;
@@ -147,7 +147,7 @@ final class Transfers {
     long retained =
         Optional.<Long>ofNullable(context.attribute(RETAINED)).orElse((long) result.available());
     byte[] first = result.readNBytes(CHUNK);
-    Budget.Share share = answers.open(DirectConnector.clientOf(context)::close);
+    SharedLimit.Share share = answers.open(DirectConnector.clientOf(context)::close);
     if (first.length < CHUNK) { // no more than the connection's own buffer
       context.res().setContentLength(first.length);
     } else if (!share.hold(retained + CHUNK)) {
@@ -167,10 +167,10 @@ final class Transfers {
     final ServletOutputStream out;
     final CompletableFuture<Void> sent = new CompletableFuture<>();
     private final InputStream rest;
-    private final Budget.Share share;
+    private final SharedLimit.Share share;
     private byte[] next;
 
-    Answer(ServletOutputStream out, byte[] first, InputStream rest, Budget.Share share) {
+    Answer(ServletOutputStream out, byte[] first, InputStream rest, SharedLimit.Share share) {
       this.out = out;
       this.next = first;
       this.rest = rest;

@@ -256,7 +256,7 @@ public final class TestApi implements AutoCloseable {
 
   static Identity identity(NodeSettings settings) {
     try {
-      return new Identity(settings, new PeerTls(false));
+      return new Identity(settings, new PeerTls());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

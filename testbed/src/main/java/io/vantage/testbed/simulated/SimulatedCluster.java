@@ -5,7 +5,6 @@ import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.server.cli.CliException;
 import io.vantage.server.cli.ExitCode;
 import io.vantage.server.cli.LoggingSetup;
@@ -61,7 +60,7 @@ public final class SimulatedCluster {
   private static final long CLUSTER_MEGABYTES = 64;
 
   private final Shape shape;
-  private final InMemoryNetwork network;
+  private final SimulatedTransport network;
   private final Simulation simulation;
   private final Path directory;
   private List<ReplicaId> ids;
@@ -79,7 +78,7 @@ public final class SimulatedCluster {
     this.shape = shape;
     this.simulation = simulation;
     this.directory = directory;
-    this.network = new InMemoryNetwork(simulation.random("network").nextLong());
+    this.network = new SimulatedTransport(simulation.random("network").nextLong());
     this.ids =
         IntStream.rangeClosed(1, shape.replicas()).mapToObj(n -> new ReplicaId("r" + n)).toList();
     for (ReplicaId id : ids) {
@@ -131,7 +130,7 @@ public final class SimulatedCluster {
   }
 
   /** Returns the links between replicas. */
-  public InMemoryNetwork network() {
+  public SimulatedTransport network() {
     return network;
   }
 

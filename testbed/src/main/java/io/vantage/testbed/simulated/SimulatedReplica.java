@@ -3,7 +3,6 @@ package io.vantage.testbed.simulated;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.Controller;
@@ -26,7 +25,7 @@ public final class SimulatedReplica {
 
   private final NodeSettings settings;
   private final int process;
-  private final InMemoryNetwork network;
+  private final SimulatedTransport network;
   private final Limits limits;
   private final Machine machine;
   private boolean started;
@@ -43,7 +42,11 @@ public final class SimulatedReplica {
    * @param process number of the process, a new one for each start
    */
   SimulatedReplica(
-      NodeSettings settings, int process, InMemoryNetwork network, Limits limits, Machine machine) {
+      NodeSettings settings,
+      int process,
+      SimulatedTransport network,
+      Limits limits,
+      Machine machine) {
     this.settings = settings;
     this.process = process;
     this.network = network;

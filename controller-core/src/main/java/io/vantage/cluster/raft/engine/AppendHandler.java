@@ -36,9 +36,7 @@ final class AppendHandler {
                       ? completedFuture(response)
                       : supplyAsync(() -> skipBack(request, response), replica.getThreadContext()));
     }
-    if (!replica.uses(Workaround.STALE_APPEND)) {
-      return engine.apply(request);
-    }
+
     if (request.entries().isEmpty()) {
       if (request.term() >= replica.getTerm()) { // an outdated leader may not know later commits
         replica.heardOfCommit(request.commitIndex());

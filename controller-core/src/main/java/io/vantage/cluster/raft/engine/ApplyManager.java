@@ -66,7 +66,7 @@ public final class ApplyManager extends RaftServiceManager {
 
   @Override
   public <T> CompletableFuture<T> apply(Indexed<? extends RaftLogEntry> entry) {
-    if (lacksEntriesBefore(entry.index()) && replica.uses(Workaround.GAP)) {
+    if (lacksEntriesBefore(entry.index())) {
       return refuse(entry.index());
     }
     lastIndex = entry.index();
@@ -133,13 +133,12 @@ public final class ApplyManager extends RaftServiceManager {
     if (feeding || handedOver >= wanted || replica.recovery.lost) {
       return;
     }
-    boolean sliced = replica.uses(Workaround.SLICES);
-    if (sliced && underWay() > MAX_UNDER_WAY) {
+    if (underWay() > MAX_UNDER_WAY) {
       feeding = true;
       replica.getThreadContext().schedule(LOOK_AGAIN, this::feedOn);
       return;
     }
-    long end = sliced ? Math.min(wanted, handedOver + SLICE) : wanted;
+    long end = Math.min(wanted, handedOver + SLICE);
     while (handedOver < end) {
       handOver(++handedOver);
     }

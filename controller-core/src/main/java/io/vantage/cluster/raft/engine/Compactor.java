@@ -233,9 +233,7 @@ public final class Compactor {
     return taking
         .thenComposeAsync(
             earlier -> {
-              if (replica.uses(Workaround.COMPACT)
-                  && !writer.isShutdown()
-                  && due() >= WORTH_WAITING) {
+              if (!writer.isShutdown() && due() >= WORTH_WAITING) {
                 compactNow();
               }
               return taking;

@@ -18,14 +18,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The members as the engine sees them: whom it sends entries to, and whose answers it counts. Its
- * own way to change them is unsafe (docs/cures.md) and unused. All methods run on the Raft thread,
- * or before the start.
+ * own way to change them is unsafe (docs/workarounds.md) and unused. All methods run on the Raft
+ * thread, or before the start.
  */
 public final class EngineMembers {
   /** The engine stores and acts on a configuration when its index is committed; these never are. */
@@ -46,16 +45,6 @@ public final class EngineMembers {
 
   static ReplicaId replicaOf(MemberId member) {
     return new ReplicaId(member.id());
-  }
-
-  /** Returns the members at the first start, unless the log is still empty. */
-  Optional<List<ReplicaId>> founders() {
-    boolean hasPast = replica.getLogWriter().getLastIndex() > 0 || replica.snapshotIndex() > 0;
-    return Optional.ofNullable(engine.getConfiguration())
-        .filter(stored -> hasPast)
-        .map(
-            stored ->
-                stored.members().stream().map(m -> replicaOf(m.memberId())).sorted().toList());
   }
 
   void start(List<ReplicaId> voters, List<ReplicaId> members) {

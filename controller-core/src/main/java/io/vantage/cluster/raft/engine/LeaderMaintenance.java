@@ -56,10 +56,8 @@ public final class LeaderMaintenance {
 
   /** Prepares for sending entries to a follower. */
   void serve(RaftMemberContext member) {
-    if (replica.uses(Workaround.REOPEN_READER)) {
-      RaftLogReader opened = member.getLogReader();
-      READER.set(member, new ReopeningLogReader(replica.getLog(), replica.disk, opened));
-    }
+    RaftLogReader opened = member.getLogReader();
+    READER.set(member, new ReopeningLogReader(replica.getLog(), replica.disk, opened));
   }
 
   /** Sets a further duty, done once per heartbeat. Must be called before the start. */
@@ -84,23 +82,17 @@ public final class LeaderMaintenance {
       timer.cancel();
       timer = null;
     }
-    if (replica.uses(Workaround.CLOSE_READERS)) {
-      for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
-        if (member.getLogReader() != null) {
-          member.getLogReader().close();
-        }
+    for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
+      if (member.getLogReader() != null) {
+        member.getLogReader().close();
       }
     }
   }
 
   private void look() {
     if (replica.getRole() == RaftServer.Role.LEADER && !resignIfClockWasSetBack()) {
-      if (replica.uses(Workaround.UNSTICK)) {
-        unstick();
-      }
-      if (replica.uses(Workaround.NUDGE)) {
-        nudge();
-      }
+      unstick();
+      nudge();
     }
   }
 
@@ -112,9 +104,7 @@ public final class LeaderMaintenance {
     long ahead = clockAhead();
     clockAheadMillis = Math.max(clockAheadMillis, ahead);
     boolean setBack = clockAheadMillis - ahead > replica.getElectionTimeout().toMillis();
-    if (!setBack
-        || replica.getCluster().getRemoteMemberStates().isEmpty()
-        || !replica.uses(Workaround.CLOCK_SET_BACK)) {
+    if (!setBack || replica.getCluster().getRemoteMemberStates().isEmpty()) {
       return false;
     }
     replica.setLeader(null);

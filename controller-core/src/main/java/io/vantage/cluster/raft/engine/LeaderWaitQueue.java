@@ -86,10 +86,7 @@ public final class LeaderWaitQueue {
 
     /** Lets the request wait, if it still may and there is room. */
     private boolean park() {
-      boolean waits =
-          replica.uses(Workaround.HOLD)
-              && System.nanoTime() - deadline < 0
-              && waiting.offer(this::attempt);
+      boolean waits = System.nanoTime() - deadline < 0 && waiting.offer(this::attempt);
       if (waits) {
         tick();
       }

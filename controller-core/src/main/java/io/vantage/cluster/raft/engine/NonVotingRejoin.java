@@ -92,10 +92,7 @@ public final class NonVotingRejoin {
     this.voters = replica.voters;
     this.peers = replica.messaging.peers;
     this.diskLost = !guard.remembers();
-    if (!replica.uses(Workaround.EMPTY_DISK)) {
-      founded = lastIndex() == 0;
-      done.complete(null);
-    } else if (peers.addresses().size() == 1) {
+    if (peers.addresses().size() == 1) {
       admitIfAlone();
     }
     replica.answer(SUBJECT, (from, payload) -> tell(from));

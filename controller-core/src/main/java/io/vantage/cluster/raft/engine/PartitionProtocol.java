@@ -195,8 +195,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
 
   /** Casts this replica's only vote of a term; see {@link VoteGuard#claim}. */
   private boolean claim(VoteRequest request) {
-    return !replica.uses(Workaround.VOTE_GUARD)
-        || guard.claim(request.term(), request.candidate().id());
+    return guard.claim(request.term(), request.candidate().id());
   }
 
   /**
@@ -225,9 +224,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
    * @param lastIndex last index of the candidate's log
    */
   private boolean lacksSnapshot(long lastIndex) {
-    return replica.uses(Workaround.EMPTY_LOG)
-        && replica.getLogWriter().getLastEntry() == null
-        && lastIndex < replica.snapshotIndex();
+    return replica.getLogWriter().getLastEntry() == null && lastIndex < replica.snapshotIndex();
   }
 
   private static PollResponse refusal(PollRequest request) {
@@ -344,7 +341,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
           // The engine sends no heartbeats meanwhile.
           heardLeader(request.term(), request.snapshotIndex());
           long before = installTerm.getAndAccumulate(request.term(), Math::max);
-          return request.term() > before && replica.uses(Workaround.RESTART_INSTALL)
+          return request.term() > before
               ? handler.apply(restOfTheNext(request)).thenCompose(dropped -> handler.apply(request))
               : handler.apply(request);
         });

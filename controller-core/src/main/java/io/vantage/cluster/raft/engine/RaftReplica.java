@@ -69,7 +69,7 @@ public final class RaftReplica extends RaftContext {
   private final Observer observer;
   private final VoteGuard guard;
   private final LoadMonitor load;
-  private final RaftLogWriter writer;
+  private final WipingLogWriter writer;
   private final RaftLogReader reader;
   private final SnapshotStore snapshots;
   private final RaftSessionRegistry sessions = new Sessions();
@@ -110,16 +110,10 @@ public final class RaftReplica extends RaftContext {
     EngineThread.guard(this, disk);
     ThreadContext applyThread = new EngineThread(super.getServiceManager().executor(), disk);
     // With a threshold of -1, load is always high, and the engine leaves compaction to ours.
-    load = uses(Workaround.COMPACT) ? new LoadMonitor(1, -1, applyThread) : super.getLoadMonitor();
-    writer = uses(Workaround.WIPE) ? new WipingLogWriter(getLog(), disk) : super.getLogWriter();
-    reader =
-        uses(Workaround.REOPEN_READER)
-            ? new ReopeningLogReader(getLog(), disk)
-            : super.getLogReader();
-    snapshots =
-        uses(Workaround.SNAPSHOT_FILES)
-            ? SnapshotFiles.open(getStorage(), disk)
-            : super.getSnapshotStore();
+    load = new LoadMonitor(1, -1, applyThread);
+    writer = new WipingLogWriter(getLog(), disk);
+    reader = new ReopeningLogReader(getLog(), disk);
+    snapshots = SnapshotFiles.open(getStorage(), disk);
     guard = new VoteGuard(shared.directory(partition), disk);
     manager = new ApplyManager(this, applyThread);
     maintenance = new LeaderMaintenance(this);
@@ -146,16 +140,8 @@ public final class RaftReplica extends RaftContext {
     rejoin.begin();
     recovery.start();
     comparison.start();
-    if (writer instanceof WipingLogWriter files) {
-      getThreadContext().schedule(WATCH, WATCH, () -> disk.watch(files::requireFiles));
-    }
-    if (uses(Workaround.COMPACT)) {
-      compactor.start();
-    }
-  }
-
-  boolean uses(Workaround workaround) {
-    return shared.workarounds().contains(workaround);
+    getThreadContext().schedule(WATCH, WATCH, () -> disk.watch(writer::requireFiles));
+    compactor.start();
   }
 
   public PartitionProtocol protocol() {
@@ -291,7 +277,7 @@ public final class RaftReplica extends RaftContext {
     long term = getTerm();
     disk.watch(() -> super.setLeader(leader));
     boolean forgotten = vote != null && getLastVotedFor() == null && term == getTerm();
-    if (forgotten && getCluster().getMember(vote) != null && uses(Workaround.KEEP_VOTE)) {
+    if (forgotten && getCluster().getMember(vote) != null) {
       super.setLastVotedFor(vote);
     }
     publish();
@@ -304,7 +290,7 @@ public final class RaftReplica extends RaftContext {
     boolean deposed = term > getTerm() && getRole() == RaftServer.Role.LEADER;
     disk.watch(() -> super.setTerm(term));
     publish();
-    if (deposed && uses(Workaround.STEP_DOWN)) {
+    if (deposed) {
       transition(RaftServer.Role.FOLLOWER);
     }
   }
@@ -390,7 +376,7 @@ public final class RaftReplica extends RaftContext {
   /** Called only by the engine's followers, to decide whether they may stand for election. */
   @Override
   public long getFirstCommitIndex() {
-    return uses(Workaround.STAND) ? 0 : super.getFirstCommitIndex();
+    return 0;
   }
 
   @Override

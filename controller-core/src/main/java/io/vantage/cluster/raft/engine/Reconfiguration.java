@@ -151,7 +151,7 @@ public final class Reconfiguration {
   /** Completes if a replica answers, and is not of another cluster. Thread-safe. */
   public CompletableFuture<Void> probe(Replica candidate) {
     peers.expect(candidate);
-    return voters.greet(candidate.id());
+    return voters.exchange(candidate.id());
   }
 
   /**

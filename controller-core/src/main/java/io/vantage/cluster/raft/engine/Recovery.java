@@ -65,7 +65,7 @@ public final class Recovery {
 
   /** Returns whether there may be a leader that can help. */
   public boolean isPossible() {
-    return replica.uses(Workaround.LOST_STATE) && !replica.voters.others().isEmpty();
+    return !replica.voters.others().isEmpty();
   }
 
   /**
@@ -73,9 +73,7 @@ public final class Recovery {
    * election: as leader, this replica would make followers begin their logs where its own begins.
    */
   public void start() {
-    if (!replica.uses(Workaround.LOST_STATE)) {
-      return;
-    }
+
     replica.getThreadContext().execute(this::checkBeginning);
     replica.getThreadContext().schedule(WATCH, this::look);
   }

@@ -2,7 +2,6 @@ package io.vantage.cluster.raft.engine;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.google.common.base.Throwables;
 import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
 import io.vantage.cluster.ClusterMessaging;
@@ -30,8 +29,6 @@ import java.util.function.Function;
  */
 public final class ReplicaMessaging
     implements ClusterCommunicationService, ClusterMessaging, Transport.Receiver {
-  /** Part of the protocol: the text is all that an older release answers. */
-  private static final String NO_HANDLER = "no handler for ";
 
   private static final String ENGINE = "raft/";
   private static final String USER = "user/";
@@ -80,11 +77,6 @@ public final class ReplicaMessaging
     }
   }
 
-  /** Returns whether a request has failed because the other replica does not know its subject. */
-  public static boolean isOfOlderRelease(Throwable error) {
-    return Throwables.getRootCause(error).toString().contains(NO_HANDLER);
-  }
-
   @Override
   public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
     // Strangers may learn who the members are: that is how one finds out that it was removed.
@@ -93,7 +85,7 @@ public final class ReplicaMessaging
     }
     Handler handler = handlers.get(subject);
     if (handler == null || isWithheld(subject)) {
-      return CompletableFuture.failedFuture(new IllegalStateException(NO_HANDLER + subject));
+      return CompletableFuture.failedFuture(new IllegalStateException("no handler for " + subject));
     }
     try {
       return handler.apply(from, payload);

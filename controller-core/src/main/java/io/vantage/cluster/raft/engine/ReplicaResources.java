@@ -2,7 +2,6 @@ package io.vantage.cluster.raft.engine;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.concurrent.ThreadContextFactory;
@@ -15,12 +14,10 @@ import io.vantage.cluster.raft.storage.LogStrings;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 
 /** What the partitions of a replica share. */
 public record ReplicaResources(
     ClusterSettings settings,
-    Set<Workaround> workarounds,
     ReplicaMessaging messaging,
     DiskGuard disk,
     ThreadContextFactory sessionThreads) {
@@ -63,23 +60,26 @@ public record ReplicaResources(
 
   /** Returns the files of a partition, repaired if the last process ended while it wrote them. */
   RaftStorage open(PartitionId partition) {
-    if (workarounds.contains(Workaround.LOG_FILES)) {
-      LogFiles.clean(directory(partition), partition.name());
-    }
-    return RaftStorage.builder()
-        .withPrefix(partition.name())
-        .withDirectory(directory(partition).toFile())
-        .withStorageLevel(StorageLevel.MAPPED)
-        .withFlushOnCommit(false) // RaftReplica does so earlier
-        .withMaxSegmentSize(settings.limits().segmentBytes())
-        .withMaxEntrySize(settings.limits().entryBytes())
-        .withDynamicCompaction(true)
-        .withFreeDiskBuffer(Double.MIN_VALUE)
-        .withFreeMemoryBuffer(Double.MIN_VALUE)
-        .withNamespace(
-            workarounds.contains(Workaround.LOG_STRINGS)
-                ? LogStrings.ENTRIES
-                : RaftNamespaces.RAFT_STORAGE)
-        .build();
+    LogFiles.clean(directory(partition), partition.name());
+    RaftStorage storage =
+        RaftStorage.builder()
+            .withPrefix(partition.name())
+            .withDirectory(directory(partition).toFile())
+            .withStorageLevel(StorageLevel.MAPPED)
+            .withFlushOnCommit(false) // RaftReplica does so earlier
+            .withMaxSegmentSize(settings.limits().segmentBytes())
+            .withMaxEntrySize(settings.limits().entryBytes())
+            .withDynamicCompaction(true)
+            .withFreeDiskBuffer(Double.MIN_VALUE)
+            .withFreeMemoryBuffer(Double.MIN_VALUE)
+            .withNamespace(LogStrings.ENTRIES)
+            .build();
+    // The lock file holds the name of the first replica that used the directory.
+    checkState(
+        storage.lock(settings.local().name()),
+        "%s holds the data of another replica. Give %s an empty data directory, and the other replicas will fill it",
+        settings.directory(),
+        settings.local());
+    return storage;
   }
 }

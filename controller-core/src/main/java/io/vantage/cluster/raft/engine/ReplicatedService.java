@@ -53,7 +53,7 @@ public class ReplicatedService implements PrimitiveService {
   private record LastBatch(long incarnation, long sequence, byte[] answer) {}
 
   final StateMachine machine;
-  private final boolean requestIds;
+
   private final Consumer<Throwable> onStop;
   private final SortedMap<String, LastBatch> queues = new TreeMap<>();
 
@@ -61,7 +61,7 @@ public class ReplicatedService implements PrimitiveService {
   volatile long stateIndex;
 
   /** The level of the state. Thread-safe. */
-  public volatile Level level = Level.V0;
+  public volatile Level level = Level.FIRST;
 
   /** The last update that was skipped; null if none was. Thread-safe. */
   public volatile PartitionAlarm skipped;
@@ -79,9 +79,9 @@ public class ReplicatedService implements PrimitiveService {
   /**
    * @param onStop called once, on the apply thread, with the reason why this copy had to stop
    */
-  public ReplicatedService(StateMachine machine, boolean requestIds, Consumer<Throwable> onStop) {
+  public ReplicatedService(StateMachine machine, Consumer<Throwable> onStop) {
     this.machine = machine;
-    this.requestIds = requestIds;
+
     this.onStop = onStop;
   }
 
@@ -140,9 +140,7 @@ public class ReplicatedService implements PrimitiveService {
     try {
       return Batch.of(commit.operation(), commit.value());
     } catch (IncompatibleUpdateException e) {
-      if (level.isBelow(Level.V1)) {
-        throw e; // a newer release may be able to read it
-      }
+
       skip(commit.index(), e);
       throw new IllegalArgumentException(e.getMessage(), e);
     }
@@ -155,7 +153,7 @@ public class ReplicatedService implements PrimitiveService {
   }
 
   private byte[] apply(long index, Batch batch) {
-    LastBatch row = requestIds ? queues.get(batch.queue()) : null;
+    LastBatch row = queues.get(batch.queue());
     if (row != null && batch.incarnation() < row.incarnation()) {
       return Batch.Answer.encode(new Batch.Answer.Stale(row.incarnation()));
     }

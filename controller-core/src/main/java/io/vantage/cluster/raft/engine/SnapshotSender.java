@@ -45,12 +45,7 @@ final class SnapshotSender {
   /** Begins a leadership. */
   void begin() {
     end();
-    if (replica.uses(Workaround.LOST_SNAPSHOT)) {
-      replica
-          .getCluster()
-          .getRemoteMemberStates()
-          .forEach(each -> each.setSnapshotIndex(NEEDS_NONE));
-    }
+    replica.getCluster().getRemoteMemberStates().forEach(each -> each.setSnapshotIndex(NEEDS_NONE));
   }
 
   void end() {
@@ -61,10 +56,7 @@ final class SnapshotSender {
   /** Notes the response to an append: a log that ends before ours begins needs the snapshot. */
   void note(MemberId from, AppendResponse response) {
     boolean refused = response.status() == Status.OK && !response.succeeded();
-    if (refused
-        && replica.uses(Workaround.LOST_SNAPSHOT)
-        && member(from) != null
-        && response.lastLogIndex() < firstIndex()) {
+    if (refused && member(from) != null && response.lastLogIndex() < firstIndex()) {
       delivered.remove(from);
       member(from).setSnapshotIndex(0);
     }
@@ -79,8 +71,7 @@ final class SnapshotSender {
     if (append.prevLogTerm() != 0
         || append.entries().isEmpty()
         || delivered.getOrDefault(to, 0L) >= before
-        || replica.snapshotIndex() < before
-        || !replica.uses(Workaround.LOST_SNAPSHOT)) {
+        || replica.snapshotIndex() < before) {
       return false;
     }
     member(to).completeAppend();
@@ -199,8 +190,7 @@ final class SnapshotSender {
       } else if (number == transfer.pieces - 1) {
         transfers.remove(to);
         delivered.put(to, transfer.snapshot.index());
-        member.setSnapshotIndex(
-            replica.uses(Workaround.LOST_SNAPSHOT) ? NEEDS_NONE : transfer.snapshot.index());
+        member.setSnapshotIndex(NEEDS_NONE);
         member.setNextSnapshotIndex(0);
         outcome.complete(response);
       } else {

@@ -10,7 +10,6 @@ import io.vantage.cluster.Roster;
 import io.vantage.cluster.codec.RecordCodec;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -66,16 +65,12 @@ public final class Voters {
 
   private VoterList configured() {
     Roster roster = replica.partition.isSystem() ? peers.roster() : Roster.of(List.of());
-    Optional<List<ReplicaId>> founders = engine.founders();
-    // The releases before 1.0 stored no addresses.
+    // A replica stores its voter list before its first log entry.
     checkState(
-        !replica.partition.isSystem()
-            || founders.map(VoterList.configured(roster.ids(), roster)::hasVoters).orElse(true),
-        "it was last used by an older release: members must be %s for this start, not %s",
-        founders.orElse(List.of()),
-        roster.ids());
-    return VoterList.configured(founders.orElse(peers.system().voters()), roster)
-        .with(peers.system().partitions());
+        replica.getLogWriter().getLastEntry() == null,
+        "%s is missing. Start with an empty data directory, and the other replicas will fill it",
+        file.file());
+    return VoterList.configured(peers.system().voters(), roster).with(peers.system().partitions());
   }
 
   private void explainDifference() {
@@ -156,35 +151,18 @@ public final class Voters {
   /**
    * Exchanges memberships; fails if the other replica is silent or of another cluster. Thread-safe.
    */
-  CompletableFuture<Void> greet(ReplicaId other) {
+  CompletableFuture<Void> exchange(ReplicaId other) {
     return replica
         .ask(other, SUBJECT, greeting())
         .handleAsync(
             (answer, error) -> {
               if (error != null) {
-                String trouble =
-                    ReplicaMessaging.isOfOlderRelease(error)
-                        ? " runs an older release"
-                        : " does not answer";
-                throw new IllegalStateException(other + trouble, error);
+                throw new IllegalStateException(other + " does not answer", error);
               }
               checkState(heard(other, answer), "%s has the data of another cluster", other);
               return null;
             },
             replica.getThreadContext());
-  }
-
-  /** Does the same, but accepts a release before 1.0, as long as members have never changed. */
-  CompletableFuture<Void> exchange(ReplicaId other) {
-    return greet(other)
-        .exceptionallyCompose(
-            error -> {
-              if (!ReplicaMessaging.isOfOlderRelease(error) || peers.system().hasChanged()) {
-                return CompletableFuture.failedFuture(error);
-              }
-              met.put(other, false);
-              return CompletableFuture.completedFuture(null);
-            });
   }
 
   private byte[] greeting() {

@@ -5,8 +5,9 @@ import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.utils.concurrent.Scheduled;
 import io.atomix.utils.concurrent.SingleThreadContext;
 import io.atomix.utils.concurrent.ThreadContext;
+import io.vantage.cluster.RemoteFailureException;
+import java.net.SocketException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
@@ -47,7 +48,7 @@ public final class EngineThread extends SingleThreadContext {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
-        if (Throwables.getCausalChain(e).stream().anyMatch(EngineThread::isOfFiles)) {
+        if (Throwables.getCausalChain(e).stream().noneMatch(EngineThread::isNetworkFailure)) {
           disk.check(e);
         }
         throw e;
@@ -67,10 +68,9 @@ public final class EngineThread extends SingleThreadContext {
     };
   }
 
-  /** Returns whether the failure came from the log's files; network failures do not count. */
-  private static boolean isOfFiles(Throwable cause) {
-    return Arrays.stream(cause.getStackTrace())
-        .anyMatch(frame -> frame.getClassName().startsWith("io.atomix.storage."));
+  /** Returns whether this is one of the I/O exceptions with which the transport fails a request. */
+  private static boolean isNetworkFailure(Throwable cause) {
+    return cause instanceof SocketException || cause instanceof RemoteFailureException;
   }
 
   @Override

@@ -33,9 +33,6 @@ public final class SnapshotFiles extends SnapshotStore {
   private static final String DRAFT = ".draft";
   private static final String DAMAGED = "damaged";
 
-  /** Checksum in files written before there were checksums. */
-  private static final int UNKNOWN = 0;
-
   /** An unused part of the engine's header. */
   private static final int CHECKSUM_AT = SnapshotDescriptor.BYTES - Long.BYTES;
 
@@ -88,7 +85,7 @@ public final class SnapshotFiles extends SnapshotStore {
         && content == Integer.BYTES + service
         && service >= 0
         && service <= bytes.capacity() - SERVICE_AT
-        && (checksum == UNKNOWN || checksum == checksum(bytes.array(), content));
+        && checksum == checksum(bytes.array(), content);
   }
 
   /** Returns the checksum of the content and its length. */

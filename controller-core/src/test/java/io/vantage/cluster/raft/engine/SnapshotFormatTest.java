@@ -16,7 +16,8 @@ class SnapshotFormatTest {
   @Test
   void shouldNotTakeDamageForAnotherVersion() {
     HeapBuffer buffer = HeapBuffer.allocate(1024, 1 << 20);
-    SnapshotFormat.write(new DefaultBackupOutput(buffer, null), Level.V0, out -> out.writeInt(1));
+    SnapshotFormat.write(
+        new DefaultBackupOutput(buffer, null), Level.FIRST, out -> out.writeInt(1));
     buffer.writeInt(CONTENT_AT, 2).rewind();
 
     assertThatThrownBy(

@@ -1,13 +1,7 @@
-package io.vantage.cluster.transport;
+package io.vantage.simulator.network;
 
-import static com.google.common.base.Preconditions.checkState;
-
-import io.vantage.cluster.Replica;
-import io.vantage.cluster.ReplicaId;
-import io.vantage.concurrent.Async;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -17,19 +11,28 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A network within one JVM whose links can be slow, narrow, lossy or cut. Messages between two
- * replicas arrive in order unless their link changes or has jitter. Thread-safe.
+ * An in-memory network whose links can be slow, limited in bandwidth, lossy or cut. Messages
+ * between two nodes arrive in order, unless their link changes or has jitter.
+ *
+ * <p>It works both in real time and in a simulation. Thread-safe.
+ *
+ * @param <A> the type of a node's address
  */
-public final class InMemoryNetwork implements Transport, AutoCloseable {
+public class SimulatedNetwork<A> implements AutoCloseable {
+  /** Handles the requests that arrive at a node. */
+  public interface Handler<A> {
+    CompletableFuture<byte[]> receive(A from, String subject, byte[] payload);
+  }
+
   /** A filter that decides for each message whether it is delivered. For tests. */
-  public interface Filter {
-    boolean passes(ReplicaId from, ReplicaId to, String subject, boolean answer, byte[] payload);
+  public interface Filter<A> {
+    boolean passes(A from, A to, String subject, boolean response, byte[] payload);
   }
 
   /** Approximate size of the headers, in bytes. */
   private static final int OVERHEAD = 100;
 
-  private record Pair(ReplicaId from, ReplicaId to) {}
+  private record Pair<A>(A from, A to) {}
 
   private static final class Link {
     private volatile long delayMicros;
@@ -40,43 +43,49 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     private volatile double bytesPerSecond = Double.POSITIVE_INFINITY;
   }
 
-  private final Map<ReplicaId, Node> nodes = new ConcurrentHashMap<>();
-  private final Map<Pair, Link> links = new ConcurrentHashMap<>();
+  private final Map<A, Node> nodes = new ConcurrentHashMap<>();
+  private final Map<Pair<A>, Link> links = new ConcurrentHashMap<>();
   private final Random random;
-  private volatile Filter filter = (from, to, subject, answer, payload) -> true;
+  private volatile Filter<A> filter = (from, to, subject, response, payload) -> true;
   private final ScheduledThreadPoolExecutor clock;
 
   /**
-   * Creates an ideal network without replicas.
+   * Creates an ideal network without nodes.
    *
    * @param seed determines which messages are lost, duplicated and delayed
    */
-  public InMemoryNetwork(long seed) {
+  public SimulatedNetwork(long seed) {
     random = new Random(seed);
-    clock = new ScheduledThreadPoolExecutor(1, task -> Async.daemon("in-memory-network", task));
+    clock = new ScheduledThreadPoolExecutor(1, SimulatedNetwork::daemon);
   }
 
-  private Link link(ReplicaId from, ReplicaId to) {
-    return links.computeIfAbsent(new Pair(from, to), pair -> new Link());
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "in-memory-network");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private Link link(A from, A to) {
+    return links.computeIfAbsent(new Pair<>(from, to), pair -> new Link());
   }
 
   /** Sets the one-way delay of a link, in the given direction only. */
-  public void delay(ReplicaId from, ReplicaId to, Duration oneWay) {
+  public void delay(A from, A to, Duration oneWay) {
     link(from, to).delayMicros = TimeUnit.NANOSECONDS.toMicros(oneWay.toNanos());
   }
 
   /** Adds a random delay up to this much to each message, so that messages overtake each other. */
-  public void jitter(ReplicaId from, ReplicaId to, Duration atMost) {
+  public void jitter(A from, A to, Duration atMost) {
     link(from, to).jitterMicros = TimeUnit.NANOSECONDS.toMicros(atMost.toNanos());
   }
 
   /** Sets the probability that a message on a link is lost. */
-  public void loss(ReplicaId from, ReplicaId to, double probability) {
+  public void loss(A from, A to, double probability) {
     link(from, to).loss = probability;
   }
 
   /** Sets the probability that a request on a link arrives twice. */
-  public void duplicates(ReplicaId from, ReplicaId to, double probability) {
+  public void duplicates(A from, A to, double probability) {
     link(from, to).duplicates = probability;
   }
 
@@ -85,27 +94,27 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
    *
    * @param bytesPerSecond infinite, the default, for no limit
    */
-  public void bandwidth(ReplicaId from, ReplicaId to, double bytesPerSecond) {
+  public void bandwidth(A from, A to, double bytesPerSecond) {
     link(from, to).bytesPerSecond = bytesPerSecond;
   }
 
-  /** Drops everything between two replicas, in both directions, until {@link #heal()}. */
-  public void cut(ReplicaId one, ReplicaId other) {
+  /** Drops everything between two nodes, in both directions, until {@link #heal()}. */
+  public void cut(A one, A other) {
     link(one, other).cut = true;
     link(other, one).cut = true;
   }
 
-  /** Cuts a replica off from all the given others. */
-  public void isolate(ReplicaId replica, Iterable<ReplicaId> others) {
-    for (ReplicaId other : others) {
-      if (!other.equals(replica)) {
-        cut(replica, other);
+  /** Cuts a node off from all the given others. */
+  public void isolate(A node, Iterable<A> others) {
+    for (A other : others) {
+      if (!other.equals(node)) {
+        cut(node, other);
       }
     }
   }
 
   /** Sets the filter for all messages. */
-  public void filter(Filter newFilter) {
+  public void filter(Filter<A> newFilter) {
     filter = newFilter;
   }
 
@@ -114,11 +123,12 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     links.values().forEach(link -> link.cut = false);
   }
 
-  @Override
-  public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
-    Node node = new Node(local, receiver);
-    Node other = nodes.putIfAbsent(local, node);
-    checkState(other == null, "replica %s is on this network already", local);
+  /** Adds a node to the network. */
+  public Node attach(A address, Handler<A> handler) {
+    Node node = new Node(address, handler);
+    if (nodes.putIfAbsent(address, node) != null) {
+      throw new IllegalStateException(address + " is already on this network");
+    }
     return node;
   }
 
@@ -132,8 +142,7 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     return probability > 0 && random.nextDouble() < probability;
   }
 
-  private void carry(
-      ReplicaId from, ReplicaId to, boolean mayDouble, long waitMicros, Runnable arrival) {
+  private void deliver(A from, A to, boolean mayDuplicate, long waitMicros, Runnable arrival) {
     Link link = link(from, to);
     if (link.cut || chance(link.loss)) {
       return;
@@ -144,7 +153,7 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     }
     try {
       clock.schedule(arrival, micros, TimeUnit.MICROSECONDS);
-      if (mayDouble && chance(link.duplicates)) {
+      if (mayDuplicate && chance(link.duplicates)) {
         clock.schedule(arrival, 2 * micros + 1000, TimeUnit.MICROSECONDS);
       }
     } catch (RejectedExecutionException closed) {
@@ -152,14 +161,15 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     }
   }
 
-  private final class Node implements Endpoint {
-    private final ReplicaId id;
-    private final Receiver receiver;
+  /** One node's connection to the network. */
+  public final class Node {
+    private final A id;
+    private final Handler<A> receiver;
 
-    /** When each narrow link will have sent everything in its queue, by this replica's clock. */
-    private final Map<ReplicaId, Long> free = new ConcurrentHashMap<>();
+    /** When each limited link will have sent everything in its queue, by this node's clock. */
+    private final Map<A, Long> free = new ConcurrentHashMap<>();
 
-    Node(ReplicaId id, Receiver receiver) {
+    private Node(A id, Handler<A> receiver) {
       this.id = id;
       this.receiver = receiver;
     }
@@ -169,7 +179,7 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
     }
 
     /** Returns the microseconds until a message sent now has left. */
-    private long queue(ReplicaId to, byte[] payload) {
+    private long queue(A to, byte[] payload) {
       double bytesPerSecond = link(id, to).bytesPerSecond;
       if (bytesPerSecond == Double.POSITIVE_INFINITY) {
         free.remove(to);
@@ -182,31 +192,28 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
       return TimeUnit.NANOSECONDS.toMicros(left - now);
     }
 
-    @Override
+    /** Sends a request, and returns the response. Fails at the deadline. */
     public CompletableFuture<byte[]> request(
-        ReplicaId to, String subject, byte[] payload, Duration deadline) {
+        A to, String subject, byte[] payload, Duration deadline) {
       if (!isUp()) {
         return CompletableFuture.failedFuture(new ConnectException(id + " has left the network"));
       }
-      CompletableFuture<byte[]> answer =
+      CompletableFuture<byte[]> response =
           new CompletableFuture<byte[]>().orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
       if (filter.passes(id, to, subject, false, payload)) {
         Node known = nodes.get(to);
-        carry(id, to, true, queue(to, payload), () -> arrive(known, to, subject, payload, answer));
+        deliver(
+            id, to, true, queue(to, payload), () -> arrive(known, to, subject, payload, response));
       }
-      return answer;
+      return response;
     }
 
     /** Delivers a request; one sent to a process that has ended does not reach its successor. */
     private void arrive(
-        Node known,
-        ReplicaId to,
-        String subject,
-        byte[] payload,
-        CompletableFuture<byte[]> answer) {
+        Node known, A to, String subject, byte[] payload, CompletableFuture<byte[]> response) {
       Node node = nodes.get(to);
       if (node == null || (known != null && node != known)) {
-        fail(to, answer, new ConnectException(to + " is not on the network"));
+        fail(to, response, new ConnectException(to + " is not on the network"));
         return;
       }
       node.receiver
@@ -214,18 +221,18 @@ public final class InMemoryNetwork implements Transport, AutoCloseable {
           .whenComplete(
               (result, error) -> {
                 if (error != null) {
-                  fail(to, answer, error);
+                  fail(to, response, error);
                 } else if (node.isUp() && filter.passes(to, id, subject, true, result)) {
-                  carry(to, id, false, node.queue(id, result), () -> answer.complete(result));
+                  deliver(to, id, false, node.queue(id, result), () -> response.complete(result));
                 }
               });
     }
 
-    private void fail(ReplicaId to, CompletableFuture<byte[]> answer, Throwable error) {
-      carry(to, id, false, 0, () -> answer.completeExceptionally(error));
+    private void fail(A to, CompletableFuture<byte[]> response, Throwable error) {
+      deliver(to, id, false, 0, () -> response.completeExceptionally(error));
     }
 
-    @Override
+    /** Removes this node from the network. */
     public void close() {
       nodes.remove(id, this);
     }

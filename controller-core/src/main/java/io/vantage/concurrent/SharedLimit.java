@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * whoever has made no progress for the longest time is evicted; if nobody has stalled, whoever
  * holds most. So slow senders and greedy ones lose their own place, not others theirs. Thread-safe.
  */
-public final class Budget {
+public final class SharedLimit {
   private final long limit;
   private final long patienceNanos;
   private final LongSupplier nanoTime;
@@ -25,20 +25,20 @@ public final class Budget {
    * @param limit only a single holder may exceed it
    * @param patience time without progress after which a holder has stalled
    */
-  public Budget(long limit, Duration patience, LongSupplier nanoTime) {
+  public SharedLimit(long limit, Duration patience, LongSupplier nanoTime) {
     this.limit = limit;
     this.patienceNanos = patience.toNanos();
     this.nanoTime = nanoTime;
   }
 
   /** Returns a budget of bytes, in which a holder has stalled after one second. */
-  public static Budget ofBytes(long bytes) {
-    return new Budget(bytes, Duration.ofSeconds(1), System::nanoTime);
+  public static SharedLimit ofBytes(long bytes) {
+    return new SharedLimit(bytes, Duration.ofSeconds(1), System::nanoTime);
   }
 
   /** Returns a budget of places, in which a newcomer takes that of the least active holder. */
-  public static Budget ofPlaces(int places) {
-    return new Budget(places, Duration.ZERO, System::nanoTime);
+  public static SharedLimit ofConnections(int places) {
+    return new SharedLimit(places, Duration.ZERO, System::nanoTime);
   }
 
   /**

@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class BudgetTest {
+class SharedLimitTest {
   private final AtomicLong now = new AtomicLong();
-  private final Budget budget = new Budget(100, Duration.ofNanos(10), now::get);
+  private final SharedLimit budget = new SharedLimit(100, Duration.ofNanos(10), now::get);
   private final List<String> evicted = new ArrayList<>();
 
-  private Budget.Share holding(String name, long amount) {
-    Budget.Share share = budget.open(() -> evicted.add(name));
+  private SharedLimit.Share holding(String name, long amount) {
+    SharedLimit.Share share = budget.open(() -> evicted.add(name));
     assertThat(share.hold(amount)).isTrue();
     return share;
   }
 
   @Test
   void shouldEvictWhoeverHasStalledLongestAndNoMoreThanNeeded() {
-    Budget.Share busy = holding("busy", 50);
-    Budget.Share first = holding("first", 20);
+    SharedLimit.Share busy = holding("busy", 50);
+    SharedLimit.Share first = holding("first", 20);
     now.set(1);
     holding("second", 20);
     now.set(20);
@@ -47,7 +47,7 @@ class BudgetTest {
   @Test
   void shouldRefuseANewcomerThatIsAsLargeAsThoseThatMakeProgress() {
     holding("first", 40);
-    Budget.Share second = holding("second", 40);
+    SharedLimit.Share second = holding("second", 40);
 
     assertThat(budget.open(() -> evicted.add("third")).hold(40)).isFalse();
     second.close();

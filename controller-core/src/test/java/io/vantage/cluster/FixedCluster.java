@@ -1,0 +1,55 @@
+package io.vantage.cluster;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** A base for fake clusters whose members, partitions and level never change. */
+public interface FixedCluster extends Cluster {
+  @Override
+  default Roster roster() {
+    return Roster.of(members());
+  }
+
+  @Override
+  default Optional<String> exclusion() {
+    return Optional.empty();
+  }
+
+  @Override
+  default void joinOnlyIf(BooleanSupplier condition) {}
+
+  @Override
+  default CompletableFuture<Void> changeMembers(MemberChange change) {
+    return change.equals(MemberChange.NONE)
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(new MemberChangeException("these members are fixed"));
+  }
+
+  @Override
+  default CompletableFuture<Void> addPartition(PartitionId id) {
+    return CompletableFuture.failedFuture(new MemberChangeException("these partitions are fixed"));
+  }
+
+  @Override
+  default void onPartitionCount(Consumer<PartitionCount> listener) {
+    listener.accept(PartitionCount.of(partitions().size() - 1));
+  }
+
+  @Override
+  default void onLeadership(Consumer<Leadership> listener) {
+    partitions().values().forEach(log -> log.onLeadership(listener));
+  }
+
+  @Override
+  default CompletableFuture<Map<ReplicaId, Level>> supportedLevels() {
+    return CompletableFuture.completedFuture(Map.of(local(), Level.SUPPORTED));
+  }
+
+  @Override
+  default CompletableFuture<Void> raiseLevel(Level level) {
+    return CompletableFuture.completedFuture(null);
+  }
+}

@@ -1,0 +1,42 @@
+package io.vantage.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A base for fake logs that never lag, fail or raise an alarm. */
+public interface HealthyPartitionLog extends PartitionLog {
+  @Override
+  default Level level() {
+    return Level.SUPPORTED;
+  }
+
+  @Override
+  default CompletableFuture<StateHashes> compareStates() {
+    return CompletableFuture.completedFuture(new StateHashes(appliedIndex(), Map.of()));
+  }
+
+  @Override
+  default List<PartitionAlarm> alarms() {
+    return List.of();
+  }
+
+  @Override
+  default boolean lags() {
+    return false;
+  }
+
+  @Override
+  default Optional<String> fault() {
+    return Optional.empty();
+  }
+
+  @Override
+  default void preferSuccessors(List<ReplicaId> replicas) {}
+
+  @Override
+  default List<ReplicaId> preferredSuccessors() {
+    return List.of();
+  }
+}

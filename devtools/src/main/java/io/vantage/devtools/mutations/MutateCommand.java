@@ -1,0 +1,78 @@
+package io.vantage.devtools.mutations;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs another command of the developers' tools with a known defect put back. */
+@Command(
+    name = "mutate",
+    exitCodeOnExecutionException = 2,
+    description = {
+      "Put a known defect back, to see whether the tests find it.",
+      "Without arguments, lists the known defects.",
+      "Example: scripts/devtools mutate empty-disk -- fault-test --seeds 1..20"
+    })
+public final class MutateCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The mutation.")
+  private Optional<String> name = Optional.empty();
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "COMMAND",
+      description = "The command of scripts/devtools to run with the mutation.")
+  private List<String> command = List.of();
+
+  @Option(
+      names = "--in-place",
+      description = "Change the source files instead, for example to run a JUnit test with Maven.")
+  private boolean inPlace;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Path checkout = Path.of(System.getProperty("vantage.home", "."));
+    PrintWriter out = spec.commandLine().getOut();
+    if (name.isEmpty()) {
+      Mutation.readAll(checkout)
+          .forEach(it -> out.printf("%s%n%s%n", it.name(), it.description().indent(2)));
+      return 0;
+    }
+    if (inPlace != command.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "Give either a command or --in-place.");
+    }
+    Mutation mutation = Mutation.read(checkout, name.get());
+    if (!inPlace) {
+      return run(mutation, checkout);
+    }
+    for (Map.Entry<Path, String> file : mutation.apply(checkout).entrySet()) {
+      out.println("Changed " + Files.writeString(file.getKey(), file.getValue()));
+    }
+    return 0;
+  }
+
+  private int run(Mutation mutation, Path checkout) throws IOException, InterruptedException {
+    Path classes = Files.createTempDirectory("vantage-mutation");
+    try {
+      mutation.compile(checkout, classes);
+      String main = spec.root().userObject().getClass().getName();
+      return Mutation.java(classes, main, command).inheritIO().start().waitFor();
+    } finally {
+      MoreFiles.deleteRecursively(classes, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+  }
+}

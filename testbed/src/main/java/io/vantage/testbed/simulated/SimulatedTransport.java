@@ -1,0 +1,33 @@
+package io.vantage.testbed.simulated;
+
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.transport.Transport;
+import io.vantage.simulator.network.SimulatedNetwork;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects simulated replicas through a {@link SimulatedNetwork}. Thread-safe. */
+public final class SimulatedTransport extends SimulatedNetwork<ReplicaId> implements Transport {
+  public SimulatedTransport(long seed) {
+    super(seed);
+  }
+
+  @Override
+  public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
+    Node node = attach(local, receiver::receive);
+    return new Endpoint() {
+      @Override
+      public CompletableFuture<byte[]> request(
+          ReplicaId to, String subject, byte[] payload, Duration deadline) {
+        return node.request(to, subject, payload, deadline);
+      }
+
+      @Override
+      public void close() {
+        node.close();
+      }
+    };
+  }
+}
