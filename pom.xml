@@ -21,6 +21,7 @@
   <modules>
     <module>simulator</module>
     <module>controller-core</module>
+    <module>switch-fixtures</module>
     <module>openflow-southbound</module>
     <module>seer-election</module>
     <module>apps</module>
@@ -134,6 +135,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.vantage</groupId>
+        <artifactId>switch-fixtures</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vantage</groupId>

@@ -40,12 +40,6 @@
       <artifactId>commonmark-ext-heading-anchor</artifactId>
     </dependency>
     <dependency>
-      <!-- For the Javadoc of strategies. -->
-      <groupId>com.google.auto.service</groupId>
-      <artifactId>auto-service-annotations</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
@@ -60,6 +54,10 @@
       <artifactId>controller-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vantage</groupId>
+      <artifactId>switch-fixtures</artifactId>
     </dependency>
   </dependencies>
 

@@ -19,10 +19,6 @@
       <artifactId>controller-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.auto.service</groupId>
-      <artifactId>auto-service-annotations</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.vantage</groupId>
       <artifactId>controller-core</artifactId>
       <type>test-jar</type>

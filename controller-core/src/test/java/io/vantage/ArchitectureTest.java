@@ -37,8 +37,8 @@ class ArchitectureTest {
       mayUse("cluster.raft.storage", "cluster");
 
   @ArchTest
-  static final ArchRule SHOULD_KEEP_THE_SOUTHBOUND_PORT_TO_THE_MODEL =
-      mayUse("southbound", "model");
+  static final ArchRule SHOULD_KEEP_THE_SOUTHBOUND_PORT_TO_MODEL_AND_CLUSTER =
+      mayUse("southbound", "model", "cluster");
 
   @ArchTest
   static final ArchRule SHOULD_BUILD_THE_NETWORK_ON_MODEL_AND_CLUSTER =

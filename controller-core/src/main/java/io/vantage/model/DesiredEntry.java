@@ -4,6 +4,10 @@ package io.vantage.model;
 public interface DesiredEntry {
   FlowState state();
 
+  /** Returns why the entry has failed, or {@link FailureCause#NONE}. */
+  FailureCause cause();
+
+  /** Returns the failure as text for users, or an empty string. */
   String reason();
 
   long revision();

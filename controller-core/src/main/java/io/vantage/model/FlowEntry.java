@@ -7,5 +7,6 @@ package io.vantage.model;
  *     confirmation applies only to the revision it was sent for
  * @param reason why, if {@code state} is {@link FlowState#FAILED}, else empty
  */
-public record FlowEntry(FlowRule rule, FlowState state, String reason, long revision)
+public record FlowEntry(
+    FlowRule rule, FlowState state, FailureCause cause, String reason, long revision)
     implements DesiredEntry {}

@@ -1,5 +1,6 @@
 package io.vantage.model;
 
 /** A desired group and its state on the switch; see {@link FlowEntry}. */
-public record GroupEntry(Group group, FlowState state, String reason, long revision)
+public record GroupEntry(
+    Group group, FlowState state, FailureCause cause, String reason, long revision)
     implements DesiredEntry {}

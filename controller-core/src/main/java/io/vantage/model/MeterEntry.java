@@ -1,5 +1,6 @@
 package io.vantage.model;
 
 /** A desired meter and its state on the switch; see {@link FlowEntry}. */
-public record MeterEntry(Meter meter, FlowState state, String reason, long revision)
+public record MeterEntry(
+    Meter meter, FlowState state, FailureCause cause, String reason, long revision)
     implements DesiredEntry {}

@@ -1,9 +1,10 @@
 package io.vantage.network;
 
+import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkCommand.RemoveState;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
  */
 public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis) {
   private static final String COLLECTION = StateKey.ofMap("damped");
+  private static final RecordCodec CODEC =
+      new RecordCodec(1, List.of(new RecordCodec.Type(10, DampedPort.class)));
 
   /** The switch may be gone, or have a master of a release that does not remove the entry. */
   public static final long VALID_MILLIS = 60_000;
@@ -35,12 +38,7 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
   }
 
   private static DampedPort of(StateEntry entry) {
-    String[] place = entry.key().key().split("/", 2);
-    String[] times = entry.value().split(" ", 3);
-    return new DampedPort(
-        new ConnectPoint(DatapathId.parse(place[0]), Integer.parseInt(place[1])),
-        Long.parseLong(times[0]),
-        Long.parseLong(times[1]));
+    return CODEC.decode(Base64.getDecoder().decode(entry.value()), DampedPort.class);
   }
 
   private static StateKey key(ConnectPoint port) {
@@ -52,7 +50,7 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
   }
 
   public NetworkCommand put(NetworkView view) {
-    String value = sinceMillis + " " + renewedMillis;
+    String value = Base64.getEncoder().encodeToString(CODEC.encode(this));
     return new PutState(view.partitionOf(key(port)), key(port), value, PutState.ANY_VERSION);
   }
 

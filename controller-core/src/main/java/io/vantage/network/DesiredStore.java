@@ -5,6 +5,7 @@ import static io.vantage.network.CommandRejectedException.rejectUnless;
 import com.google.common.collect.Iterables;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
+import io.vantage.model.FailureCause;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -86,7 +87,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   /** Creates an entry. */
   @FunctionalInterface
   interface Maker<V, E> {
-    E entry(V value, FlowState state, String reason, long revision);
+    E entry(V value, FlowState state, FailureCause cause, String reason, long revision);
   }
 
   /** Returns the entries of a switch, live and unordered. */
@@ -129,7 +130,13 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     for (V value : values) {
       E old = here.get(kind.key().apply(value));
       if (old == null || !isInPlace(old) || !kind.value().apply(old).equals(value)) {
-        put(here, value, FlowState.PENDING_ADD, "", partition.revisions.incrementAndGet());
+        put(
+            here,
+            value,
+            FlowState.PENDING_ADD,
+            FailureCause.NONE,
+            "",
+            partition.revisions.incrementAndGet());
       }
     }
   }
@@ -150,7 +157,13 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
       E old = here.get(key);
       if (old != null && old.state() != FlowState.PENDING_REMOVE) {
         V value = kind.value().apply(old);
-        put(here, value, FlowState.PENDING_REMOVE, "", partition.revisions.incrementAndGet());
+        put(
+            here,
+            value,
+            FlowState.PENDING_REMOVE,
+            FailureCause.NONE,
+            "",
+            partition.revisions.incrementAndGet());
       }
     }
   }
@@ -162,7 +175,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
       if (old == null || old.revision() != report.revision()) {
         continue;
       }
-      if (report.removed()) {
+      if (report.state() == FlowState.PENDING_REMOVE) {
         here.remove(report.key());
         partition.events.accept(kind.event().apply(Change.REMOVED, old));
       } else {
@@ -173,18 +186,19 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
 
   private void report(Map<K, E> here, E old, Report<K> report) {
     boolean failed = report.state() == FlowState.FAILED;
-    boolean leaving = old.state() == FlowState.PENDING_REMOVE;
-    if (report.state() == FlowState.PENDING_REMOVE || leaving && !failed) {
+    if (old.state() == FlowState.PENDING_REMOVE && !failed) {
       return;
     }
+    FailureCause cause = failed ? report.cause() : FailureCause.NONE;
     String reason = failed ? report.reason() : "";
-    if (old.state() != report.state() || !old.reason().equals(reason)) {
-      put(here, kind.value().apply(old), report.state(), reason, old.revision());
+    if (old.state() != report.state() || old.cause() != cause || !old.reason().equals(reason)) {
+      put(here, kind.value().apply(old), report.state(), cause, reason, old.revision());
     }
   }
 
-  private void put(Map<K, E> here, V value, FlowState state, String reason, long revision) {
-    E entry = kind.entry().entry(value, state, reason, revision);
+  private void put(
+      Map<K, E> here, V value, FlowState state, FailureCause cause, String reason, long revision) {
+    E entry = kind.entry().entry(value, state, cause, reason, revision);
     here.put(kind.key().apply(value), entry);
     partition.events.accept(kind.event().apply(Change.PUT, entry));
   }

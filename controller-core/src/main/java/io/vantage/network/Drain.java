@@ -5,15 +5,14 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
-import io.vantage.network.NetworkCommand.InitializeConfiguration;
-import io.vantage.network.NetworkCommand.ReplaceConfiguration;
+import io.vantage.network.NetworkCommand.DrainReplica;
+import io.vantage.network.NetworkCommand.ForgetFormerLeader;
+import io.vantage.network.NetworkCommand.UndrainReplica;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
-
-  /** Configuration key of the {@link DrainRecord}. */
-  public static final String KEY = "drained";
 
   /** Time between two calls of {@link #reconcile}. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
@@ -88,25 +84,12 @@ public final class Drain {
    */
   public static CompletableFuture<Receipt> begin(
       ReplicaId replica, Cluster cluster, Network network) {
-    return change(
-        network,
-        record -> {
-          if (cluster.ids().stream()
-              .allMatch(id -> id.equals(replica) || record.drained.contains(id))) {
-            throw new CommandRejectedException(
-                "cannot drain %s: %s"
-                    .formatted(
-                        replica,
-                        record.drained.isEmpty()
-                            ? "there is no other replica"
-                            : "all others are drained; undrain one of them first"));
-          }
-          if (record.drained.add(replica)) {
-            cluster.partitions().values().stream()
-                .filter(log -> log.leadership().isLedBy(replica))
-                .forEach(log -> record.owed.putIfAbsent(log.id(), replica));
-          }
-        });
+    List<PartitionId> led =
+        cluster.partitions().values().stream()
+            .filter(log -> log.leadership().isLedBy(replica))
+            .map(PartitionLog::id)
+            .toList();
+    return network.change(() -> new DrainReplica(replica, cluster.ids(), led));
   }
 
   /**
@@ -114,39 +97,22 @@ public final class Drain {
    * view shows it.
    */
   public static CompletableFuture<Receipt> end(ReplicaId replica, Network network) {
-    return change(network, record -> record.drained.remove(replica));
+    return network.change(() -> new UndrainReplica(replica));
   }
 
   /** Has a partition stay where a person has moved it, whichever replica led it before a drain. */
   public static CompletableFuture<Receipt> keep(PartitionId partition, Network network) {
-    return change(network, record -> record.owed.remove(partition));
+    return network.change(() -> new ForgetFormerLeader(partition, false));
   }
 
   /** Completes when the view shows every replica that has been drained until now. */
   public static CompletableFuture<Receipt> catchUp(Network network) {
-    return network.change(() -> new InitializeConfiguration(KEY, ""));
-  }
-
-  private static CompletableFuture<Receipt> change(Network network, Consumer<DrainRecord> change) {
-    return catchUp(network)
-        .thenCompose(
-            done ->
-                network.change(
-                    () -> {
-                      String known = network.view().configuration().get(KEY);
-                      DrainRecord record = new DrainRecord(known);
-                      change.accept(record);
-                      return new ReplaceConfiguration(KEY, known, Optional.of(record.toString()));
-                    }));
-  }
-
-  private static DrainRecord record(NetworkView view) {
-    return new DrainRecord(view.configuration().getOrDefault(KEY, ""));
+    return network.change(NetworkCommand.Barrier::new);
   }
 
   /** Returns the members that may lead. */
   public static List<ReplicaId> mayLead(Cluster cluster, NetworkView view) {
-    Set<ReplicaId> drained = record(view).drained;
+    List<ReplicaId> drained = view.drainState().drained();
     return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
   }
 
@@ -163,19 +129,15 @@ public final class Drain {
   }
 
   private void followRecord() {
-    DrainRecord record = record(network.view());
-    if (record.drained.contains(cluster.local())) {
+    DrainState state = network.view().drainState();
+    List<PartitionId> formerlyLed = state.formerlyLedBy(cluster.local());
+    if (state.drained().contains(cluster.local())) {
       cluster.partitions().values().forEach(this::handOver);
-    } else if (!record.owed.containsValue(cluster.local())) {
+    } else if (formerlyLed.isEmpty()) {
       returningLooks = 0;
     } else if (returningLooks++ % LOOKS_PER_TRY == 0) {
       boolean last = returningLooks > TRIES * LOOKS_PER_TRY;
-      record.owed.forEach(
-          (partition, replica) -> {
-            if (replica.equals(cluster.local())) {
-              takeBack(partition, last);
-            }
-          });
+      formerlyLed.forEach(partition -> takeBack(partition, last));
     }
   }
 
@@ -221,13 +183,9 @@ public final class Drain {
                 } else {
                   return CompletableFuture.completedFuture(null);
                 }
-                return change(
-                    network,
-                    record -> {
-                      if (!record.drained.contains(cluster.local())) { // else it is to return again
-                        record.owed.remove(partition);
-                      }
-                    });
+                // If this replica was drained again meanwhile, it must take the partition back
+                // later.
+                return network.change(() -> new ForgetFormerLeader(partition, true));
               })
           .whenComplete((done, error) -> underWay.remove(partition));
     }

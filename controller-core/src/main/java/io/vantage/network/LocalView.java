@@ -209,6 +209,11 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
+  public DrainState drainState() {
+    return system.state().system.drainState();
+  }
+
+  @Override
   public Map<String, String> configuration() {
     return system.state().system.configuration();
   }

@@ -4,8 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FailureCause;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -104,6 +106,28 @@ public sealed interface NetworkCommand {
    */
   record ReplaceConfiguration(String key, String expected, Optional<String> value)
       implements ForSystem {}
+
+  /** Changes nothing. Once a view shows it, the view has all earlier system commands too. */
+  record Barrier() implements ForSystem {}
+
+  /**
+   * Marks a replica as drained. It is rejected if no other replica could lead afterwards.
+   *
+   * @param replicas all replicas of the cluster
+   * @param led the partitions that the replica leads now, and takes back when it is undrained
+   */
+  record DrainReplica(ReplicaId replica, List<ReplicaId> replicas, List<PartitionId> led)
+      implements ForSystem {}
+
+  /** Allows a drained replica to lead again. */
+  record UndrainReplica(ReplicaId replica) implements ForSystem {}
+
+  /**
+   * Forgets which replica led a partition before a drain, so that it does not take it back.
+   *
+   * @param unlessDrained whether to change nothing if that replica is drained
+   */
+  record ForgetFormerLeader(PartitionId partition, boolean unlessDrained) implements ForSystem {}
 
   /** Starts to move a switch, with all its state, to another partition. */
   record BeginMove(DatapathId dpid, PartitionId to) implements ForSystem {}
@@ -221,15 +245,6 @@ public sealed interface NetworkCommand {
 
   /** Removes a switch with its ports, rules, groups and meters; rejected while it is connected. */
   record RemoveSwitch(DatapathId dpid) implements ForSwitch {}
-
-  record UpdatePort(Port port) implements ForSwitch {
-    @Override
-    public DatapathId dpid() {
-      return port.dpid();
-    }
-  }
-
-  record RemovePort(DatapathId dpid, int number) implements ForSwitch {}
 
   /** Changes many ports of a switch in one step, which costs about as much as changing one. */
   record UpdatePorts(DatapathId dpid, List<Port> changed, List<Integer> removed)
@@ -363,20 +378,20 @@ public sealed interface NetworkCommand {
    * @param state {@code ADDED}, {@code FAILED}, or {@code PENDING_ADD} if the entry has disappeared
    *     from the switch and must be sent again
    */
-  record Report<K>(K key, long revision, boolean removed, FlowState state, String reason) {
+  record Report<K>(K key, long revision, FlowState state, FailureCause cause, String reason) {
     /** Reports that the switch has confirmed the entry. */
     public static <K> Report<K> added(K key, long revision) {
-      return new Report<>(key, revision, false, FlowState.ADDED, "");
+      return new Report<>(key, revision, FlowState.ADDED, FailureCause.NONE, "");
     }
 
     /** Reports that the switch has refused the entry. */
-    public static <K> Report<K> failed(K key, long revision, String reason) {
-      return new Report<>(key, revision, false, FlowState.FAILED, reason);
+    public static <K> Report<K> failed(K key, long revision, FailureCause cause, String reason) {
+      return new Report<>(key, revision, FlowState.FAILED, cause, reason);
     }
 
     /** Reports that the entry has been removed and can be deleted. */
     public static <K> Report<K> removed(K key, long revision) {
-      return new Report<>(key, revision, true, FlowState.PENDING_REMOVE, "");
+      return new Report<>(key, revision, FlowState.PENDING_REMOVE, FailureCause.NONE, "");
     }
   }
 }

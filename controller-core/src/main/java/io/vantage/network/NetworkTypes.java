@@ -14,7 +14,7 @@ import java.util.List;
  * or a stored enum its constants; a type with a new ID needs no new version.
  */
 public final class NetworkTypes {
-  public static final int VERSION = 2;
+  public static final int VERSION = 1;
 
   /** The shared codec; thread-safe. */
   public static final RecordCodec CODEC = new RecordCodec(VERSION, types());

@@ -63,6 +63,8 @@ public interface NetworkView {
 
   Map<String, String> configuration();
 
+  DrainState drainState();
+
   /** Returns an entry of an app's state. */
   Optional<StateEntry> state(StateKey key);
 

@@ -17,10 +17,12 @@ import io.vantage.network.MigrationState.Gone;
 import io.vantage.network.MigrationState.Held;
 import io.vantage.network.MigrationState.Staged;
 import io.vantage.network.NetworkCommand.ActivateSwitch;
+import io.vantage.network.NetworkCommand.DrainReplica;
 import io.vantage.network.NetworkCommand.ForMove;
 import io.vantage.network.NetworkCommand.ForPartition;
 import io.vantage.network.NetworkCommand.ForSwitch;
 import io.vantage.network.NetworkCommand.ForSystem;
+import io.vantage.network.NetworkCommand.ForgetFormerLeader;
 import io.vantage.network.NetworkCommand.FreezeSwitch;
 import io.vantage.network.NetworkCommand.IfRevision;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
@@ -29,6 +31,7 @@ import io.vantage.network.NetworkCommand.ReleaseSwitch;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkCommand.StageSwitch;
+import io.vantage.network.NetworkCommand.UndrainReplica;
 import io.vantage.network.NetworkCommand.UnfreezeSwitch;
 import io.vantage.network.NetworkCommand.UnstageSwitch;
 import java.util.ArrayList;
@@ -88,12 +91,10 @@ final class PartitionState {
 
   private void addRulesForSwitches() {
     on(20, NetworkCommand.ConnectSwitch.class, c -> topology.connect(c.description(), c.ports()));
-    on(120, NetworkCommand.DeclareSwitch.class, c -> topology.declare(c.description()));
+    on(23, NetworkCommand.DeclareSwitch.class, c -> topology.declare(c.description()));
     on(21, NetworkCommand.DisconnectSwitch.class, c -> topology.disconnect(c.dpid()));
     on(22, NetworkCommand.RemoveSwitch.class, c -> remove(c.dpid()));
-    on(23, NetworkCommand.UpdatePort.class, c -> topology.updatePort(c.port()));
-    on(150, NetworkCommand.UpdatePorts.class, topology::updatePorts);
-    on(24, NetworkCommand.RemovePort.class, c -> topology.removePort(c.dpid(), c.number()));
+    on(24, NetworkCommand.UpdatePorts.class, topology::updatePorts);
     on(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
     on(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));
     on(27, NetworkCommand.UpdateHost.class, c -> topology.updateHost(c.host()));
@@ -131,6 +132,13 @@ final class PartitionState {
     on(15, NetworkCommand.DecideMove.class, system::decide);
     on(16, NetworkCommand.EndMove.class, system::end);
     on(17, NetworkCommand.ReplaceConfiguration.class, system::replace);
+    on(18, DrainReplica.class, c -> system.setDrainState(system.drainState().drain(c)));
+    on(
+        19,
+        UndrainReplica.class,
+        c -> system.setDrainState(system.drainState().undrain(c.replica())));
+    on(49, ForgetFormerLeader.class, c -> system.setDrainState(system.drainState().forget(c)));
+    on(75, NetworkCommand.Barrier.class, c -> {});
     on(90, NetworkCommand.PutState.class, c -> states.put(c.key(), c.value(), c.expected()));
     on(91, NetworkCommand.RemoveState.class, c -> states.remove(c.key(), c.expected()));
     on(92, NetworkCommand.AddToCounter.class, c -> states.add(c.key(), c.delta()));

@@ -109,12 +109,14 @@ final class Snapshots {
   /** Returns all that a snapshot contains, in order. Later changes do not show in it. */
   private static Iterable<Object> items(PartitionState state) {
     long newestMove = state.system.newestMove();
+    DrainState drainState = state.system.drainState();
     long newestVersion = state.states.newest();
     return concat(
         List.of(
             List.of(new Header(state.partition, state.revisions.get())),
             items(state.system.assignments(), Assignment::new),
             items(state.system.configuration(), Configuration::new),
+            drainState.equals(DrainState.NONE) ? List.of() : List.of(drainState),
             items(state.topology.generations, Generation::new),
             newestMove > 0 ? List.of(new Moves(newestMove)) : List.of(),
             items(state.system.moves(), (dpid, move) -> move),
@@ -211,6 +213,7 @@ final class Snapshots {
       on(56, MigrationState.Frozen.class, state.migration::restore);
       on(57, MigrationState.Gone.class, state.migration::restore);
       on(58, Staged.class, item -> state.migration.restore(item.part()));
+      on(59, DrainState.class, state.system::setDrainState);
       on(65, SwitchInfo.class, switches::add);
       on(66, Port.class, port -> ports.put(port.dpid(), port.connectPoint(), port));
       on(67, Link.class, link -> links.put(link.from().dpid(), link));

@@ -22,6 +22,7 @@ final class SystemStore {
   private volatile Map<DatapathId, PartitionId> assignments = Map.of();
   private volatile Map<String, String> configuration = Map.of();
   private volatile Map<DatapathId, SwitchMove> moves = Map.of();
+  private volatile DrainState drainState = DrainState.NONE;
   private long newestMove;
 
   SystemStore(Consumer<NetworkEvent> events) {
@@ -40,6 +41,14 @@ final class SystemStore {
   /** Returns the ongoing moves. */
   Map<DatapathId, SwitchMove> moves() {
     return moves;
+  }
+
+  DrainState drainState() {
+    return drainState;
+  }
+
+  void setDrainState(DrainState state) {
+    drainState = state;
   }
 
   long newestMove() {

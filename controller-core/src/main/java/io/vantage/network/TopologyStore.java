@@ -123,15 +123,6 @@ final class TopologyStore {
     events.accept(new NetworkEvent.SwitchChanged(Change.REMOVED, old.sw()));
   }
 
-  void updatePort(Port port) {
-    ConnectPoint place = port.connectPoint();
-    DatapathId id = port.dpid();
-    SwitchState old = known(id, "port %s of unknown switch %s", place, id);
-    TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
-    ports.put(place, port);
-    replace(old, old.sw(), ports, old.links(), Set.of(place));
-  }
-
   void updatePorts(NetworkCommand.UpdatePorts update) {
     DatapathId id = update.dpid();
     SwitchState old = known(id, "ports of unknown switch %s", id);
@@ -146,16 +137,6 @@ final class TopologyStore {
       places.add(place);
     }
     replace(old, old.sw(), ports, old.links(), places);
-  }
-
-  void removePort(DatapathId dpid, int number) {
-    SwitchState old = switches.get(dpid);
-    ConnectPoint place = new ConnectPoint(dpid, number);
-    if (old != null) {
-      TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
-      ports.remove(place);
-      replace(old, old.sw(), ports, old.links(), Set.of(place));
-    }
   }
 
   void updateLink(Link link) {

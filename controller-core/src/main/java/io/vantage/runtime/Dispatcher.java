@@ -17,6 +17,7 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Backlog.OtherLeaderAction;
+import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage.PacketOut;
 import io.vantage.southbound.WarningLimiter;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The southbound side reports mastership and packet-ins. Thread-safe, but the packet-ins of one
  * switch must arrive on its event loop, where the apps handle them directly.
  */
-public final class Dispatcher implements AutoCloseable {
+public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
   private static final long RETRY_MILLIS = 100;
   private static final long WATCH_MILLIS = 1_000;
@@ -148,6 +149,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /** Takes a packet-in; must be called on the event loop of the switch. */
+  @Override
   public void packetIn(SwitchChannel channel, PacketIn packet) {
     SwitchHandle handle = router.switches.get(channel.dpid());
     if (handle != null && handle.channel == channel && handle.acts()) {
@@ -162,6 +164,7 @@ public final class Dispatcher implements AutoCloseable {
    * the controller created is sent through that master, and one that it forwarded is handled there
    * as a packet-in again. Must be called on the event loop of the switch.
    */
+  @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut refused) {
     byte[] frame = refused.data();
     List<Action> actions = refused.actions();
@@ -193,6 +196,7 @@ public final class Dispatcher implements AutoCloseable {
    * @param confirmed the leadership for which the switch has confirmed this replica as its master;
    *     apps act on the switch only while it lasts
    */
+  @Override
   public void mastered(SwitchChannel channel, Leadership confirmed) {
     SwitchHandle now = new SwitchHandle(this, channel, confirmed);
     SwitchHandle before = router.switches.put(channel.dpid(), now);
@@ -204,6 +208,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /** Records that this replica is no longer the switch's master, or has lost its connection. */
+  @Override
   public void unmastered(SwitchChannel channel) {
     SwitchHandle handle = router.switches.get(channel.dpid());
     if (handle != null && handle.channel == channel) { // else the switch has connected anew

@@ -102,12 +102,6 @@ public interface SwitchChannel {
 
   CompletableFuture<List<PortCounters>> portStatistics();
 
-  /** Requests the IDs of all groups; empty with OpenFlow 1.0. */
-  CompletableFuture<List<Integer>> groupIds();
-
-  /** Requests the IDs of all meters; empty with OpenFlow 1.0. */
-  CompletableFuture<List<Integer>> meterIds();
-
   /** Requests the counters of all groups; empty with OpenFlow 1.0. */
   default CompletableFuture<List<EntryCounters>> groupStatistics() {
     return CompletableFuture.completedFuture(List.of());

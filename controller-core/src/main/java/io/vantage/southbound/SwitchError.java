@@ -1,16 +1,32 @@
 package io.vantage.southbound;
 
-import java.util.stream.Stream;
-
 /**
  * An OFPT_ERROR message from a switch.
  *
- * @param text type and code by their names in the specification, for example {@code
+ * @param text the names of the type and code in the specification, for example {@code
  *     OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL}
+ * @param kind what the error means. Unlike the numbers, it is the same in all OpenFlow versions.
  */
-public record SwitchError(int type, int code, String text) {
-  /** Returns whether the code has one of these names, such as {@code OFPGMFC_GROUP_EXISTS}. */
-  public boolean isOneOf(String... codes) {
-    return Stream.of(codes).anyMatch(code -> text.endsWith("/" + code));
+public record SwitchError(int type, int code, String text, Kind kind) {
+  /** The errors that Vantage handles in a special way. */
+  public enum Kind {
+    /** The switch and the controller could not agree on a connection. */
+    HELLO_FAILED,
+    /** The controller has the slave role, so it may not change the switch. */
+    IS_SLAVE,
+    /** A role request had an older generation ID than the switch has seen. */
+    STALE_GENERATION,
+    /** The flow table has no room for the rule. */
+    TABLE_FULL,
+    /** The message refers to a port that the switch does not have. */
+    BAD_PORT,
+    /** The group or meter to be added exists already. */
+    ALREADY_EXISTS,
+    /** The group or meter to be modified does not exist. */
+    NOT_FOUND,
+    /** The group cannot be deleted, because another group refers to it. */
+    GROUP_IN_USE,
+    /** Any other error. */
+    OTHER
   }
 }

@@ -215,7 +215,7 @@ public final class Fabric implements AutoCloseable {
   /** Mends a cut link: both ports come up. */
   public void mend(ConnectPoint a, ConnectPoint b) {
     for (ConnectPoint end : List.of(a, b)) {
-      network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(end.dpid(), end.port(), true)));
+      network.apply(TestNetwork.updatePort(TestNetwork.port(end.dpid(), end.port(), true)));
     }
     connect(a, b);
   }
@@ -306,7 +306,7 @@ public final class Fabric implements AutoCloseable {
   /** Has one port go down, and nothing pass there any more. */
   public void unplug(ConnectPoint port) {
     Optional.ofNullable(wires.remove(port)).ifPresent(wires::remove);
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(port.dpid(), port.port(), false)));
+    network.apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), false)));
   }
 
   public FakeHost addHost(int number, ConnectPoint place) {

@@ -258,16 +258,6 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   }
 
   @Override
-  public CompletableFuture<List<Integer>> groupIds() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public CompletableFuture<List<Integer>> meterIds() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
   public CompletableFuture<Duration> echo() {
     throw new UnsupportedOperationException();
   }

@@ -1,6 +1,7 @@
 package io.vantage.kit;
 
 import io.vantage.model.DatapathId;
+import io.vantage.model.FailureCause;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -130,7 +131,7 @@ final class Programming {
       case PENDING_ADD ->
           Optional.of(
               refusal
-                  .map(reason -> Report.failed(key, revision, reason))
+                  .map(reason -> Report.failed(key, revision, FailureCause.REJECTED, reason))
                   .orElseGet(() -> Report.added(key, revision)));
       case PENDING_REMOVE -> Optional.of(Report.removed(key, revision));
       case ADDED, FAILED -> Optional.empty();

@@ -106,7 +106,8 @@ class DrainTest {
     network.cluster().finish(Drain.end(OTHER, network.network())).join();
 
     assertThat(leader(P1)).isEqualTo(local);
-    assertThat(network.view().configuration()).containsEntry(Drain.KEY, "r2+=p2");
+    assertThat(network.view().drainState())
+        .isEqualTo(new DrainState(List.of(), List.of(new DrainState.FormerLeader(P2, OTHER))));
   }
 
   @Test
@@ -118,10 +119,12 @@ class DrainTest {
     undrain();
 
     time.advance(Duration.ofSeconds(10));
-    assertThat(network.view().configuration()).containsEntry(Drain.KEY, "r1+=system,p1,p2");
+    assertThat(network.view().drainState().drained()).isEmpty();
+    assertThat(network.view().drainState().formerlyLedBy(local))
+        .containsExactly(PartitionId.SYSTEM, P1, P2);
     time.advance(Duration.ofSeconds(20));
 
-    assertThat(network.view().configuration()).containsEntry(Drain.KEY, "");
+    assertThat(network.view().drainState()).isEqualTo(DrainState.NONE);
   }
 
   @Test

@@ -154,8 +154,7 @@ public final class NetworkSpeed {
           1,
           0,
           NetworkTypes.CODEC.encode(
-              new NetworkCommand.UpdatePort(
-                  TestNetwork.port(new DatapathId(1 + i), 1, i % 2 == 1))));
+              TestNetwork.updatePort(TestNetwork.port(new DatapathId(1 + i), 1, i % 2 == 1))));
       start = now();
       view.topology();
       portReads[i] = now() - start;

@@ -10,6 +10,7 @@ import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FailureCause;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -116,7 +117,7 @@ class NetworkStateMachineTest {
     assertRejected(P1, new NetworkCommand.DisconnectSwitch(stranger), "disconnection of " + text);
     assertRejected(
         P1,
-        new NetworkCommand.UpdatePort(TestNetwork.port(stranger, 1, true)),
+        TestNetwork.updatePort(TestNetwork.port(stranger, 1, true)),
         "port 0000000000000099/1 of " + text);
     assertRejected(
         P1,
@@ -146,7 +147,7 @@ class NetworkStateMachineTest {
     DatapathId stranger = new DatapathId(0x99);
 
     assertDone(P1, new NetworkCommand.RemoveSwitch(stranger));
-    assertDone(P1, new NetworkCommand.RemovePort(stranger, 1));
+    assertDone(P1, TestNetwork.removePort(A, 99));
     assertDone(P1, new NetworkCommand.RemoveHost(stranger, MAC, 0, 1));
     assertDone(P1, new NetworkCommand.RemoveFlows(A, List.of(rule(1, 1).key())));
     assertDone(P1, new NetworkCommand.RemoveGroup(A, 1));
@@ -233,16 +234,16 @@ class NetworkStateMachineTest {
     assertDone(P1, new NetworkCommand.UpdateLink(other));
     events.clear();
 
-    assertDone(P1, new NetworkCommand.UpdatePort(TestNetwork.port(A, 1, false)));
+    assertDone(P1, TestNetwork.updatePort(TestNetwork.port(A, 1, false)));
 
     assertThat(events)
         .containsExactly(
             new NetworkEvent.LinkChanged(Change.REMOVED, link),
             new NetworkEvent.PortChanged(Change.PUT, TestNetwork.port(A, 1, false)));
     assertThat(view.topology().links()).containsExactly(other);
-    assertDone(P1, new NetworkCommand.UpdatePort(TestNetwork.port(A, 1, true)));
+    assertDone(P1, TestNetwork.updatePort(TestNetwork.port(A, 1, true)));
     assertThat(view.topology().links()).containsExactly(other); // until it is seen again
-    assertDone(P1, new NetworkCommand.RemovePort(A, 2));
+    assertDone(P1, TestNetwork.removePort(A, 2));
     assertThat(view.topology().links()).isEmpty();
     assertRejected(
         P1,
@@ -259,7 +260,7 @@ class NetworkStateMachineTest {
     Port before = TestNetwork.port(A, 1, true);
     Port now = new Port(A, 1, before.name(), new MacAddress(7), true, before.speedKbps());
 
-    assertDone(P1, new NetworkCommand.UpdatePort(now));
+    assertDone(P1, TestNetwork.updatePort(now));
 
     assertThat(view.topology().links()).containsExactly(other);
   }
@@ -380,7 +381,8 @@ class NetworkStateMachineTest {
 
     assertDone(P1, add(rule));
 
-    assertThat(entry(rule)).isEqualTo(new FlowEntry(rule, FlowState.ADDED, "", revision));
+    assertThat(entry(rule))
+        .isEqualTo(new FlowEntry(rule, FlowState.ADDED, FailureCause.NONE, "", revision));
     assertThat(events).isEmpty();
   }
 
@@ -389,9 +391,10 @@ class NetworkStateMachineTest {
     FlowRule rule = rule(1, 1);
     assertDone(P1, add(rule));
     long revision = entry(rule).revision();
-    report(Report.failed(rule.key(), revision, "TABLE_FULL"));
+    report(Report.failed(rule.key(), revision, FailureCause.REJECTED, "TABLE_FULL"));
     assertThat(entry(rule))
-        .isEqualTo(new FlowEntry(rule, FlowState.FAILED, "TABLE_FULL", revision));
+        .isEqualTo(
+            new FlowEntry(rule, FlowState.FAILED, FailureCause.REJECTED, "TABLE_FULL", revision));
 
     assertDone(P1, add(rule));
 
@@ -433,7 +436,8 @@ class NetworkStateMachineTest {
     assertThat(events)
         .containsExactly(
             new NetworkEvent.FlowChanged(
-                Change.REMOVED, new FlowEntry(rule, FlowState.PENDING_REMOVE, "", removed)));
+                Change.REMOVED,
+                new FlowEntry(rule, FlowState.PENDING_REMOVE, FailureCause.NONE, "", removed)));
   }
 
   @Test
@@ -457,10 +461,13 @@ class NetworkStateMachineTest {
 
     assertDone(P1, new NetworkCommand.ReportGroups(A, List.of(Report.added(5, groupRevision))));
     assertDone(
-        P1, new NetworkCommand.ReportMeters(A, List.of(Report.failed(6, meterRevision, "OUT"))));
+        P1,
+        new NetworkCommand.ReportMeters(
+            A, List.of(Report.failed(6, meterRevision, FailureCause.REJECTED, "OUT"))));
 
     assertThat(view.groups(A))
-        .containsExactly(new GroupEntry(group, FlowState.ADDED, "", groupRevision));
+        .containsExactly(
+            new GroupEntry(group, FlowState.ADDED, FailureCause.NONE, "", groupRevision));
     assertThat(view.meters(A).get(0).reason()).isEqualTo("OUT");
     assertDone(P1, new NetworkCommand.RemoveGroup(A, 5));
     long removal = view.groups(A).get(0).revision();

@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FailureCause;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -42,9 +43,8 @@ final class RandomCommands {
       case 0 -> TestNetwork.connectCommand(dpid, 1 + random.nextInt(4));
       case 1 -> new NetworkCommand.DisconnectSwitch(dpid);
       case 2 -> new NetworkCommand.RemoveSwitch(dpid);
-      case 3, 4 ->
-          new NetworkCommand.UpdatePort(TestNetwork.port(dpid, number, random.nextInt(3) > 0));
-      case 5 -> new NetworkCommand.RemovePort(dpid, number);
+      case 3, 4 -> TestNetwork.updatePort(TestNetwork.port(dpid, number, random.nextInt(3) > 0));
+      case 5 -> TestNetwork.removePort(dpid, number);
       case 6, 7 -> new NetworkCommand.UpdateLink(link);
       case 8 -> new NetworkCommand.RemoveLink(link);
       case 9, 10 ->
@@ -110,8 +110,8 @@ final class RandomCommands {
     long revision = 1 + random.nextInt(60);
     return switch (random.nextInt(4)) {
       case 0 -> Report.added(key, revision);
-      case 1 -> Report.failed(key, revision, "r" + random.nextInt(2));
-      case 2 -> new Report<>(key, revision, false, FlowState.PENDING_ADD, "");
+      case 1 -> Report.failed(key, revision, FailureCause.REJECTED, "r" + random.nextInt(2));
+      case 2 -> new Report<>(key, revision, FlowState.PENDING_ADD, FailureCause.NONE, "");
       default -> Report.removed(key, revision);
     };
   }

@@ -101,10 +101,10 @@ class ReplicatedNetworkTest {
     test.apply(new UpdateLink(link));
     assertThat(test.view().topology().links()).containsExactly(link);
 
-    test.apply(new NetworkCommand.UpdatePort(TestNetwork.port(b, 2, false)));
+    test.apply(TestNetwork.updatePort(TestNetwork.port(b, 2, false)));
     assertThat(test.view().topology().links()).isEmpty();
 
-    test.apply(new NetworkCommand.UpdatePort(TestNetwork.port(b, 2, true)));
+    test.apply(TestNetwork.updatePort(TestNetwork.port(b, 2, true)));
     assertThat(test.view().topology().links()).containsExactly(link);
 
     test.apply(new DisconnectSwitch(b));

@@ -1,10 +1,12 @@
 package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FailureCause;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -123,8 +125,14 @@ final class SampleCommands {
             new SwitchInfo(SWITCH, OpenFlowVersion.OF_1_3, text, 254, true), List.of(port, local)),
         new NetworkCommand.DisconnectSwitch(SWITCH),
         new NetworkCommand.RemoveSwitch(SWITCH),
-        new NetworkCommand.UpdatePort(port),
-        new NetworkCommand.RemovePort(SWITCH, PortNumbers.LOCAL),
+        TestNetwork.updatePort(port),
+        new NetworkCommand.DrainReplica(
+            new ReplicaId("r1"),
+            List.of(new ReplicaId("r1"), new ReplicaId("r2")),
+            List.of(PartitionId.data(1), PartitionId.data(2))),
+        new NetworkCommand.UndrainReplica(new ReplicaId("r2")),
+        new NetworkCommand.ForgetFormerLeader(PartitionId.data(2), false),
+        new NetworkCommand.Barrier(),
         new NetworkCommand.UpdateLink(link),
         new NetworkCommand.RemoveLink(link),
         new NetworkCommand.UpdateHost(host),
@@ -136,16 +144,17 @@ final class SampleCommands {
             SWITCH,
             List.of(
                 Report.added(keys().get(0), 5),
-                Report.failed(keys().get(1), 1L << 40, "BAD_ACTION/BAD_OUT_PORT"))),
+                Report.failed(
+                    keys().get(1), 1L << 40, FailureCause.REJECTED, "BAD_ACTION/BAD_OUT_PORT"))),
         new NetworkCommand.PutGroup(group()),
         new NetworkCommand.RemoveGroup(SWITCH, 9),
         new NetworkCommand.ReportGroups(
-            SWITCH, List.of(new Report<>(9, 6, false, FlowState.PENDING_ADD, ""))),
+            SWITCH, List.of(new Report<>(9, 6, FlowState.PENDING_ADD, FailureCause.NONE, ""))),
         new NetworkCommand.PutMeter(
             new Meter(SWITCH, 4, Meter.Unit.PACKETS_PER_SECOND, 1000, 50, "cli")),
         new NetworkCommand.RemoveMeter(SWITCH, 4),
         new NetworkCommand.ReportMeters(
-            SWITCH, List.of(new Report<>(4, 7, true, FlowState.PENDING_REMOVE, ""))),
+            SWITCH, List.of(new Report<>(4, 7, FlowState.PENDING_REMOVE, FailureCause.NONE, ""))),
         new NetworkCommand.RaiseGeneration(SWITCH, -2));
   }
 

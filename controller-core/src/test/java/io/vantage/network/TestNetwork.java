@@ -73,6 +73,20 @@ public record TestNetwork(SingleReplicaCluster cluster, LocalView view, Replicat
         new SwitchInfo(dpid, OpenFlowVersion.OF_1_3, SwitchDescription.UNKNOWN, 254, true), all);
   }
 
+  public static NetworkCommand updatePort(Port port) {
+    return new NetworkCommand.UpdatePorts(port.dpid(), List.of(port), List.of());
+  }
+
+  public static NetworkCommand removePort(DatapathId dpid, int number) {
+    return new NetworkCommand.UpdatePorts(dpid, List.of(), List.of(number));
+  }
+
+  /** Returns a command that drains a replica which leads nothing, even if it is the only one. */
+  public static NetworkCommand drainCommand(String replica) {
+    return new NetworkCommand.DrainReplica(
+        new ReplicaId(replica), List.of(new ReplicaId("other")), List.of());
+  }
+
   public static Port port(DatapathId dpid, int number, boolean up) {
     MacAddress mac = new MacAddress(0x0200_0000_0000L + dpid.value() * 256 + number);
     return new Port(dpid, number, "s" + dpid.value() + "-eth" + number, mac, up, 1_000_000);

@@ -418,7 +418,7 @@ class DispatcherTest {
       ConnectPoint far = new ConnectPoint(other, 1);
       network.apply(
           new NetworkCommand.UpdateLink(new Link(near, far)),
-          new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, false)));
+          TestNetwork.updatePort(TestNetwork.port(dpid, 2, false)));
       byte[] frame = packet(3, 5).data();
 
       recorder.context.broadcast(frame, new ConnectPoint(dpid, 3));
@@ -581,7 +581,7 @@ class DispatcherTest {
     for (int i = 1; i <= 100; i++) {
       dispatcher.packetIn(channel.channel(), packet(1, i));
     }
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, false)));
+    network.apply(TestNetwork.updatePort(TestNetwork.port(dpid, 2, false)));
 
     assertThat(recorder.seen).hasSize(100);
     assertThat(dispatcher.apps().statistics().get("broken").failures()).isGreaterThan(100);

@@ -13,7 +13,6 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.packet.Frames;
-import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Receipt;
 import io.vantage.network.TestNetwork;
@@ -251,12 +250,12 @@ class IsolationTest {
                       .network()
                       .subscribe((partition, index, event) -> threads.add(threadName()));
             }));
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, false)));
+    network.apply(TestNetwork.updatePort(TestNetwork.port(dpid, 2, false)));
     await().until(() -> threads.size() >= 2);
     assertThat(threads).containsOnly("app-mine");
     dispatcher.apps().stop("mine");
     int before = threads.size();
-    network.apply(new NetworkCommand.UpdatePort(TestNetwork.port(dpid, 2, true)));
+    network.apply(TestNetwork.updatePort(TestNetwork.port(dpid, 2, true)));
     assertThat(threads).as("its subscriptions end with it").hasSize(before);
   }
 
@@ -305,7 +304,7 @@ class IsolationTest {
     List<CompletableFuture<Receipt>> applied = new ArrayList<>();
     for (int i = 0; i < changes; i++) {
       Port changed = TestNetwork.port(dpid, 2, i % 2 == 1);
-      applied.add(network.network().submit(new NetworkCommand.UpdatePort(changed)));
+      applied.add(network.network().submit(TestNetwork.updatePort(changed)));
     }
     applied.forEach(CompletableFuture::join);
     await().until(() -> asleep.getCount() == 0);

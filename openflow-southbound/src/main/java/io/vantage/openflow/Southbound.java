@@ -25,7 +25,9 @@ import io.vantage.openflow.reachability.SwitchRtt;
 import io.vantage.openflow.role.ConnectionKeeper;
 import io.vantage.openflow.role.Mastership;
 import io.vantage.openflow.session.MemoryLimit;
+import io.vantage.openflow.session.SwitchContext;
 import io.vantage.openflow.session.SwitchLoop;
+import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener;
@@ -38,7 +40,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -53,29 +54,21 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Southbound.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  final Network network;
-  final BiConsumer<SwitchChannel, Leadership> mastered;
-  final Consumer<SwitchChannel> unmastered;
-  final Clock clock;
-  final Mastership mastership;
-  final SwitchRtt rtt;
-  final ProbeRequests probes;
-
-  /** For the rules that were last found on the switches. */
-  final MemoryLimit listings = MemoryLimit.quarterOfHeap();
-
-  /** Knows of switches that share a datapath ID. */
+  /** Tracks switches that share a datapath ID. */
   public final DuplicateDpids duplicates;
 
-  private final Cluster cluster;
-  private final NetworkView view;
-  private final BiConsumer<SwitchChannel, PacketIn> packets;
-  private final BiConsumer<SwitchChannel, PacketOut> refused;
-  private final Consumer<DatapathId> counted;
-
-  /** Knows which ports have settled. */
+  /** Tracks which ports have settled as edge ports or link ports. */
   public final LinkDiscovery discovery;
 
+  private final Cluster cluster;
+  private final Network network;
+  private final Clock clock;
+  private final NetworkView view;
+  private final SouthboundListener listener;
+  private final Consumer<DatapathId> packetInCounter;
+  private final Mastership mastership;
+  private final SwitchRtt rtt;
+  private final SwitchSession.Services services;
   private final Reachability reachability;
   private final ConnectionKeeper connections;
   private final SwitchLoop timers;
@@ -84,67 +77,74 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private volatile SwitchRelays relays = SwitchRelays.NONE;
 
   /**
-   * Starts immediately to follow leadership and the network; connect the switches afterwards.
+   * The settings for switches.
    *
-   * @param discovery gets the probes of switches and the events of the network from here
-   * @param packets receives every packet-in that is not a discovery frame, on the event loop of its
-   *     switch, whether or not this replica is the switch's master; where every replica gets a copy
-   *     (OpenFlow 1.0, switches without slaves, and any switch before it has a partition), one of
-   *     them passes it on, but all do while no leader is known, since any may be the next
-   * @param refused receives the packet-outs that came too late, because the switch had a new master
-   * @param counted gets the switch of each packet-in
-   * @param mastered called when this replica has become the master of a switch, with the leadership
-   *     that the switch has confirmed; must not block
-   * @param unmastered called when this replica is no longer the master of a switch on this
-   *     connection, or not yet again in a new term; must not block
-   * @param timers for what concerns all switches; a single thread
-   * @param random spreads the measurements of round-trip times
-   * @param echoInterval between two measurements of a switch; longer if there are so many switches
-   *     that this would exceed 1,000 a second
+   * @param echoInterval time between two round-trip measurements of a switch. It is extended if
+   *     there would be more than 1,000 measurements a second in total.
    * @param assignment how a new switch gets its partition
+   */
+  public record Settings(Duration echoInterval, Assignment assignment) {}
+
+  /**
+   * The sources of time and randomness, which tests replace.
+   *
+   * @param timers a single thread for periodic tasks that concern all switches
+   */
+  public record Environment(ScheduledExecutorService timers, Clock clock, RandomGenerator random) {}
+
+  /**
+   * Starts to follow leadership and the network state immediately. Connect switches afterwards.
+   *
+   * @param packetInCounter receives the datapath ID of every packet-in that the listener receives
    */
   public Southbound(
       Cluster cluster,
       Network network,
       LinkDiscovery discovery,
-      BiConsumer<SwitchChannel, PacketIn> packets,
-      BiConsumer<SwitchChannel, PacketOut> refused,
-      Consumer<DatapathId> counted,
-      BiConsumer<SwitchChannel, Leadership> mastered,
-      Consumer<SwitchChannel> unmastered,
-      ScheduledExecutorService timers,
-      Clock clock,
-      RandomGenerator random,
-      Duration echoInterval,
-      Assignment assignment) {
+      SouthboundListener listener,
+      Consumer<DatapathId> packetInCounter,
+      Settings settings,
+      Environment environment) {
     this.cluster = cluster;
-    this.network = network;
     this.view = network.view();
     this.discovery = discovery;
-    this.packets = packets;
-    this.refused = refused;
-    this.counted = counted;
-    this.mastered = mastered;
-    this.unmastered = unmastered;
-    this.clock = clock;
-    this.timers = new SwitchLoop(timers, "all switches");
+    this.listener = listener;
+    this.packetInCounter = packetInCounter;
+    this.timers = new SwitchLoop(environment.timers(), "all switches");
     this.reachability =
-        new Reachability(cluster, this.timers, this::reconsider, this::connectedElsewhere);
-    this.rtt = new SwitchRtt(echoInterval, random, reachability, sessions::size);
-    this.mastership = new Mastership(cluster, view, assignment, reachability);
-    this.probes =
+        new Reachability(cluster, timers, this::reconsider, this::connectedElsewhere);
+    this.rtt =
+        new SwitchRtt(settings.echoInterval(), environment.random(), reachability, sessions::size);
+    this.mastership = new Mastership(cluster, view, settings.assignment(), reachability);
+    ProbeRequests probes =
         new ProbeRequests(
             cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
     this.duplicates =
         new DuplicateDpids(
-            cluster, reachability, this.timers, clock, this::look, id -> relays.lentAddress(id));
+            cluster,
+            reachability,
+            timers,
+            environment.clock(),
+            this::describe,
+            id -> relays.lentAddress(id));
     this.connections =
-        new ConnectionKeeper(network, mastership, this::channel, () -> relays, this.timers);
+        new ConnectionKeeper(network, mastership, this::channel, () -> relays, timers);
+    this.services =
+        new SwitchSession.Services(
+            listener,
+            mastership,
+            duplicates,
+            discovery,
+            probes,
+            this::isServed,
+            MemoryLimit.quarterOfHeap());
+    this.network = network;
+    this.clock = environment.clock();
     this.subscription = view.subscribe(this::onEvent);
     cluster.onLeadership(now -> leadershipChanged(now.partition()));
-    this.timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
-    this.timers.every(Reachability.INTERVAL, reachability::tell);
-    this.timers.every(CHECK_INTERVAL, this::check);
+    timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
+    timers.every(Reachability.INTERVAL, reachability::tell);
+    timers.every(CHECK_INTERVAL, this::check);
   }
 
   private void check() {
@@ -160,7 +160,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Returns whether a switch has a master, as far as is known here. */
-  boolean isServed(DatapathId dpid) {
+  private boolean isServed(DatapathId dpid) {
     return view.topology().connected().contains(dpid) && leaderOf(dpid).isPresent();
   }
 
@@ -201,7 +201,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       SwitchChannel channel, SwitchDescription description, int tables, List<Port> ports) {
     LOG.info("Switch {} connected, OpenFlow {}", channel.dpid(), channel.version());
     SwitchInfo sw = new SwitchInfo(channel.dpid(), channel.version(), description, tables, true);
-    SwitchSession session = new SwitchSession(this, channel, sw, ports);
+    SwitchContext context = new SwitchContext(channel, network, clock);
+    SwitchSession session = new SwitchSession(services, context, sw, ports);
+    rtt.watch(context);
     SwitchSession before = sessions.put(channel.dpid(), session);
     if (before != null) {
       before.end();
@@ -218,8 +220,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (EthernetHeader.isDiscovery(packet.data())) {
       with(channel, session -> session.discovery.packetIn(packet));
     } else if (isOurs(channel)) {
-      counted.accept(channel.dpid());
-      packets.accept(channel, packet);
+      packetInCounter.accept(channel.dpid());
+      listener.packetIn(channel, packet);
     }
   }
 
@@ -229,7 +231,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    */
   @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut packet) {
-    with(channel, session -> session.whenUnmastered(() -> refused.accept(channel, packet)));
+    with(
+        channel,
+        session -> session.whenUnmastered(() -> listener.packetOutRefused(channel, packet)));
   }
 
   /** Returns whether to pass on packets from the switch. */
@@ -270,7 +274,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             .thenAccept(own -> duplicates.raise(present.dpid(), own, address, gone));
   }
 
-  private CompletableFuture<DuplicateDpids.ServedSwitch> look(DatapathId dpid) {
+  private CompletableFuture<DuplicateDpids.ServedSwitch> describe(DatapathId dpid) {
     return session(dpid)
         .flatMap(SwitchSession::look)
         .orElseGet(() -> CompletableFuture.failedFuture(new SwitchGoneException("not its master")));

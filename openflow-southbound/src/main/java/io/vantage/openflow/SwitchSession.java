@@ -1,10 +1,13 @@
 package io.vantage.openflow;
 
 import io.vantage.cluster.Leadership;
+import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import io.vantage.openflow.discovery.LinkDiscovery;
+import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.flow.FlowProgrammer;
@@ -12,10 +15,13 @@ import io.vantage.openflow.flow.FlowReconciler;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.role.DuplicateDpidCheck;
+import io.vantage.openflow.role.Mastership;
 import io.vantage.openflow.role.RoleKeeper;
 import io.vantage.openflow.role.SwitchReporter;
+import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
+import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage.ClearCookies;
 import io.vantage.southbound.SwitchMessage.FlowMod;
@@ -25,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,27 +50,41 @@ final class SwitchSession {
   private final SwitchContext context;
   private final SwitchReporter reporter;
   private final DuplicateDpidCheck twinCheck;
-  private final Southbound shared;
+  private final SouthboundListener listener;
   private final Set<Runnable> afterMastership = new LinkedHashSet<>();
 
-  SwitchSession(Southbound shared, SwitchChannel channel, SwitchInfo sw, List<Port> ports) {
-    this.channel = channel;
+  /**
+   * The objects that the sessions of all switches share.
+   *
+   * @param hasMaster returns whether a switch has a master
+   * @param ruleMemory limits the memory for the rules that were last read from the switches
+   */
+  record Services(
+      SouthboundListener listener,
+      Mastership mastership,
+      DuplicateDpids duplicates,
+      LinkDiscovery discovery,
+      ProbeRequests probes,
+      Predicate<DatapathId> hasMaster,
+      MemoryLimit ruleMemory) {}
+
+  SwitchSession(Services services, SwitchContext context, SwitchInfo sw, List<Port> ports) {
+    this.context = context;
+    this.channel = context.channel();
+    this.listener = services.listener();
     this.baseRules = BaseRules.of(sw);
-    this.shared = shared;
-    this.context = new SwitchContext(channel, shared.network, shared.clock);
-    this.role = new RoleKeeper(context, shared.mastership, this::mastered, this::unmastered);
+    this.role = new RoleKeeper(context, services.mastership(), this::mastered, this::unmastered);
     this.reporter = new SwitchReporter(context, sw, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::challenge);
-    this.reconciler = new FlowReconciler(context, programmer, shared.listings);
+    this.reconciler = new FlowReconciler(context, programmer, services.ruleMemory());
     this.twinCheck =
         new DuplicateDpidCheck(
             context,
-            shared.mastership,
-            shared.duplicates,
+            services.mastership(),
+            services.duplicates(),
             () -> SwitchFingerprint.of(sw.description(), reporter.ports()));
     this.discovery =
-        new SwitchDiscovery(context, shared.discovery, shared.probes, shared::isServed);
-    shared.rtt.watch(context);
+        new SwitchDiscovery(context, services.discovery(), services.probes(), services.hasMaster());
   }
 
   void start() {
@@ -145,7 +166,7 @@ final class SwitchSession {
     reporter.start();
     reconciler.start();
     discovery.start(reporter.ports());
-    shared.mastered.accept(channel, confirmed);
+    listener.mastered(channel, confirmed);
   }
 
   /** Removes those of earlier masterships, before anything else is sent, so that new ones stay. */
@@ -161,7 +182,7 @@ final class SwitchSession {
 
   private void unmastered() {
     context.setMaster(false);
-    shared.unmastered.accept(channel);
+    listener.unmastered(channel);
     reconciler.stop();
     discovery.stop();
     afterMastership.forEach(Runnable::run);

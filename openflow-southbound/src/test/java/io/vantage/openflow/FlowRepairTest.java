@@ -4,6 +4,7 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.Action;
+import io.vantage.model.FailureCause;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -18,6 +19,7 @@ import io.vantage.openflow.flow.FlowReconciler;
 import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -272,7 +274,7 @@ class FlowRepairTest {
 
   @Test
   void shouldReportARuleThatTheProtocolVersionCannotExpressAndAddTheRest() {
-    SwitchError error = new SwitchError(-1, 0, "no such field in this version");
+    SwitchError error = new SwitchError(-1, 0, "no such field in this version", Kind.OTHER);
     sw.refuse(rule -> Optional.of(error).filter(unsent -> rule.priority() == 8));
 
     scenario.desire(sw, FlowTest.rule(sw, 7), FlowTest.rule(sw, 8), FlowTest.rule(sw, 9));
@@ -294,7 +296,8 @@ class FlowRepairTest {
 
     scenario.submit(
         new NetworkCommand.ReportFlows(
-            sw.id(), List.of(Report.failed(rule.key(), revision, "no such group"))));
+            sw.id(),
+            List.of(Report.failed(rule.key(), revision, FailureCause.REJECTED, "no such group"))));
     assertThat(scenario.state(rule.key())).contains(FlowState.FAILED);
 
     scenario.time().until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES), Duration.ofSeconds(6));

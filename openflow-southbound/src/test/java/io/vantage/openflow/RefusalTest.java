@@ -9,6 +9,7 @@ import io.vantage.model.FlowState;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -17,10 +18,10 @@ import org.junit.jupiter.api.Test;
 /** Rules that the switch refuses, for ever or for now. */
 class RefusalTest {
   private static final SwitchError TABLE_FULL =
-      new SwitchError(5, 1, "OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL");
+      new SwitchError(5, 1, "OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL", Kind.TABLE_FULL);
 
   private static final SwitchError BAD_PORT =
-      new SwitchError(2, 4, "OFPET_BAD_ACTION/OFPBAC_BAD_OUT_PORT");
+      new SwitchError(2, 4, "OFPET_BAD_ACTION/OFPBAC_BAD_OUT_PORT", Kind.BAD_PORT);
 
   private final Scenario scenario = new Scenario(3, 1);
   private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
@@ -118,7 +119,7 @@ class RefusalTest {
   /** Hardware that cannot match what an app asks for would otherwise leave one for every flow. */
   @Test
   void shouldForgetATimedRuleThatTheSwitchRefuses() {
-    SwitchError badField = new SwitchError(4, 6, "OFPET_BAD_MATCH/OFPBMC_BAD_FIELD");
+    SwitchError badField = new SwitchError(4, 6, "OFPET_BAD_MATCH/OFPBMC_BAD_FIELD", Kind.OTHER);
     sw.refuse(rule -> rule.priority() == 8 ? Optional.of(badField) : Optional.empty());
     scenario.desire(sw, timed(8));
     scenario.until(() -> scenario.state(timed(8).key()).equals(Optional.of(FlowState.FAILED)));

@@ -12,6 +12,7 @@ import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchRefusedException;
 import java.time.Duration;
 import java.util.List;
@@ -354,7 +355,8 @@ class RoleTest {
     SimulatedSwitch equal = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
     equal.haveNoSlaves();
     SimulatedSwitch roleless = scenario.newSwitch(8, OpenFlowVersion.OF_1_3, 2);
-    SwitchError unsupported = new SwitchError(11, 1, "OFPET_ROLE_REQUEST_FAILED/OFPRRFC_UNSUP");
+    SwitchError unsupported =
+        new SwitchError(11, 1, "OFPET_ROLE_REQUEST_FAILED/OFPRRFC_UNSUP", Kind.OTHER);
     for (int n = 1; n <= 3; n++) {
       equal.connect(scenario.replica(n));
       roleless.connect(scenario.replica(n)).failRoles(new SwitchRefusedException(unsupported));
@@ -393,7 +395,7 @@ class RoleTest {
   void shouldTreatASwitchWithoutRolesLikeOneOfOpenFlow10(int type, int code, String text) {
     SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
     SimulatedChannel channel = sw.connect(scenario.replica(1));
-    channel.failRoles(new SwitchRefusedException(new SwitchError(type, code, text)));
+    channel.failRoles(new SwitchRefusedException(new SwitchError(type, code, text, Kind.OTHER)));
 
     scenario.until(() -> scenario.allFlowsAdded(sw, BASE_RULES));
 

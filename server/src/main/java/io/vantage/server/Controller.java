@@ -85,7 +85,7 @@ public final class Controller implements AutoCloseable {
   /** Configuration keys that the API neither shows nor changes. */
   static final Predicate<String> HIDDEN_KEYS =
       key ->
-          Set.of(LinkDiscovery.KEY, Drain.KEY, Upgrade.KEY, Backups.RESTORED_KEY).contains(key)
+          Set.of(LinkDiscovery.KEY, Upgrade.KEY, Backups.RESTORED_KEY).contains(key)
               || key.startsWith(Tokens.KEY_PREFIX);
 
   private final NodeSettings settings;
@@ -140,16 +140,10 @@ public final class Controller implements AutoCloseable {
             cluster,
             network,
             discovery,
-            dispatcher::packetIn,
-            dispatcher::packetOutRefused,
+            dispatcher,
             traffic.packetInCounter(),
-            dispatcher::mastered,
-            dispatcher::unmastered,
-            timers,
-            clock,
-            random,
-            settings.openflow().echoInterval(),
-            settings.assignment());
+            new Southbound.Settings(settings.openflow().echoInterval(), settings.assignment()),
+            new Southbound.Environment(timers, clock, random));
 
     this.seer =
         new Seer(

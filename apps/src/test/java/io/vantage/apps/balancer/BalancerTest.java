@@ -184,7 +184,7 @@ class BalancerTest {
     fabric.until("one to serve", () -> spreadOver(1) == 1);
     fabric.advance(Duration.ofMillis(200));
     var port = TestNetwork.port(at(3, 1).dpid(), 1, true);
-    fabric.network().apply(new NetworkCommand.UpdatePort(port));
+    fabric.network().apply(TestNetwork.updatePort(port));
     fabric.advance(Duration.ofSeconds(2));
     assertThat(spreadOver(1)).isOne();
 

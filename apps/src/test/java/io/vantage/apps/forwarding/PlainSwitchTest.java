@@ -304,7 +304,7 @@ class PlainSwitchTest {
     fabric.wire(port, at(PLAIN, portOfSwitch));
     fabric
         .network()
-        .apply(new NetworkCommand.UpdatePort(TestNetwork.port(port.dpid(), port.port(), true)));
+        .apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), true)));
     for (ConnectPoint other : others) {
       fabric
           .network()

@@ -24,7 +24,6 @@ import io.vantage.network.NetworkCommand.RemoveFlows;
 import io.vantage.network.NetworkCommand.RemoveLink;
 import io.vantage.network.NetworkCommand.RemoveState;
 import io.vantage.network.NetworkCommand.UpdateHost;
-import io.vantage.network.NetworkCommand.UpdatePort;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.network.TestNetwork;
@@ -272,7 +271,9 @@ class IntentsTest {
     fabric.mend(at(4, 2), at(5, 1));
     assertThat(hearing("it is back")).containsExactly(4, 5);
 
-    fabric.network().apply(new UpdatePort(TestNetwork.port(third.dpid(), third.port(), true)));
+    fabric
+        .network()
+        .apply(TestNetwork.updatePort(TestNetwork.port(third.dpid(), third.port(), true)));
     awaitState("a", State.INSTALLED);
     assertThat(hearing("all are back")).containsExactly(3, 4, 5);
   }

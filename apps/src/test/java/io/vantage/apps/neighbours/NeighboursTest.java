@@ -212,9 +212,9 @@ class NeighboursTest {
     fabric.introduce(one, two);
     var port = TestNetwork.port(at(2, HOST_PORT).dpid(), HOST_PORT, true);
 
-    fabric.network().apply(new NetworkCommand.RemovePort(port.dpid(), HOST_PORT));
+    fabric.network().apply(TestNetwork.removePort(port.dpid(), HOST_PORT));
     fabric.advance(Duration.ofSeconds(20));
-    fabric.network().apply(new NetworkCommand.UpdatePort(port));
+    fabric.network().apply(TestNetwork.updatePort(port));
     fabric.advance(MINUTE);
 
     assertThat(fabric.known(two).orElseThrow().addresses()).containsExactly(two.address());
@@ -223,7 +223,7 @@ class NeighboursTest {
   @Test
   void shouldTellWhoSendsToAHostOfYesterdayWhoHasItsAddressNow() {
     fabric.introduce(one, two);
-    fabric.network().apply(new NetworkCommand.RemovePort(at(2, HOST_PORT).dpid(), HOST_PORT));
+    fabric.network().apply(TestNetwork.removePort(at(2, HOST_PORT).dpid(), HOST_PORT));
     three.take(two.address());
     fabric.rest();
 

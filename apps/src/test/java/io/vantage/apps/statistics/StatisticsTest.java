@@ -68,7 +68,7 @@ class StatisticsTest {
     for (int i = 0; i < 4; i++) {
       fabric
           .network()
-          .apply(new NetworkCommand.UpdatePort(TestNetwork.port(at(1, 2).dpid(), 2, i % 2 == 1)));
+          .apply(TestNetwork.updatePort(TestNetwork.port(at(1, 2).dpid(), 2, i % 2 == 1)));
     }
 
     fabric.advance(POLL);
@@ -94,7 +94,7 @@ class StatisticsTest {
     for (int i = 0; i < 8; i++) {
       fabric
           .network()
-          .apply(new NetworkCommand.UpdatePort(TestNetwork.port(at(1, 2).dpid(), 2, i % 2 == 1)));
+          .apply(TestNetwork.updatePort(TestNetwork.port(at(1, 2).dpid(), 2, i % 2 == 1)));
     }
     fabric.network().cluster().comeBack(true);
 

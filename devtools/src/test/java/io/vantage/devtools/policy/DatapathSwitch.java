@@ -2,7 +2,9 @@ package io.vantage.devtools.policy;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.google.common.collect.Lists;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
@@ -11,7 +13,6 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Errors;
-import io.vantage.openflow.simulated.Controllers;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
@@ -19,6 +20,7 @@ import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
+import io.vantage.testbed.emulation.ControllerRoles;
 import io.vantage.testbed.emulation.datapath.Datapath;
 import io.vantage.testbed.emulation.datapath.Frame;
 import java.time.Duration;
@@ -48,7 +50,7 @@ final class DatapathSwitch implements Datapath.Outlet {
   private final long ruleNanos;
   private final BiConsumer<Integer, Frame> wires;
   private final Runnable ruleChanged;
-  private final Controllers<Connection> controllers = new Controllers<>();
+  private final ControllerRoles<Connection> controllers = new ControllerRoles<>();
   private final List<Connection> connections = new ArrayList<>();
   private final Deque<Job> jobs = new ArrayDeque<>();
 
@@ -234,13 +236,15 @@ final class DatapathSwitch implements Datapath.Outlet {
     }
 
     @Override
-    public CompletableFuture<List<Integer>> groupIds() {
-      return ask(datapath::groups);
+    public CompletableFuture<List<EntryCounters>> groupStatistics() {
+      return ask(datapath::groups)
+          .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
     }
 
     @Override
-    public CompletableFuture<List<Integer>> meterIds() {
-      return ask(datapath::meters);
+    public CompletableFuture<List<EntryCounters>> meterStatistics() {
+      return ask(datapath::meters)
+          .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
     }
 
     @Override

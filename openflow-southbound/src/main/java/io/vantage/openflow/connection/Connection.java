@@ -242,7 +242,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       return;
     }
     Optional<PacketOut> refused =
-        error.isOneOf("OFPBRC_IS_SLAVE") ? Errors.quotedPacketOut(frame, dpid()) : Optional.empty();
+        error.kind() == SwitchError.Kind.IS_SLAVE
+            ? Errors.quotedPacketOut(frame, dpid())
+            : Optional.empty();
     if (refused.isPresent()) {
       tell(listener -> listener.packetOutRefused(this, refused.get()));
     } else {
@@ -397,16 +399,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     return statistics(MultipartType.PORT_COUNTERS, dpid())
         .thenApply(
             all -> all.stream().filter(each -> PortNumbers.isOrdinary(each.port())).toList());
-  }
-
-  @Override
-  public CompletableFuture<List<Integer>> groupIds() {
-    return groupStatistics().thenApply(all -> all.stream().map(EntryCounters::id).toList());
-  }
-
-  @Override
-  public CompletableFuture<List<Integer>> meterIds() {
-    return meterStatistics().thenApply(all -> all.stream().map(EntryCounters::id).toList());
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.vantage.openflow.protocol.Setup;
 import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -148,11 +149,11 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void negotiate(ByteBuf frame, int type) {
     if (type == MessageType.ERROR) {
-      String error = Errors.read(frame, OpenFlowVersion.OF_1_3).text();
-      if (error.startsWith("OFPET_HELLO_FAILED")) {
-        connection.reject("refused the handshake: " + error);
+      SwitchError error = Errors.read(frame, OpenFlowVersion.OF_1_3);
+      if (error.kind() == SwitchError.Kind.HELLO_FAILED) {
+        connection.reject("refused the handshake: " + error.text());
       } else {
-        connection.complain("{} sent an error before its hello: {}", error);
+        connection.complain("{} sent an error before its hello: {}", error.text());
       }
     } else if (type == MessageType.HELLO) {
       version = Hello.negotiate(frame);

@@ -14,6 +14,7 @@ import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.Command;
 import io.vantage.southbound.SwitchMessage.FlowMod;
@@ -291,28 +292,21 @@ final class FlowLedger {
   boolean answered(Change change, Optional<SwitchError> error) {
     DesiredKey key = change.key();
     boolean isOutdated = outdated.remove(key);
-    boolean isThere =
-        change.command() == Command.ADD
-            && isOneOf(error, "OFPGMFC_GROUP_EXISTS", "OFPMMFC_METER_EXISTS");
-    boolean isGone =
-        change.command() == Command.MODIFY
-            && isOneOf(error, "OFPGMFC_UNKNOWN_GROUP", "OFPMMFC_UNKNOWN_METER");
+    Kind kind = error.map(SwitchError::kind).orElse(Kind.OTHER);
+    boolean isThere = change.command() == Command.ADD && kind == Kind.ALREADY_EXISTS;
+    boolean isGone = change.command() == Command.MODIFY && kind == Kind.NOT_FOUND;
     if (isThere || isGone) {
       settle(key, isThere ? PRESENT : DELETED);
       touch(key); // next, it is modified instead of added, or the reverse
       return false;
     }
     if (change.removes()) {
-      boolean isNeeded = isOneOf(error, "OFPGMFC_CHAINED_GROUP"); // another one refers to it
+      boolean isNeeded = kind == Kind.GROUP_IN_USE;
       settle(key, isNeeded ? PRESENT : DELETED);
       return !isNeeded;
     }
     settle(key, isOutdated ? PRESENT : change.entry().orElseThrow().revision());
     return true;
-  }
-
-  private static boolean isOneOf(Optional<SwitchError> error, String... codes) {
-    return error.filter(each -> each.isOneOf(codes)).isPresent();
   }
 
   void notSent(DesiredKey key) {

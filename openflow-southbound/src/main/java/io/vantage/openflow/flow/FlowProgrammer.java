@@ -4,6 +4,7 @@ import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
 import io.vantage.model.DesiredKey;
+import io.vantage.model.FailureCause;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -16,6 +17,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchGoneException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -42,9 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FlowProgrammer {
   private static final Logger LOG = LoggerFactory.getLogger(FlowProgrammer.class);
-
-  /** Begins the reason of what has failed although the switch confirms it. */
-  private static final String NOT_KEPT = "the switch does not keep it: ";
 
   final FlowLedger ledger;
   final RepairBackoff brake;
@@ -175,14 +174,16 @@ public final class FlowProgrammer {
    */
   void missed(DesiredKey key, DesiredEntry entry, String how) {
     if (brake.isEngaged(key) && brake.setLost(key, true)) {
-      outbox.put(Report.failed(key, entry.revision(), NOT_KEPT + how));
+      outbox.put(
+          Report.failed(
+              key, entry.revision(), FailureCause.NOT_KEPT, "the switch does not keep it: " + how));
       outbox.flushSometimes();
     }
   }
 
   /** Returns whether the switch has confirmed an entry, whether or not it has kept it. */
   static boolean isConfirmed(DesiredEntry entry) {
-    return entry.state() == FlowState.ADDED || entry.reason().startsWith(NOT_KEPT);
+    return entry.state() == FlowState.ADDED || entry.cause() == FailureCause.NOT_KEPT;
   }
 
   /** Reports that the switch lists something as it is desired. */
@@ -256,7 +257,7 @@ public final class FlowProgrammer {
     for (int i = 0; i < changes.size(); i++) {
       FlowLedger.Change change = changes.get(i);
       Optional<SwitchError> error = Optional.ofNullable(errors.get(i));
-      if (error.filter(each -> each.isOneOf("OFPBRC_IS_SLAVE")).isPresent()) {
+      if (error.filter(each -> each.kind() == Kind.IS_SLAVE).isPresent()) {
         slave = true;
         ledger.notSent(change.key());
       } else if (ledger.answered(change, error)) {
@@ -298,7 +299,7 @@ public final class FlowProgrammer {
     Report<DesiredKey> report =
         error.isEmpty()
             ? Report.added(key, revision)
-            : Report.failed(key, revision, error.get().text());
+            : Report.failed(key, revision, cause(error.get()), error.get().text());
     // An earlier answer may have been committed since the rule was sent.
     Optional<? extends DesiredEntry> shown =
         key instanceof FlowKey rule ? view.flow(rule) : change.entry();
@@ -323,6 +324,12 @@ public final class FlowProgrammer {
         ledger.repair(key);
       }
     }
+  }
+
+  private static FailureCause cause(SwitchError error) {
+    return error.kind() == Kind.TABLE_FULL || error.kind() == Kind.BAD_PORT
+        ? FailureCause.REJECTED_TEMPORARILY
+        : FailureCause.REJECTED;
   }
 
   private static boolean needsOthers(FlowRule rule) {

@@ -1,9 +1,13 @@
 package io.vantage.openflow.flow;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
+import io.vantage.model.FailureCause;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowEntry;
@@ -267,8 +271,9 @@ public final class FlowReconciler {
       then.run();
     } else {
       read(
-          groups ? channel.groupIds() : channel.meterIds(),
-          shown -> compareIds(groups, Set.copyOf(shown), since),
+          groups ? channel.groupStatistics() : channel.meterStatistics(),
+          shown ->
+              compareIds(groups, shown.stream().map(EntryCounters::id).collect(toSet()), since),
           then);
     }
   }
@@ -399,7 +404,7 @@ public final class FlowReconciler {
       unwanted.add(key); // the version before the refused one
     } else if (rule.hasTimeout()) {
       programmer.expired(entry); // the next packet asks for it again, if its flow still exists
-    } else if (entry.reason().endsWith("_FULL") || entry.reason().endsWith("_PORT")) {
+    } else if (entry.cause() == FailureCause.REJECTED_TEMPORARILY) {
       wrong.add(key);
     }
   }

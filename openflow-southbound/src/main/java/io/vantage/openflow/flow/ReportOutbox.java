@@ -115,7 +115,7 @@ final class ReportOutbox {
   }
 
   private static <K> Report<K> report(Report<?> same, K key) {
-    return new Report<>(key, same.revision(), same.removed(), same.state(), same.reason());
+    return new Report<>(key, same.revision(), same.state(), same.cause(), same.reason());
   }
 
   /** Drops waiting reports: another replica is master now and sends its own. */

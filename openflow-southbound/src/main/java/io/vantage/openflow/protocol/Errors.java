@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,8 +17,9 @@ import java.util.Optional;
  */
 public final class Errors {
   /** Type of an error that no switch sent: the protocol version cannot express the message. */
-  public static final int NOT_EXPRESSIBLE = -1;
+  private static final int NOT_EXPRESSIBLE = -1;
 
+  private static final int HELLO_FAILED = 0;
   private static final int EXPERIMENTER = 0xffff;
   private static final int QUOTE_OFFSET = 12;
   private static final int QUOTED_BYTES = 64;
@@ -73,8 +74,7 @@ public final class Errors {
     for (int type = 0; type < NAMES_13.size(); type++) {
       String[] names = NAMES_13.get(type);
       for (int code = 0; code < names.length - 2; code++) {
-        String text = text(OpenFlowVersion.OF_1_3, type, code);
-        BY_CODE.put(names[1] + "_" + names[code + 2], new SwitchError(type, code, text));
+        BY_CODE.put(names[1] + "_" + names[code + 2], of(OpenFlowVersion.OF_1_3, type, code));
       }
     }
   }
@@ -95,7 +95,7 @@ public final class Errors {
     int body = frame.readerIndex() + MessageType.HEADER_BYTES;
     int type = frame.getUnsignedShort(body);
     int code = frame.getUnsignedShort(body + 2);
-    return new SwitchError(type, code, text(version, type, code));
+    return of(version, type, code);
   }
 
   /**
@@ -119,18 +119,33 @@ public final class Errors {
 
   /** Returns an error in place of the switch's refusal, for a message that could not be sent. */
   public static SwitchError notExpressible(RuntimeException reason) {
-    return new SwitchError(NOT_EXPRESSIBLE, 0, reason.getMessage());
+    return new SwitchError(NOT_EXPRESSIBLE, 0, reason.getMessage(), Kind.OTHER);
   }
 
-  static String text(OpenFlowVersion version, int type, int code) {
+  static SwitchError of(OpenFlowVersion version, int type, int code) {
     List<String[]> types = version == OpenFlowVersion.OF_1_0 ? NAMES_10 : NAMES_13;
-    if (type < types.size()) {
-      String[] names = types.get(type);
-      String name = code + 2 < names.length ? names[1] + "_" + names[code + 2] : code + "";
-      return "OFPET_" + names[0] + "/" + name;
+    if (type >= types.size()) {
+      String unknown = type == EXPERIMENTER ? "OFPET_EXPERIMENTER" : "error type " + type;
+      return new SwitchError(type, code, unknown + "/" + code, Kind.OTHER);
     }
-    String unknown = type == EXPERIMENTER ? "OFPET_EXPERIMENTER" : "error type " + type;
-    return String.format(Locale.ROOT, "%s/%d", unknown, code);
+    String[] names = types.get(type);
+    String name = code + 2 < names.length ? names[1] + "_" + names[code + 2] : code + "";
+    Kind kind = type == HELLO_FAILED ? Kind.HELLO_FAILED : kind(name);
+    return new SwitchError(type, code, "OFPET_" + names[0] + "/" + name, kind);
+  }
+
+  private static Kind kind(String codeName) {
+    return switch (codeName) {
+      case "OFPBRC_IS_SLAVE" -> Kind.IS_SLAVE;
+      case "OFPRRFC_STALE" -> Kind.STALE_GENERATION;
+      case "OFPFMFC_TABLE_FULL", "OFPFMFC_ALL_TABLES_FULL" -> Kind.TABLE_FULL;
+      case "OFPBAC_BAD_OUT_PORT", "OFPBRC_BAD_PORT", "OFPPMFC_BAD_PORT", "OFPQOFC_BAD_PORT" ->
+          Kind.BAD_PORT;
+      case "OFPGMFC_GROUP_EXISTS", "OFPMMFC_METER_EXISTS" -> Kind.ALREADY_EXISTS;
+      case "OFPGMFC_UNKNOWN_GROUP", "OFPMMFC_UNKNOWN_METER" -> Kind.NOT_FOUND;
+      case "OFPGMFC_CHAINED_GROUP" -> Kind.GROUP_IN_USE;
+      default -> Kind.OTHER;
+    };
   }
 
   /**

@@ -8,6 +8,7 @@ import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchRefusedException;
 import java.time.Duration;
@@ -328,7 +329,7 @@ public final class RoleKeeper {
       return;
     }
     boolean refused = error instanceof SwitchRefusedException;
-    if (refused && !((SwitchRefusedException) error).error().isOneOf("OFPRRFC_STALE")) {
+    if (refused && ((SwitchRefusedException) error).error().kind() != Kind.STALE_GENERATION) {
       doWithoutRoles();
       return;
     }

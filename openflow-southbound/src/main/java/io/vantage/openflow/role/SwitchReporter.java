@@ -155,15 +155,12 @@ public final class SwitchReporter {
     changed.removeIf(port -> port.equals(surplus.get(port.number())));
     surplus.keySet().removeAll(ports.keySet());
     List<Integer> removed = List.copyOf(surplus.keySet());
-    if (changed.size() + removed.size() > 1) {
-      Lists.partition(changed, PORTS_PER_COMMAND)
-          .forEach(part -> changes.add(new UpdatePorts(id, part, List.of())));
-      Lists.partition(removed, PORTS_PER_COMMAND)
-          .forEach(part -> changes.add(new UpdatePorts(id, List.of(), part)));
-    } else {
-      changed.forEach(port -> changes.add(new NetworkCommand.UpdatePort(port)));
-      removed.forEach(number -> changes.add(new NetworkCommand.RemovePort(id, number)));
-    }
+
+    Lists.partition(changed, PORTS_PER_COMMAND)
+        .forEach(part -> changes.add(new UpdatePorts(id, part, List.of())));
+    Lists.partition(removed, PORTS_PER_COMMAND)
+        .forEach(part -> changes.add(new UpdatePorts(id, List.of(), part)));
+
     return changes;
   }
 }

@@ -4,8 +4,10 @@ import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static io.vantage.Timeouts.resultOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
@@ -20,6 +22,7 @@ import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
@@ -136,12 +139,12 @@ class OpenVSwitchTest {
       throw new AssertionError("an old generation was accepted");
     } catch (ExecutionException e) {
       SwitchError error = ((SwitchRefusedException) e.getCause()).error();
-      check("stale", error.isOneOf("OFPRRFC_STALE"), true);
+      check("stale", error.kind(), Kind.STALE_GENERATION);
     }
     check("slave", get(channel.requestRole(Role.SLAVE, 11)), new RoleReply(Role.SLAVE, 11));
     Map<Integer, SwitchError> errors =
         get(channel.sendAndConfirm(List.of(SwitchMessage.ClearCookies.ALL)));
-    check("slaves cannot write", errors.get(0).isOneOf("OFPBRC_IS_SLAVE"), true);
+    check("slaves cannot write", errors.get(0).kind(), Kind.IS_SLAVE);
     get(channel.requestRole(Role.MASTER, 12));
   }
 
@@ -163,8 +166,8 @@ class OpenVSwitchTest {
     confirm(
         new SwitchMessage.GroupMod(SwitchMessage.Command.MODIFY, group),
         new SwitchMessage.MeterMod(SwitchMessage.Command.MODIFY, meter));
-    check("groups", get(channel.groupIds()), List.of(1));
-    check("meters", get(channel.meterIds()), List.of(1));
+    check("groups", Lists.transform(get(channel.groupStatistics()), EntryCounters::id), List.of(1));
+    check("meters", Lists.transform(get(channel.meterStatistics()), EntryCounters::id), List.of(1));
     String shown = ovs("ovs-ofctl", "-O", "OpenFlow13", "dump-meters", BRIDGE);
     check(
         "meter flags in " + shown,

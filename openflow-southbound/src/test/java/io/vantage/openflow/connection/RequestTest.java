@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Port;
@@ -16,6 +17,7 @@ import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
@@ -78,8 +80,12 @@ class RequestTest extends ServerTest {
       peer.send(4, 21, peer.read(20).xid(), "");
       assertThat(second).isEqualTo(first + 1);
       assertThat(get(batch))
-          .isEqualTo(Map.of(1, new SwitchError(5, 1, "OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL")));
-      assertThat(get(next).get(0).isOneOf("OFPBRC_IS_SLAVE")).isTrue();
+          .isEqualTo(
+              Map.of(
+                  1,
+                  new SwitchError(
+                      5, 1, "OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL", Kind.TABLE_FULL)));
+      assertThat(get(next).get(0).kind()).isEqualTo(Kind.IS_SLAVE);
       assertThat(get(empty)).isEmpty();
     }
   }
@@ -136,8 +142,8 @@ class RequestTest extends ServerTest {
           .isInstanceOf(UnsupportedOperationException.class);
       assertThatThrownBy(() -> get(channel.requestRole(Role.MASTER, 1)))
           .hasCauseInstanceOf(UnsupportedOperationException.class);
-      assertThat(get(channel.groupIds())).isEmpty();
-      assertThat(get(channel.meterIds())).isEmpty();
+      assertThat(get(channel.groupStatistics())).isEmpty();
+      assertThat(get(channel.meterStatistics())).isEmpty();
     }
   }
 
@@ -207,13 +213,13 @@ class RequestTest extends ServerTest {
   void shouldPutTogetherTheParts() throws Exception {
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel channel = listener.connected();
-      CompletableFuture<List<Integer>> meters = channel.meterIds();
+      CompletableFuture<List<EntryCounters>> meters = channel.meterStatistics();
       RawSwitch.Frame request = peer.read(18);
       assertThat(request.hex()).startsWith("0009");
       peer.send(4, 19, request.xid(), "0009 0001 00000000" + meter(0));
       peer.send(4, 19, request.xid(), "0009 0001 00000000");
       peer.send(4, 19, request.xid(), "0009 0000 00000000" + meter(1) + meter(2));
-      assertThat(get(meters)).containsExactly(0, 1, 2);
+      assertThat(get(meters)).extracting(EntryCounters::id).containsExactly(0, 1, 2);
     }
   }
 
@@ -222,7 +228,7 @@ class RequestTest extends ServerTest {
     watchFewBuffers();
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel channel = listener.connected();
-      CompletableFuture<List<Integer>> meters = channel.meterIds();
+      CompletableFuture<List<EntryCounters>> meters = channel.meterStatistics();
       int xid = peer.read(18).xid();
       byte[] part = RawSwitch.message(4, 19, xid, "0009 0001 00000000" + meter(0).repeat(1600));
       for (int sent = 0; sent <= Transactions.MAX_REPLY_ITEMS; sent += 1600) {
@@ -264,7 +270,7 @@ class RequestTest extends ServerTest {
   void shouldNotLetEmptyPartsPutOffTheDeadline() throws Exception {
     restart(requestsWithin(Duration.ofMillis(100)));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
-      CompletableFuture<?> meters = listener.connected().meterIds();
+      CompletableFuture<?> meters = listener.connected().meterStatistics();
       int xid = peer.read(18).xid();
       while (!meters.isDone()) {
         peer.send(4, 19, xid, "0009 0001 00000000");

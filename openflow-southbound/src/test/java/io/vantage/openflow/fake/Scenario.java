@@ -1,5 +1,6 @@
 package io.vantage.openflow.fake;
 
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.VirtualTime;
 import io.vantage.model.DatapathId;
@@ -19,6 +20,9 @@ import io.vantage.network.Receipt;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.simulated.SimulatedSwitch;
+import io.vantage.southbound.SouthboundListener;
+import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,16 +78,10 @@ public final class Scenario {
               cluster.member(n),
               network,
               new LinkDiscovery(network, clock, random, PROBE_INTERVAL),
-              (channel, packet) -> received.add(packet),
-              (channel, packet) -> {},
+              new Recorder(received, switches),
               dpid -> {},
-              (channel, leadership) -> switches.add(channel.dpid()),
-              channel -> switches.remove(channel.dpid()),
-              time,
-              clock,
-              random,
-              ECHO_INTERVAL,
-              assignment));
+              new Southbound.Settings(ECHO_INTERVAL, assignment),
+              new Southbound.Environment(time, clock, random)));
       replica(n).setRelays(relays.of(replica(n), cluster.member(n).local()));
     }
   }
@@ -206,5 +204,26 @@ public final class Scenario {
 
   public void pass(Duration duration) {
     time.advance(duration);
+  }
+
+  private record Recorder(List<PacketIn> packets, Set<DatapathId> switches)
+      implements SouthboundListener {
+    @Override
+    public void packetIn(SwitchChannel channel, PacketIn packet) {
+      packets.add(packet);
+    }
+
+    @Override
+    public void packetOutRefused(SwitchChannel channel, PacketOut packet) {}
+
+    @Override
+    public void mastered(SwitchChannel channel, Leadership confirmed) {
+      switches.add(channel.dpid());
+    }
+
+    @Override
+    public void unmastered(SwitchChannel channel) {
+      switches.remove(channel.dpid());
+    }
   }
 }

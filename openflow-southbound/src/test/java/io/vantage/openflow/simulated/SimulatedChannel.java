@@ -49,7 +49,7 @@ public final class SimulatedChannel extends PlainChannel {
   }
 
   public Role role() {
-    return sw.controllers.roles.get(this);
+    return sw.roles.get(this);
   }
 
   public boolean isOpen() {

@@ -4,7 +4,6 @@ import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
@@ -111,7 +110,7 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Sets the generation ID, as if another cluster had been master before. */
   public void showGeneration(long value) {
-    controllers.generation = value;
+    this.generation = value;
   }
 
   /** Makes the switch report rules in a different form than it received them. */
@@ -137,7 +136,7 @@ public final class SimulatedSwitch extends PlainSwitch {
   @Override
   List<Integer> listed(Map<Integer, ?> resources) {
     if (listsRulesOnly) {
-      throw new SwitchRefusedException(Errors.named("OFPBRC_BAD_MULTIPART"));
+      throw new SwitchRefusedException(SwitchErrors.BAD_MULTIPART);
     }
     return super.listed(resources);
   }
@@ -150,7 +149,7 @@ public final class SimulatedSwitch extends PlainSwitch {
   @Override
   List<FlowCounters> statistics() {
     if (listsNothing) {
-      throw new SwitchRefusedException(Errors.named("OFPBRC_BAD_MULTIPART"));
+      throw new SwitchRefusedException(SwitchErrors.BAD_MULTIPART);
     }
     return flows.values().stream()
         .map(rule -> new FlowCounters(display.apply(rule), 7, 700, 1000))
@@ -158,7 +157,7 @@ public final class SimulatedSwitch extends PlainSwitch {
   }
 
   public long generation() {
-    return controllers.generation;
+    return generation;
   }
 
   public Set<Integer> groups() {
@@ -174,7 +173,7 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Returns the roles by connection, in the order of connecting. */
   public List<Role> roles() {
-    return List.copyOf(controllers.roles.values());
+    return List.copyOf(roles.values());
   }
 
   /** Deletes all rules, like {@code ovs-ofctl del-flows}. */

@@ -8,6 +8,9 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Leaders that a person chose, which SEER leaves in place for a while. The cluster's configuration
@@ -25,7 +28,30 @@ public final class ManualTransfers {
   private final Map<String, Learned> learned = new HashMap<>();
   private boolean knowsThePast;
 
-  private record Learned(String value, double atMillis) {}
+  /** A manual transfer, which the configuration shows as {@code term 7 at 2026-01-31T12:00:00Z}. */
+  private record Transfer(long term, Instant at) {
+    private static final Pattern TEXT = Pattern.compile("term (\\d+) at (\\S+)");
+
+    /** Parses the text. Returns empty if it is invalid, for example because a user cleared it. */
+    static Optional<Transfer> parse(String text) {
+      Matcher parts = TEXT.matcher(text);
+      try {
+        return parts.matches()
+            ? Optional.of(
+                new Transfer(Long.parseLong(parts.group(1)), Instant.parse(parts.group(2))))
+            : Optional.empty();
+      } catch (NumberFormatException | DateTimeParseException e) {
+        return Optional.empty();
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "term " + term + " at " + at;
+    }
+  }
+
+  private record Learned(Transfer transfer, double atMillis) {}
 
   /** Returns the configuration key that records the latest manual transfer of a partition. */
   public static String key(PartitionId partition) {
@@ -39,7 +65,7 @@ public final class ManualTransfers {
    * @param now distinguishes this transfer from earlier ones
    */
   public static NetworkCommand command(PartitionId partition, long term, Instant now) {
-    return new NetworkCommand.SetConfiguration(key(partition), prefix(term) + now);
+    return new NetworkCommand.SetConfiguration(key(partition), new Transfer(term, now).toString());
   }
 
   /**
@@ -52,33 +78,25 @@ public final class ManualTransfers {
   void learn(Map<String, String> configuration, boolean upToDate, double nowMillis, Instant now) {
     configuration.forEach(
         (key, value) -> {
+          Optional<Transfer> transfer =
+              key.startsWith(KEY) ? Transfer.parse(value) : Optional.empty();
           Learned latest = learned.get(key);
-          if (key.startsWith(KEY) && (latest == null || !latest.value.equals(value))) {
-            double age = knowsThePast ? 0 : ageMillis(value, now);
-            learned.put(key, new Learned(value, nowMillis - age));
+          if (transfer.isEmpty()) {
+            learned.remove(key);
+          } else if (latest == null || !latest.transfer.equals(transfer.get())) {
+            long age =
+                knowsThePast ? 0 : Math.max(0, Duration.between(transfer.get().at, now).toMillis());
+            learned.put(key, new Learned(transfer.get(), nowMillis - age));
           }
         });
     knowsThePast |= upToDate;
-  }
-
-  private static double ageMillis(String value, Instant now) {
-    try {
-      Instant sent = Instant.parse(value.substring(value.lastIndexOf(' ') + 1));
-      return Math.max(0, Duration.between(sent, now).toMillis());
-    } catch (DateTimeParseException cleared) {
-      return 0;
-    }
   }
 
   /** Returns whether SEER must leave a leader in place. */
   boolean keeps(Leadership leadership, double nowMillis) {
     Learned latest = learned.get(key(leadership.partition()));
     return latest != null
-        && latest.value.startsWith(prefix(leadership.term()))
+        && latest.transfer.term == leadership.term()
         && nowMillis - latest.atMillis < PIN_DURATION.toMillis();
-  }
-
-  private static String prefix(long term) {
-    return "term " + term + " at ";
   }
 }

@@ -3,15 +3,22 @@ package io.vantage.seer.elector;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.cluster.ReplicaId;
+import io.vantage.seer.paper.ElasticNet;
+import io.vantage.seer.paper.NeuralNetwork;
+import io.vantage.seer.paper.OrdinaryLeastSquares;
+import io.vantage.seer.paper.Predictor;
+import io.vantage.seer.paper.SeerStrategy;
 import io.vantage.seer.placement.Decision;
+import io.vantage.seer.placement.RttOnlyStrategy;
 import io.vantage.seer.placement.Strategy;
 import io.vantage.seer.placement.VantageSettings;
-import java.util.Collections;
-import java.util.Comparator;
+import io.vantage.seer.placement.VantageStrategy;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** The strategies, by the names used in commands and scripts. */
@@ -21,17 +28,44 @@ public final class Strategies {
           situation.decideEach(
               (id, led) -> new Decision.Stay(id, "leaders stay where they were elected"));
 
-  private static final Map<String, Strategy.Factory> ALL = new LinkedHashMap<>();
+  private static final Map<String, Factory> ALL = new LinkedHashMap<>();
+  private static final List<String> VARIANTS = new ArrayList<>();
 
   static {
     ALL.put("native", (replicas, settings, seed) -> NATIVE);
-    ServiceLoader.load(Strategy.Provider.class).stream()
-        .map(provider -> provider.get().factories())
-        .sorted(Comparator.comparing(factories -> Collections.min(factories.keySet())))
-        .forEach(ALL::putAll);
+    ALL.put("rtt-only", (replicas, settings, seed) -> new RttOnlyStrategy(replicas));
+    addPaperStrategy("seer-ols", random -> new OrdinaryLeastSquares());
+    addPaperStrategy("seer-en", random -> new ElasticNet());
+    addPaperStrategy(
+        "seer-ann", random -> new NeuralNetwork(NeuralNetwork.Settings.paper(), random));
+    ALL.put("vantage", (replicas, settings, seed) -> new VantageStrategy(replicas, settings));
+  }
+
+  private interface Factory {
+    Strategy create(List<ReplicaId> replicas, VantageSettings settings, long seed);
   }
 
   private Strategies() {}
+
+  /**
+   * Adds the paper's strategy with one predictor, and its variants without intermediate predictions
+   * (P = 0) and without rehearsal (H = 0). See figure 7 of the paper.
+   */
+  private static void addPaperStrategy(
+      String name, Function<RandomGenerator, Predictor> predictor) {
+    for (boolean rehearsal : List.of(true, false)) {
+      for (boolean predictions : List.of(true, false)) {
+        String variant = name + (predictions ? "" : "-p0") + (rehearsal ? "" : "-h0");
+        SeerStrategy.Parts parts = new SeerStrategy.Parts(predictions, rehearsal);
+        ALL.put(
+            variant,
+            (replicas, settings, seed) -> new SeerStrategy(replicas, parts, predictor, seed));
+        if (!variant.equals(name)) {
+          VARIANTS.add(variant);
+        }
+      }
+    }
+  }
 
   /** Returns the names of the strategies meant for running a cluster, {@code native} first. */
   public static List<String> names() {
@@ -47,7 +81,7 @@ public final class Strategies {
    * Returns the names of the paper's strategies with a part left out, which are for experiments.
    */
   public static List<String> variants() {
-    return ALL.keySet().stream().filter(name -> name.matches(".*-[ph]0")).toList();
+    return List.copyOf(VARIANTS);
   }
 
   /** Returns whether {@link #named} knows the name. */

@@ -1,6 +1,5 @@
 package io.vantage.seer.paper;
 
-import com.google.auto.service.AutoService;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import io.vantage.cluster.PartitionId;
@@ -163,31 +162,5 @@ public final class SeerStrategy implements Strategy {
     return place < 0 || !replicas.contains(leader)
         ? Double.NaN
         : partition(partition).predict(leader).map(delays -> delays[place]).orElse(Double.NaN);
-  }
-
-  /**
-   * Offers this strategy with each predictor, also without intermediate predictions (P = 0),
-   * without rehearsal (H = 0), and without both (paper, figure 7).
-   */
-  @AutoService(Provider.class)
-  public static final class Named implements Provider {
-    @Override
-    public Map<String, Factory> factories() {
-      Map<String, Factory> all = new LinkedHashMap<>();
-      add(all, "seer-ols", random -> new OrdinaryLeastSquares());
-      add(all, "seer-en", random -> new ElasticNet());
-      add(all, "seer-ann", random -> new NeuralNetwork(NeuralNetwork.Settings.paper(), random));
-      return all;
-    }
-
-    private static void add(
-        Map<String, Factory> all, String name, Function<RandomGenerator, Predictor> predictor) {
-      for (String variant : List.of("", "-p0", "-h0", "-p0-h0")) {
-        Parts parts = new Parts(!variant.contains("-p0"), !variant.contains("-h0"));
-        all.put(
-            name + variant,
-            (replicas, settings, seed) -> new SeerStrategy(replicas, parts, predictor, seed));
-      }
-    }
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.seer.placement;
 
-import com.google.auto.service.AutoService;
 import com.google.common.collect.ImmutableMap;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -82,14 +81,5 @@ public final class RttOnlyStrategy implements Strategy {
     return from == ClusterMetrics.NOBODY || to == ClusterMetrics.NOBODY
         ? Double.NaN
         : metrics.rtt(from, to) + metrics.majorityRtt(to);
-  }
-
-  /** Offers this strategy as {@code rtt-only}. */
-  @AutoService(Provider.class)
-  public static final class Named implements Provider {
-    @Override
-    public Map<String, Factory> factories() {
-      return Map.of("rtt-only", (replicas, settings, seed) -> new RttOnlyStrategy(replicas));
-    }
   }
 }

@@ -3,7 +3,6 @@ package io.vantage.seer.placement;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,16 +11,6 @@ import java.util.Optional;
  * any may be missing.
  */
 public interface Strategy {
-  /** Creates a strategy for a cluster of these replicas; the seed is for its random numbers. */
-  interface Factory {
-    Strategy create(List<ReplicaId> replicas, VantageSettings settings, long seed);
-  }
-
-  /** Offers strategies by name. Found by {@link java.util.ServiceLoader}. */
-  interface Provider {
-    /** Returns at least one factory, by the name used in commands and settings. */
-    Map<String, Factory> factories();
-  }
 
   /**
    * Returns a decision for every partition of the situation. Called about every 100 ms; strategies

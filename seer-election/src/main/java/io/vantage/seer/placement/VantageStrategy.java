@@ -1,6 +1,5 @@
 package io.vantage.seer.placement;
 
-import com.google.auto.service.AutoService;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import java.util.Arrays;
@@ -166,15 +165,5 @@ public final class VantageStrategy implements Strategy {
   @Override
   public boolean maySuspend() {
     return settings.sites().isEmpty() && settings.tailMillis() == Double.POSITIVE_INFINITY;
-  }
-
-  /** Offers this strategy as {@code vantage}. */
-  @AutoService(Provider.class)
-  public static final class Named implements Provider {
-    @Override
-    public Map<String, Factory> factories() {
-      return Map.of(
-          "vantage", (replicas, settings, seed) -> new VantageStrategy(replicas, settings));
-    }
   }
 }

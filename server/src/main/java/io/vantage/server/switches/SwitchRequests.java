@@ -160,7 +160,7 @@ public final class SwitchRequests {
   }
 
   private static SwitchAnswer refusal(SwitchError error) {
-    return error.isOneOf("OFPBRC_IS_SLAVE")
+    return error.kind() == SwitchError.Kind.IS_SLAVE
         ? new NotServed(false, "is changing its master; try again")
         : new NotServed(true, "refuses: " + error.text());
   }

@@ -18,9 +18,9 @@ import io.vantage.model.FlowState;
 import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
-import io.vantage.network.Drain;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.DisconnectSwitch;
+import io.vantage.network.TestNetwork;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.rest.TestApi;
@@ -555,7 +555,7 @@ class CommandLineTest {
 
   @Test
   void shouldUndrainAReplicaOnlyOnceItIsReady() {
-    api.submit(new NetworkCommand.SetConfiguration(Drain.KEY, "r1="));
+    api.submit(TestNetwork.drainCommand("r1"));
     api.health("still catching up");
     Run late = run("replica", "undrain", "r1", "--timeout", "0");
     CompletableFuture<Run> undraining =

@@ -13,8 +13,8 @@ import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Match;
-import io.vantage.network.Drain;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.TestNetwork;
 import io.vantage.server.rest.TestApi.Answer;
 import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
@@ -416,7 +416,7 @@ class ApiTest {
   /** This replica learns of the drain only when it catches up. */
   @Test
   void shouldNotMoveALeaderToAReplicaThatHasJustBeenDrainedElsewhere() {
-    api.beforeSubmit = command -> api.submit(new NetworkCommand.SetConfiguration(Drain.KEY, "r1="));
+    api.beforeSubmit = command -> api.submit(TestNetwork.drainCommand("r1"));
 
     Answer answer = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 

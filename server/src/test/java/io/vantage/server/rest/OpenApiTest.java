@@ -16,7 +16,6 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.kit.AppJars;
 import io.vantage.model.DatapathId;
 import io.vantage.network.DesiredState;
-import io.vantage.network.Drain;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.server.backup.BackupFile;
@@ -300,7 +299,7 @@ class OpenApiTest {
     api.submit(new NetworkCommand.AssignSwitch(third, PartitionId.data(1)));
     api.submit(TestNetwork.connectCommand(third, 1));
     api.submit(new NetworkCommand.DisconnectSwitch(third));
-    api.submit(new NetworkCommand.SetConfiguration(Drain.KEY, "r1="));
+    api.submit(TestNetwork.drainCommand("r1"));
     api.raiseAlarm("flaps");
     api.confirmAll();
     await().until(() -> api.get("/api/v1/seer").path("replicas").size() == 1);

@@ -18,6 +18,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.EntryCounters.Count;
+import io.vantage.model.FailureCause;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
@@ -302,7 +303,10 @@ public final class TestApi implements AutoCloseable {
           List<?> messages = (List<?>) arguments[0];
           sent.addAll(messages);
           boolean refuses = messages.get(0) instanceof SwitchMessage.PortMod mod && mod.port() == 2;
-          return completedFuture(refuses ? Map.of(0, new SwitchError(7, 0, "BAD_PORT")) : Map.of());
+          return completedFuture(
+              refuses
+                  ? Map.of(0, new SwitchError(7, 0, "BAD_PORT", SwitchError.Kind.BAD_PORT))
+                  : Map.of());
         };
     Class<?>[] type = {SwitchChannel.class};
     return Optional.of(
@@ -406,7 +410,7 @@ public final class TestApi implements AutoCloseable {
   /** Confirms or refuses a rule like its switch. */
   public void report(FlowKey key, FlowState state, String reason) {
     long revision = network.view().flow(key).orElseThrow().revision();
-    Report<FlowKey> report = new Report<>(key, revision, false, state, reason);
+    Report<FlowKey> report = new Report<>(key, revision, state, FailureCause.REJECTED, reason);
     submit(new ReportFlows(key.dpid(), List.of(report)));
   }
 

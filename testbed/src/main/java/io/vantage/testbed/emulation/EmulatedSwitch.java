@@ -31,7 +31,6 @@ import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
 import io.vantage.openflow.session.Backoff;
-import io.vantage.openflow.simulated.Controllers;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
@@ -63,7 +62,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
   private final Duration patience;
 
   /** Those that have said hello on their present connection. */
-  private final Controllers<ControllerSession> controllers = new Controllers<>();
+  private final ControllerRoles<ControllerSession> controllers = new ControllerRoles<>();
 
   private final BiConsumer<Integer, Frame> wires;
   private final SwitchDescription description;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
@@ -191,8 +192,8 @@ class EmulatedSwitchTest {
     receive(3);
     assertThat(sent.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(2);
 
-    assertThat(get(channel.groupIds())).containsExactly(9);
-    assertThat(get(channel.meterIds())).containsExactly(3);
+    assertThat(get(channel.groupStatistics())).extracting(EntryCounters::id).containsExactly(9);
+    assertThat(get(channel.meterStatistics())).extracting(EntryCounters::id).containsExactly(3);
     assertThat(sent).isEmpty();
     assertThat(refusal(new SwitchMessage.GroupMod(Command.DELETE, group))).isEmpty();
     assertThat(controller.next(FlowRemoved.class).reason())

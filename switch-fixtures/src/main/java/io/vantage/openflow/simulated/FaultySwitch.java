@@ -101,9 +101,9 @@ public class FaultySwitch extends PlainSwitch {
 
   /** Returns the connected replicas that are not slaves. */
   public Map<SwitchListener, Role> controlledBy() {
-    Map<SwitchListener, Role> roles = new LinkedHashMap<>();
-    controllers.listening().forEach(c -> roles.put(c.listener, controllers.roles.get(c)));
-    return roles;
+    Map<SwitchListener, Role> controlling = new LinkedHashMap<>();
+    listening().forEach(c -> controlling.put(c.listener, roles.get(c)));
+    return controlling;
   }
 
   /** Returns the groups and meters. */
@@ -128,7 +128,7 @@ public class FaultySwitch extends PlainSwitch {
   Optional<SwitchError> execute(PlainChannel from, SwitchMessage message) {
     Optional<SwitchError> error = super.execute(from, message);
     if (error.isEmpty() && isChange(message)) {
-      witness.changes(from.listener, controllers.roles.get(from), message);
+      witness.changes(from.listener, roles.get(from), message);
       if (defects.contains(Defect.FORGETFUL)) {
         after(RULE_LIFE, () -> forget(message));
       }

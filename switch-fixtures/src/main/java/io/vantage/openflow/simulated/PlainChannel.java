@@ -1,6 +1,8 @@
 package io.vantage.openflow.simulated;
 
+import com.google.common.collect.Lists;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortCounters;
@@ -130,13 +132,15 @@ class PlainChannel implements SwitchChannel {
   }
 
   @Override
-  public CompletableFuture<List<Integer>> groupIds() {
-    return ask(0, () -> sw.listed(sw.groups));
+  public CompletableFuture<List<EntryCounters>> groupStatistics() {
+    return ask(0, () -> sw.listed(sw.groups))
+        .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
   }
 
   @Override
-  public CompletableFuture<List<Integer>> meterIds() {
-    return ask(0, () -> sw.listed(sw.meters));
+  public CompletableFuture<List<EntryCounters>> meterStatistics() {
+    return ask(0, () -> sw.listed(sw.meters))
+        .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
   }
 
   @Override
@@ -148,7 +152,7 @@ class PlainChannel implements SwitchChannel {
   public void close(String reason) {
     if (open) {
       open = false;
-      sw.controllers.remove(this);
+      sw.roles.remove(this);
       loop.execute(() -> listener.disconnected(this, reason));
     }
   }

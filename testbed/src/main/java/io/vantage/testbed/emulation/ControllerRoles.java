@@ -1,4 +1,4 @@
-package io.vantage.openflow.simulated;
+package io.vantage.testbed.emulation;
 
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel.Role;
@@ -14,12 +14,12 @@ import java.util.Map;
  *
  * @param <C> the switch's connection to a controller
  */
-public final class Controllers<C> {
+public final class ControllerRoles<C> {
   /** In the order of connecting. */
-  final Map<C, Role> roles = new LinkedHashMap<>();
+  private final Map<C, Role> roles = new LinkedHashMap<>();
 
   /** Latest generation ID, also after its sender has gone; all ones until there is one. */
-  long generation = -1;
+  private long generation = -1;
 
   /** Adds a controller, which is an equal at first. */
   public void add(C controller) {

@@ -14,12 +14,13 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
-import io.vantage.openflow.protocol.Errors;
+import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
+import io.vantage.southbound.SwitchRefusedException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +49,13 @@ public class PlainSwitch {
   final Map<Integer, Group> groups = new TreeMap<>();
   final Map<Integer, Meter> meters = new TreeMap<>();
   final Map<Integer, Cable> cables = new HashMap<>();
-  final Controllers<PlainChannel> controllers = new Controllers<>();
+
+  /** The role of each connected controller, in the order in which they connected. */
+  final Map<PlainChannel, Role> roles = new LinkedHashMap<>();
+
+  /** The latest generation ID, or -1 if no controller has sent one. */
+  long generation = -1;
+
   final Map<FlowKey, FlowRule> flows = new LinkedHashMap<>();
   final Map<SwitchListener, PlainChannel> byListener = new LinkedHashMap<>();
   private final DatapathId id;
@@ -107,7 +114,7 @@ public class PlainSwitch {
   public void setPort(int number, boolean up) {
     Port port = port(number, up);
     ports.put(number, port);
-    controllers.roles.keySet().forEach(c -> c.run(() -> c.listener.portChanged(c, port)));
+    roles.keySet().forEach(c -> c.run(() -> c.listener.portChanged(c, port)));
   }
 
   // ---- connections
@@ -122,7 +129,7 @@ public class PlainSwitch {
   }
 
   void attach(PlainChannel channel) {
-    controllers.add(channel);
+    roles.put(channel, Role.EQUAL);
     byListener.put(channel.listener, channel);
     channel.run(
         () ->
@@ -142,7 +149,7 @@ public class PlainSwitch {
     flows.clear();
     groups.clear();
     meters.clear();
-    controllers.generation = -1;
+    generation = -1;
     before.forEach(channel -> connect(channel.listener, channel.loop));
   }
 
@@ -154,12 +161,30 @@ public class PlainSwitch {
   }
 
   RoleReply changeRole(PlainChannel from, RoleReply wanted) {
-    return controllers.change(from, wanted);
+    Role role = wanted.role();
+    if (role == Role.MASTER || role == Role.SLAVE) {
+      if (generation != -1 && wanted.generation() - generation < 0) {
+        throw new SwitchRefusedException(SwitchErrors.STALE);
+      }
+      generation = wanted.generation();
+    }
+    if (role == Role.MASTER) {
+      roles.replaceAll((other, before) -> before == Role.MASTER ? Role.SLAVE : before);
+    }
+    if (role != Role.NO_CHANGE) {
+      roles.put(from, role);
+    }
+    return new RoleReply(roles.getOrDefault(from, Role.EQUAL), generation);
+  }
+
+  /** Returns the controllers that are not slaves. Only they receive asynchronous messages. */
+  List<PlainChannel> listening() {
+    return roles.keySet().stream().filter(each -> roles.get(each) != Role.SLAVE).toList();
   }
 
   Optional<SwitchError> execute(PlainChannel from, SwitchMessage message) {
-    if (controllers.isSlave(from)) {
-      return Optional.of(Errors.named("OFPBRC_IS_SLAVE"));
+    if (roles.get(from) == Role.SLAVE) {
+      return Optional.of(SwitchErrors.IS_SLAVE);
     }
     if (message instanceof SwitchMessage.FlowMod mod) {
       return change(mod);
@@ -181,7 +206,7 @@ public class PlainSwitch {
     FlowRule rule = mod.rule().withoutOwner();
     if (mod.command() != SwitchMessage.FlowMod.Command.DELETE) {
       if (!groups.keySet().containsAll(groupsIn(rule.actions().stream()))) {
-        return refused("OFPBAC_BAD_OUT_GROUP");
+        return Optional.of(SwitchErrors.BAD_OUT_GROUP);
       }
       flows.put(rule.key(), rule);
     } else if (flows.containsKey(rule.key())) {
@@ -195,32 +220,28 @@ public class PlainSwitch {
     switch (mod.command()) {
       case ADD -> {
         if (groups.size() == mostGroups && !groups.containsKey(number)) {
-          return refused("OFPGMFC_OUT_OF_GROUPS");
+          return Optional.of(SwitchErrors.OUT_OF_GROUPS);
         }
         if (!groups.keySet().containsAll(usedBy(mod.group()))) {
-          return refused("OFPBAC_BAD_OUT_GROUP");
+          return Optional.of(SwitchErrors.BAD_OUT_GROUP);
         }
         return groups.putIfAbsent(number, mod.group()) == null
             ? Optional.empty()
-            : refused("OFPGMFC_GROUP_EXISTS");
+            : Optional.of(SwitchErrors.GROUP_EXISTS);
       }
       case MODIFY -> {
         return groups.replace(number, mod.group()) == null
-            ? refused("OFPGMFC_UNKNOWN_GROUP")
+            ? Optional.of(SwitchErrors.UNKNOWN_GROUP)
             : Optional.empty();
       }
       case DELETE -> {
         if (groups.values().stream().anyMatch(group -> usedBy(group).contains(number))) {
-          return refused("OFPGMFC_CHAINED_GROUP");
+          return Optional.of(SwitchErrors.CHAINED_GROUP);
         }
         deleteGroup(number);
       }
     }
     return Optional.empty();
-  }
-
-  static Optional<SwitchError> refused(String code) {
-    return Optional.of(Errors.named(code));
   }
 
   private static Set<Integer> usedBy(Group group) {
@@ -253,7 +274,7 @@ public class PlainSwitch {
       case ADD -> {
         return meters.putIfAbsent(number, mod.meter()) == null
             ? Optional.empty()
-            : refused("OFPMMFC_METER_EXISTS");
+            : Optional.of(SwitchErrors.METER_EXISTS);
       }
       case MODIFY -> meters.put(number, mod.meter());
       case DELETE -> {
@@ -271,7 +292,7 @@ public class PlainSwitch {
 
   void tellRemoved(FlowRule rule, FlowRemoved.Reason reason) {
     FlowRemoved removed = new FlowRemoved(rule.key(), rule.cookie(), reason);
-    controllers.listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
+    listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
   }
 
   List<FlowCounters> statistics() {
@@ -297,6 +318,6 @@ public class PlainSwitch {
       return;
     }
     PacketIn packet = new PacketIn(id, port, PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame);
-    controllers.listening().forEach(c -> c.run(() -> c.listener.packetIn(c, packet)));
+    listening().forEach(c -> c.run(() -> c.listener.packetIn(c, packet)));
   }
 }
