@@ -13,6 +13,7 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,15 +42,9 @@ public record Egress(int table, SortedSet<Integer> ports) {
   /** The owner whose rules are exempt. */
   public static final String MIRROR = "mirror";
 
-  private static final long LEAVING_BIT = 1L << 42;
-
   /** Matches frames on their way to the egress table. */
-  public static final MatchField LEAVING = Field.METADATA.is(LEAVING_BIT, LEAVING_BIT);
-
-  private static final int ENTRY_PRIORITY = 0xffff;
-
-  /** Egress groups have this ID plus the port number, of which Open vSwitch uses 16 bits. */
-  private static final int GROUPS = 0x2000_0000;
+  public static final MatchField LEAVING =
+      Field.METADATA.is(TableLayout.EGRESS_BIT, TableLayout.EGRESS_BIT);
 
   /** Returns the egress of a switch as it is desired now. */
   public static Egress of(NetworkView view, DatapathId id) {
@@ -62,7 +57,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
     SortedSet<Integer> ports = new TreeSet<>();
     for (GroupEntry entry : view.groups(id)) {
       if (entry.state() == FlowState.ADDED && isOurs(entry.group())) {
-        int port = entry.group().id() - GROUPS;
+        int port = entry.group().id() - TableLayout.EGRESS_GROUPS;
         ports.add(port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port);
       }
     }
@@ -77,7 +72,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
       return Optional.of(changed.entry().group().dpid());
     }
     return event instanceof NetworkEvent.FlowChanged changed
-            && changed.entry().rule().priority() == ENTRY_PRIORITY
+            && changed.entry().rule().priority() == TableLayout.EGRESS_PRIORITY
             && changed.entry().rule().table() == 0
         ? Optional.of(changed.entry().rule().dpid())
         : Optional.empty();
@@ -90,7 +85,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   private static boolean isOurs(Group group) {
-    return (group.id() & ~0xffff) == GROUPS;
+    return (group.id() & ~0xffff) == TableLayout.EGRESS_GROUPS;
   }
 
   /** Returns the egress table of a switch that {@linkplain SwitchInfo#canResubmit can have one}. */
@@ -100,12 +95,12 @@ public record Egress(int table, SortedSet<Integer> ports) {
 
   /** Returns the key of the rule that takes {@link #LEAVING} frames from table 0 on their way. */
   public static FlowKey entry(DatapathId dpid) {
-    return new FlowKey(dpid, 0, ENTRY_PRIORITY, Match.of(LEAVING));
+    return new FlowKey(dpid, 0, TableLayout.EGRESS_PRIORITY, Match.of(LEAVING));
   }
 
   /** Matches frames that are to leave by a port. */
   public static MatchField leavingBy(int port) {
-    return Field.METADATA.is(LEAVING_BIT | Integer.toUnsignedLong(port), -1);
+    return Field.METADATA.is(TableLayout.EGRESS_BIT | Integer.toUnsignedLong(port), -1);
   }
 
   /** Returns the egress group of a port. */
@@ -117,7 +112,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   private static int groupId(int port) {
-    return GROUPS | (port & 0xffff);
+    return TableLayout.EGRESS_GROUPS | (port & 0xffff);
   }
 
   /** Returns actions as the switch gets them. Reserved ports that flood become a list of ports. */

@@ -3,14 +3,20 @@ package io.vantage.northbound;
 import java.util.Optional;
 
 /**
- * A network application. An instance runs on every replica; packets go to the one on the replica
- * that leads the switch they came from.
+ * Describes a network application: its name, its default settings, and how to start it. An instance
+ * of the app runs on every replica. A packet goes to the instance on the replica that leads the
+ * packet's switch.
  *
- * <p>An installed app has its own thread, on which everything in it is called, one call at a time.
- * A call that takes longer than 100 ms is late: packets bypass the app meanwhile. A call may wait
- * for an answer of the cluster itself, as in {@code map.put(key, value).join()}, but not for a
- * stage that depends on one, such as {@code thenApply} or {@code allOf}: that runs on this thread,
- * after the wait. Built-in apps get packets on the event loops of switches instead.
+ * <p>An {@code App} needs no fields. A small app keeps its state in local variables of {@link
+ * #start}. A larger app creates an object there, which holds the context and the state in final
+ * fields.
+ *
+ * <p>An installed app has its own thread, on which all its code is called, one call at a time. A
+ * call that takes longer than 100 ms is <em>late</em>, and packets skip the app until it returns. A
+ * call may block on a future that the context has returned, as in {@code map.put(key,
+ * value).join()}. It must not block on a dependent stage such as {@code thenApply} or {@code
+ * allOf}, because that stage needs the same thread. Built-in apps get their packets on the event
+ * loops of the switches instead.
  */
 public interface App {
   /** Version of the app API. An app declares the one it was built for. */
@@ -37,9 +43,11 @@ public interface App {
     return Optional.empty();
   }
 
-  /** Registers handlers; called once, before the first packet. */
+  /**
+   * Starts a new instance of the app. It is called once each time that the app is started on a
+   * replica, before the first packet. Create the state of the instance here, and register its
+   * handlers with the context. The runtime removes handlers and timers when the instance stops. Use
+   * {@link AppContext#onStop} to release anything else.
+   */
   void start(AppContext context);
-
-  /** Releases what {@link #start} acquired; the context ends handlers and timers. */
-  default void stop() {}
 }

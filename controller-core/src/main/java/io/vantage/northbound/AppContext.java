@@ -52,7 +52,7 @@ public interface AppContext {
    *
    * @throws IllegalStateException if the app was installed: it could hold up all others
    */
-  void guard(PacketInterceptor interceptor);
+  void intercept(PacketInterceptor interceptor);
 
   /**
    * Registers settings that can be changed while the app runs and are the same on all replicas.
@@ -188,4 +188,10 @@ public interface AppContext {
 
   /** Runs a task repeatedly, each time one period after it has finished; see {@link #schedule}. */
   void every(Duration period, Runnable task);
+
+  /**
+   * Registers a task that runs when this instance of the app stops. Use it to release resources,
+   * such as sockets and threads, that the context does not manage.
+   */
+  void onStop(Runnable task);
 }

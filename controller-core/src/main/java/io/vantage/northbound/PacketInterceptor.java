@@ -21,7 +21,7 @@ public interface PacketInterceptor {
    *
    * @return true if the packet has been handled and must not reach any app
    */
-  boolean arriving(PacketIn packet, Switch from);
+  boolean onPacketIn(PacketIn packet, Switch from);
 
   /**
    * Called before a frame is sent out of ports of a switch.
@@ -30,7 +30,7 @@ public interface PacketInterceptor {
    *     io.vantage.network.Egress} groups
    * @return the actions to apply instead; an empty list drops the frame
    */
-  default List<Action> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
+  default List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
     return actions;
   }
 

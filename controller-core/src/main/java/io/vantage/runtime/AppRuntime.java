@@ -135,7 +135,9 @@ final class AppRuntime implements AutoCloseable {
   public void close() {
     context.close();
     if (app.isPresent()) {
-      guarded("stop", () -> call("stop", App::stop, STOP_DEADLINE));
+      guarded(
+          "stop",
+          () -> call("stop", each -> context.stopTasks.forEach(Runnable::run), STOP_DEADLINE));
     }
     end();
   }
@@ -164,7 +166,7 @@ final class AppRuntime implements AutoCloseable {
     Runnable stop =
         () -> {
           thread.awaitEnd(STOP_DEADLINE);
-          guarded("stop", ended::stop);
+          guarded("stop", () -> context.stopTasks.forEach(Runnable::run));
         };
     try {
       Async.daemon("stop-" + name, stop).start();

@@ -70,7 +70,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       Cluster cluster,
       Network network,
       Paths paths,
-      PortKnowledge discovery,
+      DiscoveredPorts discovery,
       AppSettingsReader settings,
       TimeSource time) {
     this.cluster = cluster;
@@ -262,7 +262,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       router.takeWhenDecided(packet);
       return;
     }
-    if (!interceptors.arriving(packet, from) && packet.cookie() != PacketInterceptor.COOKIE) {
+    if (!interceptors.onPacketIn(packet, from) && packet.cookie() != PacketInterceptor.COOKIE) {
       apps.offer(packet, from);
     }
   }

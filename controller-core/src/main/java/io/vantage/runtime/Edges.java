@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  *
  * @param discovery knows the ports of the switches that this replica leads
  */
-record Edges(Supplier<Topology> topology, Paths paths, PortKnowledge discovery) {
+record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery) {
   /**
    * Returns whether the port is up and discovery has settled on it without a link. Of the ports
    * that an unmanaged switch joins, one is an edge port: its hosts are learned there.

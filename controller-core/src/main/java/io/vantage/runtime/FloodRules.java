@@ -8,13 +8,14 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Stage;
+import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.model.packet.TransportHeader.Ports;
 import io.vantage.northbound.ExpiringSet;
-import io.vantage.northbound.PortBudget;
+import io.vantage.northbound.PortRateLimiter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +29,6 @@ import java.util.Optional;
  */
 final class FloodRules {
   private static final long COOKIE = 0x666c_6f6f_64L;
-  private static final int PRIORITY = 10;
   private static final int IDLE_TIMEOUT_SECONDS = 10;
   private static final int MAX_STREAMS = 65_536;
   private static final int DHCP_SERVER_PORT = 67;
@@ -39,7 +39,7 @@ final class FloodRules {
   private final Dispatcher dispatcher;
   private final ExpiringSet<FlowKey> seen;
   private final ExpiringSet<FlowKey> installing;
-  private final PortBudget rateLimit;
+  private final PortRateLimiter rateLimit;
 
   /** The switches that have such rules, with the flood ports for which these were made. */
   private final Map<SwitchHandle, List<Action>> madeFor = new LinkedHashMap<>();
@@ -49,7 +49,7 @@ final class FloodRules {
     this.seen = new ExpiringSet<>(MAX_STREAMS, Duration.ofSeconds(1), dispatcher.nanoTime);
     this.installing = new ExpiringSet<>(MAX_STREAMS, Duration.ofMillis(200), dispatcher.nanoTime);
     this.rateLimit =
-        new PortBudget(
+        new PortRateLimiter(
             "rules for multicast streams", 200, Duration.ofMillis(20), dispatcher.nanoTime);
   }
 
@@ -63,7 +63,7 @@ final class FloodRules {
     FlowKey stream = rule.get().build().key();
     if (!seen.contains(stream)) {
       seen.add(stream);
-    } else if (installing.add(stream) && rateLimit.spend(packet.receivedAt())) {
+    } else if (installing.add(stream) && rateLimit.tryAcquire(packet.receivedAt())) {
       install(rule.get(), packet, at);
     }
   }
@@ -98,7 +98,7 @@ final class FloodRules {
     return Optional.of(
         FlowRule.on(packet.dpid())
             .table(dispatcher.view.topology().table(packet.dpid(), Stage.FORWARDING))
-            .priority(PRIORITY)
+            .priority(TableLayout.FORWARDING_PRIORITY)
             .match(match)
             .cookie(COOKIE)
             .idleTimeoutSeconds(IDLE_TIMEOUT_SECONDS));

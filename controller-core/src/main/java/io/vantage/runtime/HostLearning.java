@@ -11,7 +11,7 @@ import io.vantage.network.NetworkCommand.RemoveHost;
 import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.network.Receipt;
 import io.vantage.northbound.ExpiringSet;
-import io.vantage.northbound.PortBudget;
+import io.vantage.northbound.PortRateLimiter;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class HostLearning {
   private final Dispatcher dispatcher;
   private final ExpiringSet<HostKey> moved;
   private final ExpiringSet<Claim> claims;
-  private final PortBudget changes;
+  private final PortRateLimiter changes;
 
   /** Ports whose hosts have changed since they were last counted. */
   private final Set<ConnectPoint> grown = ConcurrentHashMap.newKeySet();
@@ -68,7 +68,7 @@ final class HostLearning {
     this.dispatcher = dispatcher;
     this.moved = new ExpiringSet<>(MAX_UNDER_WAY, SETTLING, dispatcher.nanoTime);
     this.claims = new ExpiringSet<>(MAX_UNDER_WAY, TAKING, dispatcher.nanoTime);
-    this.changes = new PortBudget("changes of hosts", BURST, INTERVAL, dispatcher.nanoTime);
+    this.changes = new PortRateLimiter("changes of hosts", BURST, INTERVAL, dispatcher.nanoTime);
   }
 
   void learn(Host seen) {
@@ -109,7 +109,7 @@ final class HostLearning {
       }
       if (underWay.size() >= MAX_UNDER_WAY
           || (move && !moved.add(key))
-          || !changes.spend(seen.location())) {
+          || !changes.tryAcquire(seen.location())) {
         return false;
       }
       underWay.put(key, seen);

@@ -15,7 +15,7 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.northbound.ExpiringSet;
-import io.vantage.northbound.PortBudget;
+import io.vantage.northbound.PortRateLimiter;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
@@ -60,21 +60,21 @@ final class HostProbes {
   private final ExpiringSet<AddressTest> tests;
 
   // So that no port fills those sets.
-  private final PortBudget searches;
-  private final PortBudget testers;
+  private final PortRateLimiter searches;
+  private final PortRateLimiter testers;
 
   HostProbes(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH, dispatcher.nanoTime);
     this.tests = new ExpiringSet<>(MAX_OPEN, TESTING, dispatcher.nanoTime);
     this.searches =
-        new PortBudget(
+        new PortRateLimiter(
             "searches for silent hosts",
             MAX_SEARCHES / 4,
             SEARCH.dividedBy(10),
             dispatcher.nanoTime);
     this.testers =
-        new PortBudget(
+        new PortRateLimiter(
             "tests of addresses", MAX_OPEN / 8, TESTING.dividedBy(500), dispatcher.nanoTime);
   }
 
@@ -189,7 +189,7 @@ final class HostProbes {
     if (dispatcher.hosts.knows(silent)
         && !tests.contains(new AddressTest(MacAddress.BROADCAST, silent.vlan(), address))
         && !searched.contains(silent)
-        && searches.spend(silent.location())
+        && searches.tryAcquire(silent.location())
         && searched.add(silent)) {
       dispatcher.router.broadcast(
           Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()),
@@ -229,7 +229,7 @@ final class HostProbes {
           .filter(
               address ->
                   !tests.contains(new AddressTest(arp.src(), arp.vlan(), address))
-                      && testers.spend(from))
+                      && testers.tryAcquire(from))
           .ifPresent(
               address -> {
                 tests.add(new AddressTest(arp.src(), arp.vlan(), address));

@@ -31,10 +31,10 @@ final class PacketInterceptors {
   }
 
   /** Returns whether an interceptor has handled the packet. */
-  boolean arriving(PacketIn packet, Switch from) {
+  boolean onPacketIn(PacketIn packet, Switch from) {
     for (PacketInterceptor interceptor : all) {
       try {
-        if (interceptor.arriving(packet, from)) {
+        if (interceptor.onPacketIn(packet, from)) {
           return true;
         }
       } catch (RuntimeException e) {
@@ -45,11 +45,11 @@ final class PacketInterceptors {
   }
 
   /** Returns the actions to apply; empty if an interceptor failed, so that nothing may pass. */
-  Optional<List<Action>> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
+  Optional<List<Action>> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
     List<Action> allowed = actions;
     try {
       for (PacketInterceptor interceptor : all) {
-        allowed = interceptor.leaving(dpid, frame, allowed);
+        allowed = interceptor.onPacketOut(dpid, frame, allowed);
       }
       for (PacketInterceptor interceptor : all) {
         List<Action> copies = interceptor.copies(dpid, frame);

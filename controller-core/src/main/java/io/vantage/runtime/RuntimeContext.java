@@ -50,6 +50,7 @@ import java.util.function.Supplier;
  */
 final class RuntimeContext implements AppContext, AutoCloseable {
   final List<PacketHandler> handlers = new CopyOnWriteArrayList<>();
+  final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
   final MapUpdates updates;
   private final AppRuntime app;
   private final Dispatcher dispatcher;
@@ -122,7 +123,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public void guard(PacketInterceptor interceptor) {
+  public void intercept(PacketInterceptor interceptor) {
     checkState(!app.isolated, "an installed app cannot guard what others send");
     keep(dispatcher.interceptors.add(interceptor));
   }
@@ -292,6 +293,11 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public void every(Duration period, Runnable task) {
     app.thread.every(period, () -> app.guarded("a task", task));
+  }
+
+  @Override
+  public void onStop(Runnable task) {
+    stopTasks.add(task);
   }
 
   private CompletableFuture<Receipt> submit(NetworkCommand command) {

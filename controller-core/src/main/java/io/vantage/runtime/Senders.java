@@ -7,7 +7,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.northbound.MacTable;
-import io.vantage.northbound.PortBudget;
+import io.vantage.northbound.PortRateLimiter;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class Senders {
 
   private final Dispatcher dispatcher;
   private final Consumer<PacketIn> onwards;
-  private final PortBudget budget;
+  private final PortRateLimiter budget;
 
   private final IntObjectHashMap<Entrance> entrances = new IntObjectHashMap<>();
 
@@ -50,7 +50,7 @@ final class Senders {
     this.onwards = onwards;
     this.dispatcher = dispatcher;
     this.budget =
-        new PortBudget(
+        new PortRateLimiter(
             "new source addresses", HostLearning.BURST, HostLearning.INTERVAL, dispatcher.nanoTime);
   }
 
@@ -91,7 +91,7 @@ final class Senders {
       budget.warn(port, "time for new source addresses");
       return false;
     }
-    return budget.spend(port);
+    return budget.tryAcquire(port);
   }
 
   /** What comes over a direct link was admitted where it entered the network. */

@@ -140,7 +140,7 @@ final class SwitchHandle implements Switch {
 
   private boolean packetOut(int buffer, int inPort, byte[] frame, List<Action> actions) {
     Optional<List<Action>> checked =
-        dispatcher.interceptors.leaving(id(), frame, egress().apply(actions));
+        dispatcher.interceptors.onPacketOut(id(), frame, egress().apply(actions));
     List<Action> allowed = checked.orElse(List.of());
     if (!acts()) {
       return false;
@@ -220,7 +220,11 @@ final class SwitchHandle implements Switch {
   boolean fitsInRule(byte[] frame, List<Action> actions) {
     List<Action> wanted = egress().apply(actions);
     return actions.size() <= MOST_ACTIONS
-        && dispatcher.interceptors.leaving(id(), frame, wanted).filter(wanted::equals).isPresent();
+        && dispatcher
+            .interceptors
+            .onPacketOut(id(), frame, wanted)
+            .filter(wanted::equals)
+            .isPresent();
   }
 
   @Override

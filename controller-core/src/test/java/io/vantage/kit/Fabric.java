@@ -26,8 +26,8 @@ import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Apps;
+import io.vantage.runtime.DiscoveredPorts;
 import io.vantage.runtime.Dispatcher;
-import io.vantage.runtime.PortKnowledge;
 import io.vantage.runtime.TimeSource;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
@@ -70,8 +70,8 @@ public final class Fabric implements AutoCloseable {
   private final GivenSettings settings = new GivenSettings();
   private final Set<ConnectPoint> unsettled = new HashSet<>();
   private final Set<ConnectPoint> shared = new HashSet<>();
-  private final PortKnowledge discovery =
-      new PortKnowledge() {
+  private final DiscoveredPorts discovery =
+      new DiscoveredPorts() {
         @Override
         public boolean isSettled(ConnectPoint port) {
           return !unsettled.contains(port);

@@ -44,11 +44,7 @@ class FabricClusterTest {
             shared.update("all", count -> Optional.of(count.orElse(0) + 1));
             return true;
           });
-    }
-
-    @Override
-    public void stop() {
-      shared.put("farewell", 1);
+      given.onStop(() -> shared.put("farewell", 1));
     }
   }
 

@@ -67,7 +67,7 @@ class DispatcherTest {
         cluster,
         network.network(),
         paths,
-        new PortKnowledge() {
+        new DiscoveredPorts() {
           @Override
           public boolean isSettled(ConnectPoint port) {
             return !undecided.contains(port);
@@ -535,7 +535,7 @@ class DispatcherTest {
     dispatcher.interceptors.add(
         new PacketInterceptor() {
           @Override
-          public boolean arriving(PacketIn packet, Switch from) {
+          public boolean onPacketIn(PacketIn packet, Switch from) {
             nanos.addAndGet(Duration.ofMillis(5).toNanos());
             return false;
           }

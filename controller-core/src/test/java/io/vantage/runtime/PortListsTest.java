@@ -26,8 +26,8 @@ class PortListsTest {
     ConnectPoint third = builder.free(SWITCH);
     Topology topology = builder.build();
     Set<ConnectPoint> settled = new HashSet<>(Set.of(first, second, third));
-    PortKnowledge discovery =
-        new PortKnowledge() {
+    DiscoveredPorts discovery =
+        new DiscoveredPorts() {
           @Override
           public boolean isSettled(ConnectPoint port) {
             return settled.contains(port);

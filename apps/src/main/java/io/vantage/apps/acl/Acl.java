@@ -3,13 +3,13 @@ package io.vantage.apps.acl;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleReconciler;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
@@ -59,7 +59,7 @@ public final class Acl implements App {
     }
 
     private static List<AccessRule> parse(List<String> rules) {
-      return PolicyLine.each("rules", rules, MAX_RULES, AccessRule::parse);
+      return SettingLine.each("rules", rules, MAX_RULES, AccessRule::parse);
     }
 
     @Override
@@ -93,14 +93,14 @@ public final class Acl implements App {
      * @throws IllegalArgumentException naming the invalid part
      */
     static AccessRule parse(String text) {
-      PolicyLine line = PolicyLine.parse(text, TrafficSelector.KEYS);
+      SettingLine line = SettingLine.parse(text, TrafficSelector.KEYS);
       String word = String.join(" ", line.words());
       List<String> words = List.of("allow", "deny");
       checkArgument(
           words.contains(word),
           "must say allow or deny, not '%s'%s",
           word,
-          PolicyLine.hint(word, words));
+          SettingLine.hint(word, words));
       TrafficSelector traffic = TrafficSelector.of(line);
       return new AccessRule(
           word.equals("allow"), traffic, RuleList.cookie(word + traffic.identity()));
@@ -141,7 +141,7 @@ public final class Acl implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME);
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::dependsOn);
     NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,

@@ -2,7 +2,7 @@ package io.vantage.apps.balancer;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.network.Topology;
@@ -42,7 +42,7 @@ record Backend(InetAddress address, int weight) {
   private static int weight(String text) {
     String rule =
         "to: a weight must be from 1 to " + BucketAssignment.NUMBER + ", not '" + text + "'";
-    return PolicyLine.number(text, 1, BucketAssignment.NUMBER, rule);
+    return SettingLine.number(text, 1, BucketAssignment.NUMBER, rule);
   }
 
   private static InetAddress address(String text) {

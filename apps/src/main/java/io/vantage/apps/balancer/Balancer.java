@@ -1,12 +1,13 @@
 package io.vantage.apps.balancer;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.neighbours.Neighbours;
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.PolicyLine;
-import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.SecondPass;
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.Neighbours;
+import io.vantage.apps.support.RuleReconciler;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
@@ -21,6 +22,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
@@ -61,7 +63,6 @@ public final class Balancer implements App {
   /** How long a change of the settings waits for new hosts to answer their first check. */
   private static final Duration FIRST_CHECK = Duration.ofSeconds(1);
 
-  private static final int PRIORITY = 100;
   private static final int MAX_SERVICES = 100;
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -86,9 +87,9 @@ public final class Balancer implements App {
     public static final Settings DEFAULT = new Settings(List.of(), 1000, 3);
 
     public Settings {
-      Service.requireDistinct(PolicyLine.each("services", services, MAX_SERVICES, Service::parse));
-      PolicyLine.requireWithin("checkMillis", checkMillis, 100, 3_600_000);
-      PolicyLine.requireWithin("misses", misses, 1, 100);
+      Service.requireDistinct(SettingLine.each("services", services, MAX_SERVICES, Service::parse));
+      SettingLine.requireWithin("checkMillis", checkMillis, 100, 3_600_000);
+      SettingLine.requireWithin("misses", misses, 1, 100);
       services = List.copyOf(services);
     }
 
@@ -121,13 +122,13 @@ public final class Balancer implements App {
     neighbours = new Neighbours(given);
     AppMap<String> serving = given.map("serving", Function.identity(), Function.identity());
     checks = new Checks(given, MAC, serving);
-    RuleReconciler reconciler = new RuleReconciler(given, name());
+    RuleReconciler reconciler = new RuleReconciler(given, name(), CoalescingTask::isTopologyChange);
     given.configure(
         Settings.DEFAULT,
         changed -> {
           settings = changed;
           nextCheckNanos = given.nanoTime();
-          services = PolicyLine.each("services", changed.services, MAX_SERVICES, Service::parse);
+          services = SettingLine.each("services", changed.services, MAX_SERVICES, Service::parse);
           changedNanos = given.nanoTime();
           reconciler.want(this::desired);
           given.schedule(FIRST_CHECK, reconciler::request);
@@ -239,7 +240,7 @@ public final class Balancer implements App {
   }
 
   private FlowRule.Builder rule(SwitchInfo sw, Match match) {
-    return DesiredRules.rule(sw, Stage.SERVICES, PRIORITY, match, name());
+    return DesiredRules.rule(sw, Stage.SERVICES, TableLayout.SERVICE_PRIORITY, match, name());
   }
 
   /**

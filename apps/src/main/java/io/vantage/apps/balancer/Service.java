@@ -4,13 +4,14 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
+import io.vantage.model.TableLayout;
 import io.vantage.network.Topology;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -28,8 +29,6 @@ import java.util.stream.Stream;
  * @param traffic traffic to the address, optionally only that of a protocol and a port
  */
 record Service(String name, TrafficSelector traffic, List<Backend> backends) {
-  /** Group ids of services start here; those of intents are above. */
-  private static final int GROUPS = 0x4000_0000;
 
   /** First byte of the addresses that no single host can have, from here on. */
   private static final int FIRST_MULTICAST = 224;
@@ -44,7 +43,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
    * @throws IllegalArgumentException naming the invalid part
    */
   static Service parse(String text) {
-    PolicyLine line = PolicyLine.parse(text, Set.of("dst", "proto", "dport", "to")).noWords();
+    SettingLine line = SettingLine.parse(text, Set.of("dst", "proto", "dport", "to")).noWords();
     TrafficSelector traffic = TrafficSelector.of(line);
     if (traffic.dst().prefix().filter(dst -> dst.isV4() && dst.isHost()).isEmpty()) {
       throw new IllegalArgumentException("dst must be an IPv4 address");
@@ -61,7 +60,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
         Stream.of("dst", "proto", "dport")
             .flatMap(key -> line.value(key).stream())
             .collect(Collectors.joining("/"));
-    String to = line.value("to").orElseThrow(PolicyLine.missing("to"));
+    String to = line.value("to").orElseThrow(SettingLine.missing("to"));
     return new Service(name, traffic, backends(to));
   }
 
@@ -128,7 +127,8 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
    * list changes.
    */
   int group() {
-    return GROUPS | ((int) RuleList.cookie(name) & (GROUPS - 1));
+    return TableLayout.SERVICE_GROUPS
+        | ((int) RuleList.cookie(name) & (TableLayout.SERVICE_GROUPS - 1));
   }
 
   /** Returns the match for packets from clients. */

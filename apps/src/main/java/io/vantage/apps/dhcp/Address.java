@@ -1,6 +1,6 @@
 package io.vantage.apps.dhcp;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ final class Address {
   static long parse(String what, String text) {
     String rule = what + " must be an IPv4 address, got '" + text + "'";
     IpPrefix address =
-        PolicyLine.parse(
+        SettingLine.parse(
             text.strip(), IpPrefix::parse, found -> found.isV4() && found.isHost(), rule);
     return number(address.address());
   }

@@ -1,7 +1,7 @@
 package io.vantage.apps.dhcp;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -15,7 +15,7 @@ import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.PortBudget;
+import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ public final class DhcpServer implements App {
   private volatile Optional<Pool> pool = Optional.empty();
   private volatile AppContext context;
   private volatile Leases leases;
-  private volatile PortBudget messages;
+  private volatile PortRateLimiter messages;
 
   /** A client's message and the port by which it came in. */
   private record Request(DhcpMessage message, EthernetFrame frame, ConnectPoint at, Pool pool) {
@@ -137,7 +137,7 @@ public final class DhcpServer implements App {
   public void start(AppContext given) {
     context = given;
     leases = new Leases(given.map("leases", Lease::text, Lease::parse), given.clock());
-    messages = new PortBudget("DHCP messages", BURST, INTERVAL, given::nanoTime);
+    messages = new PortRateLimiter("DHCP messages", BURST, INTERVAL, given::nanoTime);
     given.configure(DhcpSettings.DEFAULT, settings -> pool = settings.pool());
     given.onPacketIn(this::handle);
   }
@@ -160,7 +160,8 @@ public final class DhcpServer implements App {
         && DhcpMessage.parse(packet.data(), frame)
             .filter(message -> !message.reply() && message.relay().isAnyLocalAddress())
             .filter(
-                message -> !messages.spend(at) || serve(new Request(message, frame, at, now.get())))
+                message ->
+                    !messages.tryAcquire(at) || serve(new Request(message, frame, at, now.get())))
             .isPresent();
   }
 

@@ -2,7 +2,7 @@ package io.vantage.apps.dhcp;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +40,7 @@ public record DhcpSettings(
     checkArgument(
         !Arrays.asList(subnet, first, last, server, router, dns).contains(null),
         "subnet, first, last, server, router and dns must be strings, empty for none");
-    PolicyLine.requireWithin("leaseSeconds", leaseSeconds, MIN_LEASE_SECONDS, MAX_LEASE_SECONDS);
+    SettingLine.requireWithin("leaseSeconds", leaseSeconds, MIN_LEASE_SECONDS, MAX_LEASE_SECONDS);
     var unused = pool(subnet, first, last, server, router, dns, leaseSeconds);
   }
 
@@ -82,7 +82,7 @@ public record DhcpSettings(
   }
 
   private static IpPrefix prefix(String subnet) {
-    return PolicyLine.parse(
+    return SettingLine.parse(
         subnet,
         IpPrefix::parse,
         prefix -> prefix.isV4() && prefix.length() >= 8 && prefix.length() <= 30,

@@ -1,8 +1,8 @@
 package io.vantage.apps.forwarding;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.neighbours.Neighbours;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
@@ -12,6 +12,7 @@ import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
+import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Topology;
@@ -38,8 +39,6 @@ import java.util.concurrent.Semaphore;
  */
 @AutoService(App.class)
 public final class Forwarding implements App {
-  /** Above 0, that of the table-miss rule. */
-  static final int PRIORITY = 10;
 
   private static final Duration INSTALLING = Duration.ofSeconds(1);
   private static final int MAX_INSTALLING = 65_536;
@@ -101,7 +100,7 @@ public final class Forwarding implements App {
     installing = new ExpiringSet<>(MAX_INSTALLING, INSTALLING, given::nanoTime);
     awaited = new ExpiringSet<>(MAX_WAITING / 2, COMMIT_TIME, given::nanoTime);
     unknown = new ExpiringSet<>(MAX_INSTALLING, SWEEP, given::nanoTime);
-    rerouting = new Rerouting(given, name(), PRIORITY);
+    rerouting = new Rerouting(given, name(), TableLayout.FORWARDING_PRIORITY);
     given.configure(Settings.DEFAULT, now -> rerouting.multipath.on = now.multipath());
     given.every(SWEEP, rerouting.multipath::sweep);
     given.every(SWEEP, budget::count);
@@ -210,7 +209,9 @@ public final class Forwarding implements App {
     Topology topology = context.network().topology();
     return context
         .network()
-        .flow(pair.rule(ingress, ingress.port(), topology, name(), PRIORITY).key())
+        .flow(
+            pair.rule(ingress, ingress.port(), topology, name(), TableLayout.FORWARDING_PRIORITY)
+                .key())
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
   }
 
@@ -251,7 +252,9 @@ public final class Forwarding implements App {
     }
     context.send(onwards.firstOutput(), packet.data());
     if (begin(pair, onwards)) {
-      List<FlowRule> rules = pair.rules(onwards, context.network().topology(), name(), PRIORITY);
+      List<FlowRule> rules =
+          pair.rules(
+              onwards, context.network().topology(), name(), TableLayout.FORWARDING_PRIORITY);
       add(DesiredRules.of(withTag(rules, packet)), pair, onwards);
     }
   }
@@ -288,7 +291,7 @@ public final class Forwarding implements App {
 
   /** Returns whether to make rules for a pair now. What a port may not have fills no set either. */
   private boolean begin(Pair pair, Path path) {
-    return !installing.contains(pair) && budget.spend(path.from()) && installing.add(pair);
+    return !installing.contains(pair) && budget.tryAcquire(path.from()) && installing.add(pair);
   }
 
   private void install(Pair pair, Path path, PacketIn packet) {

@@ -1,6 +1,6 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -9,6 +9,7 @@ import io.vantage.model.FlowState;
 import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Link;
+import io.vantage.model.TableLayout;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.path.Path;
@@ -27,8 +28,6 @@ import java.util.TreeSet;
  * its buckets, so pairs share it, replicas agree on it, and it never changes. Thread-safe.
  */
 final class Multipath {
-  /** Group IDs have these upper four bits. */
-  private static final int GROUPS = 0x1000_0000;
 
   private static final int MAX_WAYS = 8;
   private static final int MAX_BUCKETS = 64;
@@ -56,7 +55,7 @@ final class Multipath {
   }
 
   private static boolean isOurs(int group) {
-    return (group & 0xf000_0000) == GROUPS;
+    return (group & 0xf000_0000) == TableLayout.MULTIPATH_GROUPS;
   }
 
   /**
@@ -137,7 +136,11 @@ final class Multipath {
       hash = (hash + port) * 0x9e37_79b1;
     }
     return new Group(
-        ways.get(0).from().dpid(), GROUPS | (hash >>> 4), Group.Type.SELECT, buckets, owner);
+        ways.get(0).from().dpid(),
+        TableLayout.MULTIPATH_GROUPS | (hash >>> 4),
+        Group.Type.SELECT,
+        buckets,
+        owner);
   }
 
   /** Returns false if the switch has refused the group, or another one has its ID. */

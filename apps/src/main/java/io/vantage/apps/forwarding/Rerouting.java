@@ -1,9 +1,9 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.neighbours.Neighbours;
-import io.vantage.apps.policy.Changes;
-import io.vantage.apps.policy.DesiredRules;
-import io.vantage.apps.policy.Wakeup;
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.Neighbours;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
@@ -57,7 +57,7 @@ public final class Rerouting {
   private final AppContext context;
   private final String owner;
   private final int priority;
-  private final Wakeup wakeup;
+  private final CoalescingTask wakeup;
   private volatile Duration delay = Duration.ZERO;
 
   /** Anyone can make hosts change all the time; checks for that get a tenth of the thread. */
@@ -73,9 +73,9 @@ public final class Rerouting {
     this.owner = owner;
     this.priority = priority;
     this.multipath = new Multipath(context, owner, priority);
-    this.wakeup = new Wakeup(context, () -> delay, this::repair);
+    this.wakeup = new CoalescingTask(context, () -> delay, this::repair);
     wakeup.follow(Rerouting::mayBreakRules);
-    new Wakeup(context, () -> hostDelay, wakeup::request)
+    new CoalescingTask(context, () -> hostDelay, wakeup::request)
         .follow(NetworkEvent.HostChanged.class::isInstance);
     context.every(LOOK, this::repair);
   }
@@ -95,7 +95,7 @@ public final class Rerouting {
       return port.change() == Change.REMOVED || !port.port().up();
     }
     // Also a new link, which may mend what was left broken.
-    return Wakeup.isOfTopology(event) && !(event instanceof NetworkEvent.HostChanged);
+    return CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged);
   }
 
   private void repair() {
@@ -128,7 +128,7 @@ public final class Rerouting {
   private void tidy(Set<Pair> changed, DesiredRules wanted) {
     Topology topology = context.network().topology();
     RuleCheck now = new RuleCheck(topology);
-    Changes left = Changes.between(present(changed, topology), wanted);
+    RuleChanges left = RuleChanges.between(present(changed, topology), wanted);
     Set<Pair> moved = pairs(left.missing());
     Set<Pair> led = pairs(wanted);
     List<FlowKey> late = new ArrayList<>();
@@ -153,7 +153,7 @@ public final class Rerouting {
   }
 
   private void replace(Set<Pair> pairs, DesiredRules wanted, Topology seen) {
-    Changes changes = Changes.between(present(pairs, seen), wanted);
+    RuleChanges changes = RuleChanges.between(present(pairs, seen), wanted);
     if (changes.isEmpty()) {
       return;
     }

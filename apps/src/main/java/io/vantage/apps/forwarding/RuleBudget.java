@@ -1,12 +1,12 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.PortBudget;
+import io.vantage.northbound.PortRateLimiter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,23 +23,23 @@ final class RuleBudget {
 
   private final AppContext context;
   private final String owner;
-  private final PortBudget newPairs;
+  private final PortRateLimiter newPairs;
   private volatile Set<ConnectPoint> full = Set.of();
 
   RuleBudget(AppContext context, String owner) {
     this.context = context;
     this.owner = owner;
     this.newPairs =
-        new PortBudget("rules for new pairs of hosts", BURST, INTERVAL, context::nanoTime);
+        new PortRateLimiter("rules for new pairs of hosts", BURST, INTERVAL, context::nanoTime);
   }
 
   /** Returns whether one more pair that begins at this port may get rules. */
-  boolean spend(ConnectPoint origin) {
+  boolean tryAcquire(ConnectPoint origin) {
     if (full.contains(origin)) {
       newPairs.warn(origin, "rules for " + MAX_PAIRS + " pairs of hosts");
       return false;
     }
-    return newPairs.spend(origin);
+    return newPairs.tryAcquire(origin);
   }
 
   /** Counts the rules, which last as long as a sender uses them; must be called periodically. */

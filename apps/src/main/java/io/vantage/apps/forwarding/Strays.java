@@ -1,7 +1,7 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.neighbours.Neighbours;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
 import io.vantage.model.Link;

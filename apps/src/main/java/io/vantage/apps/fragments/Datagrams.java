@@ -1,6 +1,6 @@
 package io.vantage.apps.fragments;
 
-import io.vantage.apps.policy.Label;
+import io.vantage.apps.policy.FragmentLabel;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the {@link Label}s of fragments. The first fragment of a packet provides it; those that
- * arrive earlier wait for that one, within limits of time and number. Thread-safe.
+ * Finds the {@link FragmentLabel}s of fragments. The first fragment of a packet provides it; those
+ * that arrive earlier wait for that one, within limits of time and number. Thread-safe.
  */
 final class Datagrams {
   static final int MAX_WAITING = 4096;
@@ -102,11 +102,11 @@ final class Datagrams {
 
   private static Optional<MatchField> label(Ip ip) {
     if (ip.transport() instanceof TransportHeader.Ports ports) {
-      return Optional.of(Label.of(ip.protocol(), ports.src(), ports.dst()));
+      return Optional.of(FragmentLabel.of(ip.protocol(), ports.src(), ports.dst()));
     }
-    return Label.needsPorts(ip.protocol())
+    return FragmentLabel.needsPorts(ip.protocol())
         ? Optional.empty()
-        : Optional.of(Label.of(ip.protocol(), 0, 0));
+        : Optional.of(FragmentLabel.of(ip.protocol(), 0, 0));
   }
 
   private void forget() {

@@ -1,11 +1,11 @@
 package io.vantage.apps.fragments;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.policy.FragmentLabel;
 import io.vantage.apps.policy.FragmentRules;
-import io.vantage.apps.policy.Label;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.policy.RuleReconciler;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleReconciler;
 import io.vantage.model.Action;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
@@ -23,8 +23,8 @@ import java.util.List;
 /**
  * Makes every rule that matches on ports apply to IP fragments, whoever owns it. Only fragments
  * that such a rule may concern go to the controller. It knows the ports from the first fragment,
- * and returns them to the first table of the switch with a {@link Label}. Policies add the rules
- * for this themselves, so that both change together.
+ * and returns them to the first table of the switch with a {@link FragmentLabel}. Policies add the
+ * rules for this themselves, so that both change together.
  */
 @AutoService(App.class)
 public final class Fragments implements App {
@@ -51,7 +51,7 @@ public final class Fragments implements App {
               return DesiredRules.of(new FragmentRules(sw, Stage.FORWARDING, NAME).beside(others));
             });
     Datagrams datagrams = new Datagrams(context::nanoTime);
-    context.guard((packet, from) -> relay(packet, from, datagrams));
+    context.intercept((packet, from) -> relay(packet, from, datagrams));
   }
 
   /**

@@ -3,8 +3,8 @@ package io.vantage.apps.intent;
 import static java.util.stream.Collectors.toSet;
 
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.policy.Changes;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -34,18 +34,18 @@ public final class ChangePlan {
    * and the order within it does not matter. The next may begin when switches have confirmed what
    * this one adds.
    */
-  public static List<Changes> between(DesiredRules before, Installed after) {
+  public static List<RuleChanges> between(DesiredRules before, Installed after) {
     Set<FlowKey> oldRules = before.rules().stream().map(FlowRule::key).collect(toSet());
     // An intent has at most one group on each switch.
     Set<DatapathId> oldGroups = before.groups().stream().map(Group::dpid).collect(toSet());
     Set<ConnectPoint> entries =
-        after.ways().stream().map(way -> way.path().from()).collect(toSet());
+        after.routes().stream().map(route -> route.path().from()).collect(toSet());
     Predicate<FlowRule> isReached =
         rule -> oldRules.contains(rule.key()) || entries.contains(ingress(rule));
     Predicate<Group> isChanged = group -> oldGroups.contains(group.dpid());
 
-    Changes all = Changes.between(before, after.desired());
-    List<Changes> steps = new ArrayList<>();
+    RuleChanges all = RuleChanges.between(before, after.desired());
+    List<RuleChanges> steps = new ArrayList<>();
     steps.add(adding(all.missing(), isReached.negate(), isChanged.negate()));
     for (List<FlowRule> layer : after.layers()) {
       Set<FlowRule> rules = Set.copyOf(layer);
@@ -55,19 +55,19 @@ public final class ChangePlan {
               isReached.and(rules::contains),
               isChanged.and(group -> layer.stream().anyMatch(rule -> uses(rule, group)))));
     }
-    steps.add(new Changes(DesiredRules.NOTHING, all.stale()));
-    steps.removeIf(Changes::isEmpty);
+    steps.add(new RuleChanges(DesiredRules.NOTHING, all.stale()));
+    steps.removeIf(RuleChanges::isEmpty);
     return steps;
   }
 
-  private static Changes adding(
+  private static RuleChanges adding(
       DesiredRules missing, Predicate<FlowRule> rules, Predicate<Group> groups) {
     DesiredRules some =
         new DesiredRules(
             missing.rules().stream().filter(rules).toList(),
             List.of(),
             missing.groups().stream().filter(groups).toList());
-    return new Changes(some, DesiredRules.NOTHING);
+    return new RuleChanges(some, DesiredRules.NOTHING);
   }
 
   private static boolean uses(FlowRule rule, Group group) {

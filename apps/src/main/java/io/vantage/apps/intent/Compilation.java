@@ -1,7 +1,7 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.intent.IntentStatus.Way;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.intent.IntentStatus.Route;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.path.Reservations;
@@ -15,7 +15,7 @@ public sealed interface Compilation {
   /** Returns whether the intent has everything that it requested. */
   default boolean isComplete() {
     return this instanceof Installed
-        && wanted().ways().stream().allMatch(way -> way.unprotected().isEmpty());
+        && wanted().routes().stream().allMatch(route -> route.unprotected().isEmpty());
   }
 
   /**
@@ -27,14 +27,17 @@ public sealed interface Compilation {
    * @param reservations bandwidth reserved on the links of its paths and backups
    */
   record Installed(
-      List<Way> ways, List<List<FlowRule>> layers, List<Group> groups, Reservations reservations)
+      List<Route> routes,
+      List<List<FlowRule>> layers,
+      List<Group> groups,
+      Reservations reservations)
       implements Compilation {
     /** What is installed before an intent is added and after it is removed. */
     public static final Installed NOTHING =
         new Installed(List.of(), List.of(), List.of(), Reservations.NONE);
 
     public Installed {
-      ways = List.copyOf(ways);
+      routes = List.copyOf(routes);
       layers = layers.stream().map(List::copyOf).toList();
       groups = List.copyOf(groups);
     }

@@ -1,8 +1,8 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.policy.Changes;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -49,7 +49,7 @@ final class Installation {
   /** Rules of the last target that was confirmed as a whole, if not changed or lost since. */
   private final Map<FlowKey, FlowRule> inUse = new HashMap<>();
 
-  private final Deque<Changes> steps = new ArrayDeque<>();
+  private final Deque<RuleChanges> steps = new ArrayDeque<>();
 
   /** Rules that take packets in, whose deletion the next step awaits. */
   private List<FlowRule> closing = List.of();
@@ -202,7 +202,7 @@ final class Installation {
 
   /** Returns whether the view shows exactly what has been requested. */
   boolean matches(DesiredRules shown) {
-    return Changes.between(shown, remembered()).isEmpty();
+    return RuleChanges.between(shown, remembered()).isEmpty();
   }
 
   /** Continues as far as possible without waiting. */
@@ -231,7 +231,7 @@ final class Installation {
       if (steps.isEmpty()) {
         inUse.clear();
         // Those of a backup carry no traffic yet.
-        if (target.ways().stream().allMatch(way -> way.backup().isEmpty())) {
+        if (target.routes().stream().allMatch(route -> route.backup().isEmpty())) {
           target.rules().forEach(rule -> inUse.put(rule.key(), rule));
         }
         return new Progress.Done();
@@ -250,23 +250,23 @@ final class Installation {
   }
 
   /** Returns the part of a step that is due: no packet may enter a path that is being deleted. */
-  private Changes entrancesFirst(Changes step) {
+  private RuleChanges entrancesFirst(RuleChanges step) {
     closing =
         step.stale().rules().stream()
             .filter(rule -> rule.match().get(Field.IN_PORT).isPresent())
             .filter(rule -> context.paths().isEdge(ChangePlan.ingress(rule)))
             .toList();
     DesiredRules entrances = DesiredRules.of(closing);
-    Changes rest = Changes.between(step.stale(), entrances);
+    RuleChanges rest = RuleChanges.between(step.stale(), entrances);
     if (closing.isEmpty() || rest.isEmpty()) {
       closing = List.of();
       return step;
     }
     steps.addFirst(rest);
-    return new Changes(step.missing(), entrances);
+    return new RuleChanges(step.missing(), entrances);
   }
 
-  private void begin(Changes step, long nowNanos) {
+  private void begin(RuleChanges step, long nowNanos) {
     deadlineNanos = nowNanos + PATIENCE.toNanos();
     remember(step.missing());
     step.missing().rules().stream()

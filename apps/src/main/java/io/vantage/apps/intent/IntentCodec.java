@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
-import io.vantage.apps.intent.IntentStatus.Way;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
@@ -64,13 +64,15 @@ public final class IntentCodec {
   /** Returns the stored form of a status. */
   public static String encode(IntentStatus status) {
     ObjectNode json = JSON.createObjectNode().put("state", status.state().name());
-    ArrayNode ways =
+    ArrayNode routes =
         json.put("reason", status.reason()).put("version", status.version()).putArray("paths");
-    for (Way way : status.ways()) {
-      ObjectNode item = ways.addObject().put("unprotected", way.unprotected());
-      item.put("from", way.path().from().toString()).put("to", way.path().to().toString());
-      putList(item, "links", way.path().links(), IntentCodec::text);
-      way.backup().ifPresent(backup -> putList(item, "backup", backup.links(), IntentCodec::text));
+    for (Route route : status.routes()) {
+      ObjectNode item = routes.addObject().put("unprotected", route.unprotected());
+      item.put("from", route.path().from().toString()).put("to", route.path().to().toString());
+      putList(item, "links", route.path().links(), IntentCodec::text);
+      route
+          .backup()
+          .ifPresent(backup -> putList(item, "backup", backup.links(), IntentCodec::text));
     }
     return json.toString();
   }
@@ -130,10 +132,10 @@ public final class IntentCodec {
     };
   }
 
-  private static Way way(JsonNode json) {
+  private static Route way(JsonNode json) {
     Function<String, Path> path =
         name -> new Path(port(json, "from"), port(json, "to"), list(json, name, IntentCodec::link));
-    return new Way(
+    return new Route(
         path.apply("links"),
         Optional.of("backup").filter(json::has).map(path),
         json.path("unprotected").asText());

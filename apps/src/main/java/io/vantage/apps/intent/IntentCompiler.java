@@ -3,7 +3,7 @@ package io.vantage.apps.intent;
 import io.vantage.apps.forwarding.Pair;
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.intent.IntentStatus.Way;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -17,6 +17,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.HostKey;
 import io.vantage.network.Topology;
 import io.vantage.path.ConstrainedPaths;
@@ -43,21 +44,19 @@ import java.util.function.Function;
  * interfere, and no packet can loop.
  */
 public final class IntentCompiler {
-  /** Above forwarding and below manually added rules. */
-  private static final int PRIORITY = 50;
 
   private final Intent intent;
-  private final List<Way> known;
+  private final List<Route> known;
   private final Topology topology;
   private final Reservations others;
 
   // What has been found so far, direction by direction.
-  private final List<Way> ways = new ArrayList<>();
+  private final List<Route> routes = new ArrayList<>();
   private final SortedMap<Integer, List<FlowRule>> layers = new TreeMap<>();
   private final List<Group> groups = new ArrayList<>();
   private Reservations reservations = Reservations.NONE;
 
-  private IntentCompiler(Intent intent, List<Way> known, Topology topology, Reservations others) {
+  private IntentCompiler(Intent intent, List<Route> known, Topology topology, Reservations others) {
     this.intent = intent;
     this.known = known;
     this.topology = topology;
@@ -71,7 +70,7 @@ public final class IntentCompiler {
    * @param others bandwidth reserved by other intents, without that of this one if it is installed
    */
   public static Compilation compile(
-      Intent intent, List<Way> known, Topology topology, Reservations others) {
+      Intent intent, List<Route> known, Topology topology, Reservations others) {
     IntentCompiler compiler = new IntentCompiler(intent, known, topology, others);
     if (intent instanceof Intent.PointToPoint pair) {
       return compiler.connect(pair.ingress(), pair.egress());
@@ -119,7 +118,7 @@ public final class IntentCompiler {
   /** Connects one port to another, and back if the intent connects hosts. */
   private Compilation connect(ConnectPoint from, ConnectPoint to) {
     try {
-      Way forward = way(paths(), from, to);
+      Route forward = way(paths(), from, to);
       add(List.of(forward), intent.selector());
       if (intent instanceof Intent.HostToHost pair) {
         add(List.of(back(forward)), pair.reversed().selector());
@@ -130,12 +129,12 @@ public final class IntentCompiler {
     }
   }
 
-  private Way way(ConstrainedPaths paths, ConnectPoint from, ConnectPoint to) {
-    for (Way way : known) {
-      if (way.ends().equals(List.of(from, to))
-          && way.unprotected().isEmpty()
-          && isAllowed(way, paths)) {
-        return way;
+  private Route way(ConstrainedPaths paths, ConnectPoint from, ConnectPoint to) {
+    for (Route route : known) {
+      if (route.ends().equals(List.of(from, to))
+          && route.unprotected().isEmpty()
+          && isAllowed(route, paths)) {
+        return route;
       }
     }
     String unprotected = "";
@@ -143,29 +142,29 @@ public final class IntentCompiler {
       try {
         PathPair two = paths.disjoint(from, to, intent.constraints());
         boolean canFail = !two.primary().links().isEmpty();
-        return new Way(two.primary(), Optional.of(two.backup()).filter(path -> canFail), "");
+        return new Route(two.primary(), Optional.of(two.backup()).filter(path -> canFail), "");
       } catch (NoPathException e) {
         // One path is better than none, above all when the other has just failed.
         unprotected = e.getMessage();
       }
     }
     Path path = paths.shortest(from, to, intent.constraints());
-    return new Way(path, Optional.empty(), unprotected);
+    return new Route(path, Optional.empty(), unprotected);
   }
 
-  private boolean isAllowed(Way way, ConstrainedPaths paths) {
-    return way.paths().stream().allMatch(path -> paths.allows(path, intent.constraints()));
+  private boolean isAllowed(Route route, ConstrainedPaths paths) {
+    return route.paths().stream().allMatch(path -> paths.allows(path, intent.constraints()));
   }
 
   /** Returns the path back, over the same cables if the constraints allow it. */
-  private Way back(Way forward) {
+  private Route back(Route forward) {
     ConstrainedPaths paths = paths();
-    Way own = way(paths, forward.path().to(), forward.path().from());
+    Route own = way(paths, forward.path().to(), forward.path().from());
     if (known.contains(own)) {
       return own;
     }
     Optional<Path> backup = own.backup().flatMap(any -> forward.backup()).map(Path::reversed);
-    Way same = new Way(forward.path().reversed(), backup, own.unprotected());
+    Route same = new Route(forward.path().reversed(), backup, own.unprotected());
     boolean isAsGood = backup.isPresent() == own.backup().isPresent() && isAllowed(same, paths);
     return isAsGood ? same : own;
   }
@@ -173,7 +172,7 @@ public final class IntentCompiler {
   /** If not all ports can be reached, the others are served all the same. */
   private Compilation multiPoint(Intent.MultiPoint ports) {
     ConstrainedPaths allowed = paths();
-    if (!known.isEmpty() && known.stream().allMatch(way -> isAllowed(way, allowed))) {
+    if (!known.isEmpty() && known.stream().allMatch(route -> isAllowed(route, allowed))) {
       add(known, intent.selector());
       return installed();
     }
@@ -187,7 +186,9 @@ public final class IntentCompiler {
   }
 
   private void addTree(List<Path> tree) {
-    add(tree.stream().map(path -> new Way(path, Optional.empty(), "")).toList(), intent.selector());
+    add(
+        tree.stream().map(path -> new Route(path, Optional.empty(), "")).toList(),
+        intent.selector());
   }
 
   private static List<Path> partOfTree(Intent.MultiPoint ports, ConstrainedPaths allowed) {
@@ -218,11 +219,11 @@ public final class IntentCompiler {
    *
    * @param added one way, perhaps with a backup, or several without, which form a tree
    */
-  private void add(List<Way> added, Match selector) {
+  private void add(List<Route> added, Match selector) {
     SortedMap<ConnectPoint, Hop> hops = new TreeMap<>();
-    for (Way way : added) {
-      follow(way.path(), hops);
-      way.backup().ifPresent(backup -> addBackup(way.path(), backup, hops));
+    for (Route route : added) {
+      follow(route.path(), hops);
+      route.backup().ifPresent(backup -> addBackup(route.path(), backup, hops));
     }
     hops.forEach(
         (in, hop) -> {
@@ -231,12 +232,12 @@ public final class IntentCompiler {
           layer.add(rule);
           if (rule.table() == 0 // else the switch has stages, and removes priority tags itself
               && selector.fields().contains(MatchField.UNTAGGED)
-              && added.stream().anyMatch(way -> way.path().from().equals(in))) {
+              && added.stream().anyMatch(route -> route.path().from().equals(in))) {
             layer.add(Pair.untagging(rule));
           }
         });
-    ways.addAll(added);
-    List<Link> links = added.stream().flatMap(Way::links).toList();
+    routes.addAll(added);
+    List<Link> links = added.stream().flatMap(Route::links).toList();
     reservations = reservations.plus(Reservations.on(links, intent.constraints().bandwidthMbps()));
   }
 
@@ -291,7 +292,7 @@ public final class IntentCompiler {
     }
     return FlowRule.on(in.dpid())
         .table(topology.table(in.dpid(), Stage.FORWARDING))
-        .priority(PRIORITY)
+        .priority(TableLayout.INTENT_PRIORITY)
         .match(new Match(fields))
         .actions(actions)
         .cookie(intent.id().number())
@@ -300,6 +301,6 @@ public final class IntentCompiler {
   }
 
   private Installed installed() {
-    return new Installed(ways, List.copyOf(layers.values()), groups, reservations);
+    return new Installed(routes, List.copyOf(layers.values()), groups, reservations);
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.apps.intent;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.model.TableLayout;
 import java.util.Optional;
 
 /**
@@ -11,21 +12,18 @@ import java.util.Optional;
 public record IntentId(int number) {
   public static final int MAX = 1_000_000_000;
 
-  /** Group ids of intents start here, in the upper half of the 32-bit range. */
-  private static final int GROUPS = 0x8000_0000;
-
   public IntentId {
     checkArgument(number >= 1 && number <= MAX, "intent number %s is not in 1..%s", number, MAX);
   }
 
   /** Returns the id of the intent's group; it has at most one on a switch. */
   int group() {
-    return GROUPS + number;
+    return TableLayout.INTENT_GROUPS + number;
   }
 
   /** Returns the intent that owns a group; empty if the id is not that of an intent. */
   static Optional<IntentId> ofGroup(int group) {
-    return ofCookie(group - GROUPS);
+    return ofCookie(group - TableLayout.INTENT_GROUPS);
   }
 
   /** Returns the intent that owns a rule; empty if the cookie is not that of an intent. */

@@ -2,9 +2,9 @@ package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
-import io.vantage.apps.intent.IntentStatus.Way;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.network.Topology;
@@ -103,14 +103,15 @@ final class IntentReconciler {
           statuses.get(work.key).filter(status -> status.version() == work.version());
       // While an intent is being installed, it is not known which paths its rules serve.
       told.ifPresent(
-          status -> work.trustRules(status.state() == State.INSTALLED ? status.ways() : List.of()));
+          status ->
+              work.trustRules(status.state() == State.INSTALLED ? status.routes() : List.of()));
       Optional<IntentStatus> worked = told.filter(status -> status.state() != State.FAILED);
-      List<Way> ways = worked.map(IntentStatus::ways).orElse(List.of());
+      List<Route> routes = worked.map(IntentStatus::routes).orElse(List.of());
       Compilation result =
-          ways.isEmpty()
+          routes.isEmpty()
               ? Installed.NOTHING
-              : IntentCompiler.compile(work.intent(), ways, seen, others(work));
-      if (!ways.isEmpty() && result.wanted().ways().equals(ways)) {
+              : IntentCompiler.compile(work.intent(), routes, seen, others(work));
+      if (!routes.isEmpty() && result.wanted().routes().equals(routes)) {
         take(work, result, nowNanos);
       } else {
         (worked.isPresent() ? working : rest).add(work);

@@ -12,15 +12,15 @@ import java.util.stream.Stream;
  *
  * @param reason why it has failed or is waiting; otherwise empty
  * @param version version of the entry described; see {@link io.vantage.northbound.AppMap.Versioned}
- * @param ways paths of its packets, one for each direction or branch; empty if it has failed, or if
- *     they have more than {@link #MAX_LINKS} links together
+ * @param routes paths of its packets, one for each direction or branch; empty if it has failed, or
+ *     if they have more than {@link #MAX_LINKS} links together
  */
-public record IntentStatus(State state, String reason, long version, List<Way> ways) {
+public record IntentStatus(State state, String reason, long version, List<Route> routes) {
   /** More links would not fit into an entry. */
   public static final int MAX_LINKS = 500;
 
   public IntentStatus {
-    ways = List.copyOf(ways);
+    routes = List.copyOf(routes);
   }
 
   /** The state of an intent. */
@@ -39,7 +39,7 @@ public record IntentStatus(State state, String reason, long version, List<Way> w
    * @param backup path that is kept ready in case the first fails
    * @param unprotected why there is no backup although one was requested; otherwise empty
    */
-  public record Way(Path path, Optional<Path> backup, String unprotected) {
+  public record Route(Path path, Optional<Path> backup, String unprotected) {
     /** Returns where packets come in and leave. */
     List<ConnectPoint> ends() {
       return List.of(path.from(), path.to());

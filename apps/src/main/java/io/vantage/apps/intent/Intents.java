@@ -1,7 +1,7 @@
 package io.vantage.apps.intent;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.policy.Wakeup;
+import io.vantage.apps.support.CoalescingTask;
 import io.vantage.model.FlowState;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
@@ -37,7 +37,7 @@ public final class Intents implements App {
 
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
   private volatile AppContext context;
-  private volatile Wakeup wakeup;
+  private volatile CoalescingTask wakeup;
   private volatile AppMap<Optional<Intent>> intents;
   private volatile AppMap<IntentStatus> statuses;
 
@@ -53,7 +53,7 @@ public final class Intents implements App {
   @Override
   public void start(AppContext given) {
     context = given;
-    wakeup = new Wakeup(given, Duration.ZERO, this::look);
+    wakeup = new CoalescingTask(given, Duration.ZERO, this::look);
     nextTryNanos = given.nanoTime();
     intents =
         given.map(
@@ -83,7 +83,7 @@ public final class Intents implements App {
       return group.entry().group().owner().equals(Intent.OWNER)
           && group.entry().state() != FlowState.PENDING_ADD;
     }
-    return Wakeup.isOfTopology(event);
+    return CoalescingTask.isTopologyChange(event);
   }
 
   private void look() {

@@ -1,6 +1,6 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.intent.IntentStatus.Way;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.model.ConnectPoint;
 import io.vantage.network.HostKey;
 import io.vantage.network.Topology;
@@ -34,7 +34,7 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
   /** Returns whether an intent has lost something, or one of its hosts came, moved or went. */
   boolean harms(Intent intent, Compilation compilation) {
     return (intent instanceof Intent.HostToHost pair && (hasMoved(pair.a()) || hasMoved(pair.b())))
-        || (!onlyHosts && compilation.wanted().ways().stream().anyMatch(this::hasLost));
+        || (!onlyHosts && compilation.wanted().routes().stream().anyMatch(this::hasLost));
   }
 
   private boolean hasMoved(HostKey host) {
@@ -43,9 +43,10 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
   }
 
   /** Returns whether a path or its backup has lost something. */
-  private boolean hasLost(Way way) {
-    return way.ends().stream().anyMatch(this::isWorse)
-        || way.links()
+  private boolean hasLost(Route route) {
+    return route.ends().stream().anyMatch(this::isWorse)
+        || route
+            .links()
             .anyMatch(
                 link ->
                     !after.links().contains(link) || isWorse(link.from()) || isWorse(link.to()));

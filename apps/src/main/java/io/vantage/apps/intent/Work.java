@@ -2,9 +2,9 @@ package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
-import io.vantage.apps.intent.IntentStatus.Way;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.FlowKey;
 import io.vantage.network.Topology;
@@ -32,7 +32,7 @@ final class Work {
   private Compilation compilation = Installed.NOTHING;
 
   /** Paths of the latest target, which existing rules were made for; empty if unknown. */
-  private List<Way> lastWays = List.of();
+  private List<Route> lastRoutes = List.of();
 
   /** Whether any existing rules were made for the current version of the intent. */
   private boolean rulesAreOfThisVersion;
@@ -75,11 +75,11 @@ final class Work {
   /**
    * Takes existing rules for those of the current version of the intent.
    *
-   * @param ways their paths; empty if unknown
+   * @param routes their paths; empty if unknown
    */
-  void trustRules(List<Way> ways) {
+  void trustRules(List<Route> routes) {
     rulesAreOfThisVersion = true;
-    lastWays = ways;
+    lastRoutes = routes;
   }
 
   /**
@@ -95,7 +95,7 @@ final class Work {
     if (next instanceof Failed failed) {
       state = State.FAILED;
       reason = failed.reason();
-      if (rulesAreOfThisVersion && isOpen(lastWays, topology) && servesMore(topology)) {
+      if (rulesAreOfThisVersion && isOpen(lastRoutes, topology) && servesMore(topology)) {
         installation.halt();
         return false;
       }
@@ -104,15 +104,15 @@ final class Work {
       reason = "";
     }
     rulesAreOfThisVersion &= wantsRules();
-    lastWays = target().ways();
+    lastRoutes = target().routes();
     installation.aim(target(), nowNanos);
     return true;
   }
 
   /** Returns whether the existing rules may still serve more receivers than wanted ones would. */
   private boolean servesMore(Topology topology) {
-    List<List<ConnectPoint>> served = lastWays.stream().map(Way::ends).toList();
-    List<List<ConnectPoint>> wanted = target().ways().stream().map(Way::ends).toList();
+    List<List<ConnectPoint>> served = lastRoutes.stream().map(Route::ends).toList();
+    List<List<ConnectPoint>> wanted = target().routes().stream().map(Route::ends).toList();
     // After a change of leader, it may not be known about the rules what they are for.
     boolean isUnknown =
         served.isEmpty() && !wanted.isEmpty() && installation.covers(target().rules());
@@ -130,11 +130,12 @@ final class Work {
    * would only keep the packets from the paths of other apps; the links of a switch that has merely
    * lost its connection are still listed.
    */
-  private static boolean isOpen(List<Way> ways, Topology topology) {
-    return ways.stream()
+  private static boolean isOpen(List<Route> routes, Topology topology) {
+    return routes.stream()
         .allMatch(
-            way ->
-                way.paths().stream().anyMatch(path -> topology.links().containsAll(path.links())));
+            route ->
+                route.paths().stream()
+                    .anyMatch(path -> topology.links().containsAll(path.links())));
   }
 
   /** Starts to delete everything that has been requested, also what is not shown yet. */
@@ -205,9 +206,9 @@ final class Work {
   }
 
   IntentStatus status() {
-    List<Way> ways = target().ways();
-    boolean fits = ways.stream().flatMap(Way::links).count() <= IntentStatus.MAX_LINKS;
+    List<Route> routes = target().routes();
+    boolean fits = routes.stream().flatMap(Route::links).count() <= IntentStatus.MAX_LINKS;
     boolean told = state != State.FAILED && fits;
-    return new IntentStatus(state, reason, version(), told ? ways : List.of());
+    return new IntentStatus(state, reason, version(), told ? routes : List.of());
   }
 }

@@ -1,8 +1,8 @@
 package io.vantage.apps.learningswitch;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.neighbours.Neighbours;
-import io.vantage.apps.policy.Wakeup;
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -14,6 +14,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
@@ -37,7 +38,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @AutoService(App.class)
 public final class LearningSwitch implements App {
-  private static final int PRIORITY = 10;
   private static final int IDLE_TIMEOUT_SECONDS = 10;
 
   /**
@@ -61,7 +61,7 @@ public final class LearningSwitch implements App {
   private final AtomicInteger age = new AtomicInteger();
 
   private volatile AppContext context;
-  private volatile Wakeup ending;
+  private volatile CoalescingTask ending;
 
   /**
    * What is known of a switch during one mastership, while the links stay the same.
@@ -84,7 +84,7 @@ public final class LearningSwitch implements App {
   @Override
   public void start(AppContext given) {
     context = given;
-    ending = new Wakeup(given, SOON, this::endAllRules);
+    ending = new CoalescingTask(given, SOON, this::endAllRules);
     given.onEvent(
         (partition, index, event) -> {
           // Without its controller, a switch leaves the tree of broadcasts, though its links stay.
@@ -212,7 +212,7 @@ public final class LearningSwitch implements App {
     byte[] frame = packet.data();
     return FlowRule.on(packet.dpid())
         .table(table)
-        .priority(PRIORITY)
+        .priority(TableLayout.FORWARDING_PRIORITY)
         .match(
             Field.IN_PORT.is(packet.inPort()),
             Field.ETH_DST.is(new MacAddress(EthernetHeader.dst(frame))),

@@ -3,19 +3,20 @@ package io.vantage.apps.limits;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.policy.RuleReconciler;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleReconciler;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.Port;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -44,8 +45,6 @@ import java.util.stream.IntStream;
  */
 @AutoService(App.class)
 public final class Limits implements App {
-  /** This app takes free meter IDs from here on. */
-  static final int FIRST_METER = 60_001;
 
   private static final String NAME = "limits";
   private static final int MAX_LIMITS = 500;
@@ -65,7 +64,7 @@ public final class Limits implements App {
     }
 
     private static List<Limit> parse(List<String> limits) {
-      return PolicyLine.each("limits", limits, MAX_LIMITS, Limit::parse);
+      return SettingLine.each("limits", limits, MAX_LIMITS, Limit::parse);
     }
 
     @Override
@@ -106,8 +105,9 @@ public final class Limits implements App {
      * @throws IllegalArgumentException naming the invalid part
      */
     static Limit parse(String text) {
-      PolicyLine line = PolicyLine.parse(text, TrafficSelector.keysAnd("kbps", "burst")).noWords();
-      int kbps = line.number("kbps", 1, MAX_KBPS).orElseThrow(PolicyLine.missing("kbps"));
+      SettingLine line =
+          SettingLine.parse(text, TrafficSelector.keysAnd("kbps", "burst")).noWords();
+      int kbps = line.number("kbps", 1, MAX_KBPS).orElseThrow(SettingLine.missing("kbps"));
       int burst = line.number("burst", 1, MAX_KBPS).orElse(0);
       checkArgument(
           TrafficSelector.isIn(line),
@@ -134,7 +134,7 @@ public final class Limits implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME);
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::dependsOn);
     NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
@@ -172,7 +172,9 @@ public final class Limits implements App {
     Set<Integer> taken =
         view.meters(sw.id()).stream().map(entry -> entry.meter().id()).collect(Collectors.toSet());
     PrimitiveIterator.OfInt free =
-        IntStream.iterate(FIRST_METER, id -> id + 1).filter(id -> !taken.contains(id)).iterator();
+        IntStream.iterate(TableLayout.LIMIT_METERS, id -> id + 1)
+            .filter(id -> !taken.contains(id))
+            .iterator();
     RuleList list = new RuleList(sw, Stage.LIMITS, NAME);
     list.dropDoubleTags();
     Map<Long, Meter> meters = new LinkedHashMap<>();

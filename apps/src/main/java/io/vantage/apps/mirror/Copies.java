@@ -4,9 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
@@ -34,14 +34,14 @@ record Copies(
    * @throws IllegalArgumentException naming the invalid part
    */
   static Copies parse(String text) {
-    PolicyLine line =
-        PolicyLine.parse(text, TrafficSelector.keysAnd("switch", "port", "to")).noWords();
+    SettingLine line =
+        SettingLine.parse(text, TrafficSelector.keysAnd("switch", "port", "to")).noWords();
     Optional<Integer> port = line.number("port", 1, MAX_PORT);
     DatapathId dpid =
-        line.value("switch").map(DatapathId::parse).orElseThrow(PolicyLine.missing("switch"));
+        line.value("switch").map(DatapathId::parse).orElseThrow(SettingLine.missing("switch"));
     Optional<TrafficSelector> traffic =
         Optional.of(line).filter(TrafficSelector::isIn).map(TrafficSelector::of);
-    int to = line.number("to", 1, MAX_PORT).orElseThrow(PolicyLine.missing("to"));
+    int to = line.number("to", 1, MAX_PORT).orElseThrow(SettingLine.missing("to"));
     checkArgument(
         port.isPresent() || traffic.isPresent(),
         "must have port or at least one of %s",

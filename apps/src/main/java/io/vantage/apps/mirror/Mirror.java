@@ -1,11 +1,12 @@
 package io.vantage.apps.mirror;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.PolicyLine;
-import io.vantage.apps.policy.RuleReconciler;
+import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleReconciler;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Stage;
 import io.vantage.network.Egress;
@@ -46,7 +47,7 @@ public final class Mirror implements App {
     }
 
     private static List<Copies> parse(List<String> mirrors) {
-      return PolicyLine.each("mirrors", mirrors, MAX_MIRRORS, Copies::parse);
+      return SettingLine.each("mirrors", mirrors, MAX_MIRRORS, Copies::parse);
     }
 
     @Override
@@ -112,7 +113,7 @@ public final class Mirror implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME);
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::dependsOn);
     NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
@@ -128,6 +129,6 @@ public final class Mirror implements App {
                 return DesiredRules.of(rules.orElseThrow().on(sw, context.network()));
               });
         });
-    context.guard(new PacketOutCopies(context));
+    context.intercept(new PacketOutCopies(context));
   }
 }

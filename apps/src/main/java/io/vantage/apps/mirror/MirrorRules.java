@@ -1,8 +1,8 @@
 package io.vantage.apps.mirror;
 
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -14,6 +14,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.path.Paths;
@@ -35,9 +36,6 @@ final class MirrorRules {
   static final int MAX_REMOTE = 8;
 
   private static final MatchField CARRIED = Field.VLAN_VID.is(4095);
-
-  /** Above all policies, and the rules that send fragments to the controller. */
-  private static final int CARRYING = 45_000;
 
   private final List<Copies> all;
   private final List<Copies> mirrors;
@@ -162,21 +160,29 @@ final class MirrorRules {
       if (link.to().dpid().equals(sw.id())) {
         Match match = Match.of(CARRIED, Field.IN_PORT.is(link.to().port()));
         rules.add(
-            rule(sw, Stage.ACCESS, CARRYING + 1, match).gotoTable(sw.table(Stage.MIRRORS)).build());
+            rule(sw, Stage.ACCESS, TableLayout.REMOTE_MIRROR_PRIORITY + 1, match)
+                .gotoTable(sw.table(Stage.MIRRORS))
+                .build());
       }
     }
-    rules.add(rule(sw, Stage.ACCESS, CARRYING, Match.of(CARRIED)).build());
+    rules.add(
+        rule(sw, Stage.ACCESS, TableLayout.REMOTE_MIRROR_PRIORITY, Match.of(CARRIED)).build());
     remote.forEach(
         (to, number) -> {
           FlowRule.Builder rule =
-              rule(sw, Stage.MIRRORS, CARRYING + 3, Match.of(CARRIED, Field.VLAN_PCP.is(number)));
+              rule(
+                  sw,
+                  Stage.MIRRORS,
+                  TableLayout.REMOTE_MIRROR_PRIORITY + 3,
+                  Match.of(CARRIED, Field.VLAN_PCP.is(number)));
           if (to.dpid().equals(sw.id())) {
             rules.add(rule.actions(new Action.PopVlan(), new Action.Output(to.port())).build());
           } else {
             next(sw.id(), to).ifPresent(port -> rules.add(rule.output(port).build()));
           }
         });
-    rules.add(rule(sw, Stage.MIRRORS, CARRYING + 2, Match.of(CARRIED)).build());
+    rules.add(
+        rule(sw, Stage.MIRRORS, TableLayout.REMOTE_MIRROR_PRIORITY + 2, Match.of(CARRIED)).build());
   }
 
   private static FlowRule.Builder rule(SwitchInfo sw, Stage stage, int priority, Match match) {

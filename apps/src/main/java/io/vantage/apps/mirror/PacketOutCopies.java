@@ -1,7 +1,7 @@
 package io.vantage.apps.mirror;
 
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -63,7 +63,7 @@ final class PacketOutCopies implements PacketInterceptor {
   }
 
   @Override
-  public boolean arriving(PacketIn packet, Switch from) {
+  public boolean onPacketIn(PacketIn packet, Switch from) {
     if (!rulesOn(from.id()).isEmpty()) {
       Passage passage = new Passage(from.id(), Arrays.hashCode(packet.data()));
       passed.remove(passage); // so that it counts from now

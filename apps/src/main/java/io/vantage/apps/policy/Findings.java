@@ -1,6 +1,7 @@
 package io.vantage.apps.policy;
 
 import com.google.common.base.Ascii;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -12,6 +13,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
@@ -168,7 +170,7 @@ public final class Findings {
                   rule.table() < sw.table(stage)
                       || (stage == Stage.ACCESS
                           && rule.table() == 0
-                          && rule.priority() > RuleList.BOTTOM))
+                          && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY))
           .filter(Findings::forwards)
           .map(FlowRule::owner)
           .distinct()

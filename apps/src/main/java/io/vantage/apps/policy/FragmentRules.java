@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
@@ -9,6 +10,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.model.packet.Fragment;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
@@ -24,14 +26,12 @@ import java.util.stream.Collectors;
  * fragments have port 0, and later ones of IPv6 have another protocol.
  *
  * <p>Open vSwitch accepts metadata from the controller. There, fragments that a rule may concern go
- * to the controller, come back with a {@link Label}, and match a twin of that rule. On other
- * switches, denying a port denies all fragments of its protocol.
+ * to the controller, come back with a {@link FragmentLabel}, and match a twin of that rule. On
+ * other switches, denying a port denies all fragments of its protocol.
  *
  * @param stage tells the owner's rules that send fragments to the controller from those of others
  */
 public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
-  /** Above all policies, below the rules that catch probes. */
-  private static final int TO_CONTROLLER = 39_999;
 
   /** What a switch sees in fragments of TCP. */
   private static final List<MatchField> TCP =
@@ -94,7 +94,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    * fragments of IPv6 have another protocol, but no port to rewrite either.
    */
   private List<FlowRule> labelled(FlowRule rule) {
-    MatchField label = Label.matching(rule.match());
+    MatchField label = FragmentLabel.matching(rule.match());
     List<Action> onLater =
         rule.actions().stream().filter(action -> !needsProtocol(action)).toList();
     if (onLater.equals(rule.actions())) {
@@ -141,12 +141,13 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
   private FlowRule toController(Match concerned, List<MatchField> fragments) {
     List<MatchField> fields = new ArrayList<>(fragments);
-    fields.add(Label.NONE);
+    fields.add(FragmentLabel.NONE);
     concerned.fields().stream()
         .filter(field -> UNTOUCHED_ON_THE_WAY.contains(field.field()))
         .forEach(fields::add);
     // Later fragments wait for the first one, so their rule comes after its rule, and goes before.
-    int priority = TO_CONTROLLER - 2 * stage.ordinal() - (fragments.equals(LATER) ? 1 : 0);
+    int priority =
+        TableLayout.FRAGMENT_PRIORITY - 2 * stage.ordinal() - (fragments.equals(LATER) ? 1 : 0);
     return DesiredRules.rule(sw, Stage.ACCESS, priority, new Match(fields), owner)
         .output(PortNumbers.CONTROLLER)
         .cookie(PacketInterceptor.COOKIE)

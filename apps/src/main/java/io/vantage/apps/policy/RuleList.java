@@ -1,10 +1,15 @@
 package io.vantage.apps.policy;
 
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,14 +26,9 @@ import java.util.function.Consumer;
  * Turns an ordered list of lines, of which the first matching one applies, into the rules of one
  * table. A line is known by what it says, not by its position: its rules carry that as their
  * cookie, and keep their priority as long as the order allows. So a change of the list touches only
- * the lines that differ, and {@link Changes} puts it in an order that is safe.
+ * the lines that differ, and {@link RuleChanges} puts it in an order that is safe.
  */
 public final class RuleList {
-  /** The highest priority of a line: above manual rules, below those that catch probes. */
-  static final int TOP = 30_000;
-
-  /** Below the lowest one. */
-  static final int BOTTOM = 20_000;
 
   /** Where a new list begins, which leaves room for lines in front. */
   private static final int START = 29_000;
@@ -66,6 +66,11 @@ public final class RuleList {
     return rule.cookie() >>> MARK_SHIFT == MARK;
   }
 
+  /** Returns whether an event may change the rules of a policy. */
+  public static boolean dependsOn(NetworkEvent event) {
+    return CoalescingTask.isTopologyChange(event) || SecondPass.isOf(event);
+  }
+
   /**
    * Appends a line.
    *
@@ -90,7 +95,13 @@ public final class RuleList {
   public void dropDoubleTags() {
     for (int type : List.of(0x8100, 0x88a8)) {
       guards.add(
-          DesiredRules.rule(sw, stage, TOP + 2, Match.of(Field.ETH_TYPE.is(type)), owner).build());
+          DesiredRules.rule(
+                  sw,
+                  stage,
+                  TableLayout.DOUBLE_TAG_PRIORITY,
+                  Match.of(Field.ETH_TYPE.is(type)),
+                  owner)
+              .build());
     }
   }
 
@@ -104,7 +115,9 @@ public final class RuleList {
             view,
             sw.id(),
             rule ->
-                rule.owner().equals(owner) && rule.priority() > BOTTOM && rule.priority() <= TOP)
+                rule.owner().equals(owner)
+                    && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY
+                    && rule.priority() <= TableLayout.POLICY_TOP_PRIORITY)
         .forEach(rule -> present.put(rule.cookie(), rule.priority()));
     int[] priorities =
         priorities(
@@ -133,7 +146,7 @@ public final class RuleList {
       if (after[first] != 0) {
         continue;
       }
-      int high = first == 0 ? TOP + 1 : after[first - 1];
+      int high = first == 0 ? TableLayout.POLICY_TOP_PRIORITY + 1 : after[first - 1];
       int end = first;
       int needed = 1;
       while (end < after.length
@@ -143,7 +156,7 @@ public final class RuleList {
         }
         end++;
       }
-      int low = end == after.length ? BOTTOM : after[end];
+      int low = end == after.length ? TableLayout.POLICY_FLOOR_PRIORITY : after[end];
       if (first == 0 && end == after.length) {
         high = START + STEP;
       }

@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
@@ -8,6 +9,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import java.util.ArrayList;
@@ -20,15 +22,14 @@ import java.util.List;
  * which could not match before, has an effect.
  */
 public final class SecondPass {
-  private static final long BIT = 1L << 41;
-  private static final MatchField MARKED = Field.METADATA.is(BIT, BIT);
-  private static final int SKIP = RuleList.TOP + 1;
-  private static final int ABOVE_SKIP = 10_001;
+  private static final MatchField MARKED =
+      Field.METADATA.is(TableLayout.SECOND_PASS_BIT, TableLayout.SECOND_PASS_BIT);
 
   /** Actions that begin it, on a switch that {@linkplain SwitchInfo#canResubmit can}. */
   public static final List<Action> BEGIN =
       List.of(
-          new Action.SetField(Field.METADATA.is(BIT, -1)), new Action.Output(PortNumbers.TABLE));
+          new Action.SetField(Field.METADATA.is(TableLayout.SECOND_PASS_BIT, -1)),
+          new Action.Output(PortNumbers.TABLE));
 
   private SecondPass() {}
 
@@ -38,7 +39,7 @@ public final class SecondPass {
   }
 
   private static FlowRule skip(SwitchInfo sw, Stage stage, String owner) {
-    return DesiredRules.rule(sw, stage, SKIP, Match.of(MARKED), owner)
+    return DesiredRules.rule(sw, stage, TableLayout.SECOND_PASS_PRIORITY, Match.of(MARKED), owner)
         .gotoTable(sw.tableAfter(stage))
         .build();
   }
@@ -48,7 +49,8 @@ public final class SecondPass {
    */
   static boolean isOf(NetworkEvent event) {
     return event instanceof NetworkEvent.FlowChanged changed
-        && (changed.entry().rule().priority() == SKIP || isService(changed.entry().rule()));
+        && (changed.entry().rule().priority() == TableLayout.SECOND_PASS_PRIORITY
+            || isService(changed.entry().rule()));
   }
 
   private static boolean isService(FlowRule rule) {
@@ -75,7 +77,7 @@ public final class SecondPass {
       if (match.fields().contains(MatchField.IPV6)) {
         continue;
       }
-      int priority = rule.priority() + ABOVE_SKIP;
+      int priority = rule.priority() + TableLayout.SECOND_PASS_OFFSET;
       boolean isElsewhere =
           match.get(Field.IP_DST).isPresent() && services.stream().noneMatch(match::overlaps);
       if (isElsewhere || match.get(Field.ETH_DST).isPresent()) {

@@ -2,6 +2,7 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Match;
@@ -32,7 +33,7 @@ public record TrafficSelector(
     Optional<Integer> srcPort,
     Optional<Integer> dstPort) {
 
-  /** Keys of a {@link PolicyLine} that select traffic, in the order of the alphabet. */
+  /** Keys of a {@link SettingLine} that select traffic, in the order of the alphabet. */
   public static final Set<String> KEYS = keysAnd();
 
   private static final Optional<MatchField> TCP = Optional.of(MatchField.TCP);
@@ -69,7 +70,7 @@ public record TrafficSelector(
   }
 
   /** Returns whether a line selects traffic. */
-  public static boolean isIn(PolicyLine line) {
+  public static boolean isIn(SettingLine line) {
     return line.values().keySet().stream().anyMatch(KEYS::contains);
   }
 
@@ -78,7 +79,7 @@ public record TrafficSelector(
    *
    * @throws IllegalArgumentException naming the key and the rule that it breaks
    */
-  public static TrafficSelector of(PolicyLine line) {
+  public static TrafficSelector of(SettingLine line) {
     Optional<Endpoint> host = line.value("host", Endpoint::parse);
     checkArgument(
         host.map(Endpoint::isHost).orElse(true),
@@ -107,10 +108,10 @@ public record TrafficSelector(
     String rule =
         "proto must be tcp, udp, icmp, icmpv6 or a number from 0 to 255, not "
             + value
-            + PolicyLine.hint(value, PROTOCOLS.keySet());
+            + SettingLine.hint(value, PROTOCOLS.keySet());
     return PROTOCOLS.containsKey(value)
         ? PROTOCOLS.get(value)
-        : Field.IP_PROTO.is(PolicyLine.number(value, 0, 255, rule));
+        : Field.IP_PROTO.is(SettingLine.number(value, 0, 255, rule));
   }
 
   /** Returns the address families of packets that can have all of this: true for IPv4. */

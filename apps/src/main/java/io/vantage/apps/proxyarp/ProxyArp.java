@@ -1,7 +1,7 @@
 package io.vantage.apps.proxyarp;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;

@@ -2,7 +2,7 @@ package io.vantage.apps.segments;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ record Membership(
     Map<Object, String> owners = new HashMap<>();
     Membership all = empty();
     for (Segment segment :
-        PolicyLine.each(
+        SettingLine.each(
             "segments", lines, MAX_SEGMENTS, line -> claim(Segment.parse(line), owners))) {
       int vlan = segment.vlan() == 0 ? freeVlan(segment.name(), owners) : segment.vlan();
       segment.ports().forEach(port -> all.ports.put(port, vlan));

@@ -3,7 +3,7 @@ package io.vantage.apps.segments;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -49,7 +49,7 @@ record Segment(
    * @throws IllegalArgumentException naming the invalid part
    */
   static Segment parse(String text) {
-    PolicyLine line = PolicyLine.parse(text, KEYS);
+    SettingLine line = SettingLine.parse(text, KEYS);
     if (line.words().size() != 1 || line.words().get(0).isEmpty()) {
       throw new IllegalArgumentException("must have one word without '=', the segment's name");
     }
@@ -61,7 +61,7 @@ record Segment(
         list(line, "hosts", Segment::host));
   }
 
-  private static <T> Set<T> list(PolicyLine line, String key, Function<String, T> reader) {
+  private static <T> Set<T> list(SettingLine line, String key, Function<String, T> reader) {
     Function<String, Set<T>> all =
         value ->
             Arrays.stream(value.split(",", -1)).map(reader).collect(Collectors.toUnmodifiableSet());

@@ -1,6 +1,6 @@
 package io.vantage.apps.segments;
 
-import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -51,7 +51,7 @@ final class SegmentGuard implements PacketInterceptor {
 
   /** Drops packets of members that have no tag. Lets answers reach a new host at once. */
   @Override
-  public boolean arriving(PacketIn packet, Switch from) {
+  public boolean onPacketIn(PacketIn packet, Switch from) {
     Phase now = phase;
     ConnectPoint place = packet.receivedAt();
     if (packet.cookie() == COOKIE || now.reserved().isEmpty() || !context.paths().isEdge(place)) {
@@ -93,7 +93,7 @@ final class SegmentGuard implements PacketInterceptor {
    * only.
    */
   @Override
-  public List<Action> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
+  public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
     Phase now = phase;
     boolean isResubmitted = actions.contains(new Action.Output(PortNumbers.TABLE));
     if (now.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {

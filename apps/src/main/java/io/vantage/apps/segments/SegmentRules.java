@@ -1,6 +1,6 @@
 package io.vantage.apps.segments;
 
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
@@ -15,6 +15,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
@@ -39,12 +40,6 @@ final class SegmentRules {
   private static final int MEMBER_PORT = 3;
   private static final int MEMBER_HOST = 4;
   private static final int FROM_LINK = 5;
-
-  /** Above the rules of others, as far as possible. */
-  private static final int BASE = 65_530;
-
-  /** Above the access list, below the rules that catch probes. */
-  private static final int BASE_IN_SINGLE_TABLE = 35_000;
 
   // Priorities in the egress table.
   private static final int OUTSIDE = 1;
@@ -225,7 +220,11 @@ final class SegmentRules {
   }
 
   private FlowRule.Builder sorting(int priority, MatchField... match) {
-    return rule(Stage.SEGMENTS, (sw.hasStages() ? BASE : BASE_IN_SINGLE_TABLE) + priority, match);
+    return rule(
+        Stage.SEGMENTS,
+        (sw.hasStages() ? TableLayout.SEGMENT_PRIORITY : TableLayout.SINGLE_TABLE_SEGMENT_PRIORITY)
+            + priority,
+        match);
   }
 
   private FlowRule.Builder egress(int priority, ConnectPoint port, MatchField... more) {

@@ -1,11 +1,11 @@
 package io.vantage.apps.segments;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.RuleReconciler;
-import io.vantage.apps.policy.Wakeup;
 import io.vantage.apps.segments.RolloutStore.Progress;
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleReconciler;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.Egress;
@@ -91,8 +91,8 @@ public final class Segments implements App {
   public void start(AppContext given) {
     context = given;
     guard = new SegmentGuard(given);
-    reconciler = new RuleReconciler(given, NAME);
-    Wakeup follow = new Wakeup(given, Duration.ZERO, this::follow);
+    reconciler = new RuleReconciler(given, NAME, CoalescingTask::isTopologyChange);
+    CoalescingTask follow = new CoalescingTask(given, Duration.ZERO, this::follow);
     store = new RolloutStore(given);
     given.configure(
         Settings.DEFAULT,
@@ -102,7 +102,7 @@ public final class Segments implements App {
         });
     store.onChange(follow::request);
     given.every(SWEEP, this::follow);
-    given.guard(guard);
+    given.intercept(guard);
   }
 
   /** Follows the stored rollout; the leader begins the next one when it is done. */

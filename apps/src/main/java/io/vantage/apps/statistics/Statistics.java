@@ -1,9 +1,9 @@
 package io.vantage.apps.statistics;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.counters.PortRates;
-import io.vantage.apps.counters.PortWatch;
 import io.vantage.apps.statistics.Alarm.Kind;
+import io.vantage.apps.support.PortPoller;
+import io.vantage.apps.support.PortRates;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
@@ -56,7 +56,7 @@ public final class Statistics implements App {
     alarms = given.map(MAP, Alarm::text, Alarm::parse);
     given.configure(StatisticsSettings.DEFAULT, now -> settings = now);
     given.onEvent((partition, index, event) -> follow(event));
-    PortWatch.begin(given, () -> settings.pollSeconds(), this::look);
+    PortPoller.begin(given, () -> settings.pollSeconds(), this::look);
     given.every(CLEANING, this::forgetAlarmsOfNobody);
   }
 

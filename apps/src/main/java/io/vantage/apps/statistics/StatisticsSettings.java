@@ -1,6 +1,6 @@
 package io.vantage.apps.statistics;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 
 /**
  * Thresholds of alarms; 0 switches a kind of alarm off.
@@ -18,10 +18,10 @@ public record StatisticsSettings(
   static final int MAX_FLAPS = 100;
 
   public StatisticsSettings {
-    PolicyLine.requireWithin("pollSeconds", pollSeconds, 1, 3600);
-    PolicyLine.requireWithin("utilisationPercent", utilisationPercent, 0, 100);
-    PolicyLine.requireWithin("errorsPerMinute", errorsPerMinute, 0, 1_000_000_000);
-    PolicyLine.requireWithin("flaps", flaps, 0, MAX_FLAPS);
-    PolicyLine.requireWithin("flapSeconds", flapSeconds, 1, 3600);
+    SettingLine.requireWithin("pollSeconds", pollSeconds, 1, 3600);
+    SettingLine.requireWithin("utilisationPercent", utilisationPercent, 0, 100);
+    SettingLine.requireWithin("errorsPerMinute", errorsPerMinute, 0, 1_000_000_000);
+    SettingLine.requireWithin("flaps", flaps, 0, MAX_FLAPS);
+    SettingLine.requireWithin("flapSeconds", flapSeconds, 1, 3600);
   }
 }

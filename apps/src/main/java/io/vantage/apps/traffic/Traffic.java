@@ -1,10 +1,10 @@
 package io.vantage.apps.traffic;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.counters.PortRates;
-import io.vantage.apps.counters.PortWatch;
 import io.vantage.apps.forwarding.Pair;
 import io.vantage.apps.forwarding.Rerouting;
+import io.vantage.apps.support.PortPoller;
+import io.vantage.apps.support.PortRates;
 import io.vantage.apps.traffic.LinkLoad.Share;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -15,6 +15,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
+import io.vantage.model.TableLayout;
 import io.vantage.network.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -50,9 +51,6 @@ import org.slf4j.LoggerFactory;
 @AutoService(App.class)
 public final class Traffic implements App {
   private static final Logger LOG = LoggerFactory.getLogger(Traffic.class);
-
-  /** Above forwarding, below intents. */
-  private static final int PRIORITY = 30;
 
   private static final String NAME = "traffic";
   private static final String FORWARDING = "forwarding";
@@ -90,8 +88,8 @@ public final class Traffic implements App {
     context = given;
     loads = given.map("loads", LinkLoad::text, LinkLoad::parse);
     given.configure(TrafficSettings.DEFAULT, now -> settings = now);
-    rerouting = new Rerouting(given, NAME, PRIORITY);
-    PortWatch.begin(given, () -> settings.pollSeconds(), this::measure);
+    rerouting = new Rerouting(given, NAME, TableLayout.REROUTED_PRIORITY);
+    PortPoller.begin(given, () -> settings.pollSeconds(), this::measure);
     relievedNanos = given.nanoTime();
     given.every(Duration.ofSeconds(1), this::relieve);
   }
@@ -109,7 +107,7 @@ public final class Traffic implements App {
       double percent = settings.percent(kbps, port.speedKbps());
       if (percent >= WORTH_TELLING_PERCENT && !context.paths().isEdge(port.connectPoint())) {
         sent.put(port.number(), kbps);
-        crowded |= percent >= settings.crowdedPercent();
+        crowded |= percent >= settings.congestedPercent();
       }
     }
     if (crowded) {
@@ -171,7 +169,7 @@ public final class Traffic implements App {
     }
   }
 
-  private void make(Move move, double crowdedPercent) {
+  private void make(Move move, double congestedPercent) {
     LOG.info(
         "rerouting {} to {} over {} links, which takes {} Mbit/s off {} (utilisation {} %)",
         move.pair().src(),
@@ -179,7 +177,7 @@ public final class Traffic implements App {
         move.path().links().size(),
         move.kbps() / 1000,
         move.crowded(),
-        Math.round(crowdedPercent));
+        Math.round(congestedPercent));
     rerouting.move(move.pair(), move.path());
     pause = SETTLING;
   }
@@ -217,7 +215,7 @@ public final class Traffic implements App {
               each ->
                   each.getValue().ports().keySet().stream()
                       .map(port -> new ConnectPoint(each.getKey(), port)))
-          .filter(port -> percent(port, 0) >= settings.crowdedPercent())
+          .filter(port -> percent(port, 0) >= settings.congestedPercent())
           .sorted(Comparator.comparingDouble(port -> -percent(port, 0)))
           .flatMap(
               port ->

@@ -1,24 +1,25 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 
 /**
  * Decides when a pair of hosts is moved.
  *
  * @param pollSeconds interval between requests to a switch
- * @param crowdedPercent utilisation from which a link is relieved
+ * @param congestedPercent utilisation from which a link is relieved
  * @param gainPercent percentage points by which all links of the new path, with the pair on them,
  *     must be used less than the congested link
  * @param linkMbps capacity of each link in each direction; 0 for the speed of its port
  */
-public record TrafficSettings(int pollSeconds, int crowdedPercent, int gainPercent, int linkMbps) {
+public record TrafficSettings(
+    int pollSeconds, int congestedPercent, int gainPercent, int linkMbps) {
   public static final TrafficSettings DEFAULT = new TrafficSettings(10, 80, 20, 0);
 
   public TrafficSettings {
-    PolicyLine.requireWithin("pollSeconds", pollSeconds, 1, 3600);
-    PolicyLine.requireWithin("crowdedPercent", crowdedPercent, 10, 100);
-    PolicyLine.requireWithin("gainPercent", gainPercent, 1, 100);
-    PolicyLine.requireWithin("linkMbps", linkMbps, 0, 1_000_000);
+    SettingLine.requireWithin("pollSeconds", pollSeconds, 1, 3600);
+    SettingLine.requireWithin("congestedPercent", congestedPercent, 10, 100);
+    SettingLine.requireWithin("gainPercent", gainPercent, 1, 100);
+    SettingLine.requireWithin("linkMbps", linkMbps, 0, 1_000_000);
   }
 
   /** Returns the utilisation of a link; 0 if its capacity is unknown. */

@@ -2,7 +2,7 @@ package io.vantage.apps.verification;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.apps.policy.PolicyLine;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.apps.verification.Trace.Outcome;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +28,7 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
         OUTCOMES.contains(outcome),
         "must end in allowed or denied, not '%s'%s",
         outcome,
-        PolicyLine.hint(outcome, OUTCOMES));
+        SettingLine.hint(outcome, OUTCOMES));
     return new Expectation(
         TestTraffic.parse(
             line.group(1), line.group(2), Objects.requireNonNullElse(line.group(3), "ping")),

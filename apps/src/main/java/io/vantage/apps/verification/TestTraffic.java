@@ -3,8 +3,8 @@ package io.vantage.apps.verification;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Endpoint;
-import io.vantage.apps.policy.PolicyLine;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
@@ -54,7 +54,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
         "tcp and udp need a port, such as tcp/80; other protocols have none");
     int port =
         hasPorts
-            ? PolicyLine.number(
+            ? SettingLine.number(
                 parts[1], 1, 0xffff, "the port must be from 1 to 65535, not " + parts[1])
             : 0;
     checkArgument(!host(from).equals(host(to)), "the hosts must differ");
@@ -63,7 +63,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
 
   private static Endpoint host(String text) {
     String rule = "'" + text + "' is not a host; write h1, or an IP or MAC address of one";
-    Endpoint host = PolicyLine.parse(text, Endpoint::parse, Endpoint::isHost, rule);
+    Endpoint host = SettingLine.parse(text, Endpoint::parse, Endpoint::isHost, rule);
     return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
   }
 

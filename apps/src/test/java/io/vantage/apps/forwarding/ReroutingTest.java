@@ -15,6 +15,7 @@ import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
 import io.vantage.model.Stage;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.Topology;
@@ -211,7 +212,7 @@ class ReroutingTest {
 
   private List<FlowRule> rules(Pair pair, Path path) {
     Topology topology = fabric.network().view().topology();
-    return pair.rules(path, topology, "forwarding", Forwarding.PRIORITY);
+    return pair.rules(path, topology, "forwarding", TableLayout.FORWARDING_PRIORITY);
   }
 
   @Test

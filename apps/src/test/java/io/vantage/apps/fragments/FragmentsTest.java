@@ -70,7 +70,7 @@ class FragmentsTest {
   }
 
   /** Frames of a packet to a port of the server that reach it. */
-  private int arriving(List<byte[]> fragments) {
+  private int onPacketIn(List<byte[]> fragments) {
     int before = server.received().size();
     fragments.forEach(client::send);
     fabric.rest();
@@ -120,8 +120,8 @@ class FragmentsTest {
   void shouldDenyAllFragmentsOfAPacketToADeniedPortAndNoOthers(Kind kind) {
     build(OpenFlowVersion.OF_1_3, "deny dport=5000 " + kind.proto());
 
-    assertThat(arriving(packet(kind, DENIED))).isZero();
-    assertThat(arriving(packet(kind, ALLOWED))).isEqualTo(3);
+    assertThat(onPacketIn(packet(kind, DENIED))).isZero();
+    assertThat(onPacketIn(packet(kind, ALLOWED))).isEqualTo(3);
   }
 
   @ParameterizedTest
@@ -133,8 +133,8 @@ class FragmentsTest {
 
     Collections.reverse(fragments);
 
-    assertThat(arriving(fragments)).isEqualTo(3);
-    assertThat(arriving(packet(kind, DENIED))).isEqualTo(ping ? 3 : 0);
+    assertThat(onPacketIn(fragments)).isEqualTo(3);
+    assertThat(onPacketIn(packet(kind, DENIED))).isEqualTo(ping ? 3 : 0);
   }
 
   @Test
@@ -142,19 +142,19 @@ class FragmentsTest {
     build(OpenFlowVersion.OF_1_3, "deny proto=udp dport=5000");
     List<byte[]> fragments = packet(Kind.UDP, ALLOWED);
 
-    assertThat(arriving(fragments.subList(1, 3))).isZero();
+    assertThat(onPacketIn(fragments.subList(1, 3))).isZero();
     fabric.advance(Duration.ofSeconds(5));
 
-    assertThat(arriving(fragments.subList(0, 1))).isOne();
+    assertThat(onPacketIn(fragments.subList(0, 1))).isOne();
   }
 
   @Test
   void shouldDenyAllFragmentsWhereTheSwitchCannotBeTold() {
     build(OpenFlowVersion.OF_1_0, "deny proto=udp dport=5000");
 
-    assertThat(arriving(packet(Kind.UDP, DENIED))).isZero();
-    assertThat(arriving(packet(Kind.UDP, ALLOWED))).isZero();
-    assertThat(arriving(packet(Kind.TCP, DENIED))).isEqualTo(3);
+    assertThat(onPacketIn(packet(Kind.UDP, DENIED))).isZero();
+    assertThat(onPacketIn(packet(Kind.UDP, ALLOWED))).isZero();
+    assertThat(onPacketIn(packet(Kind.TCP, DENIED))).isEqualTo(3);
   }
 
   @Test
@@ -162,12 +162,12 @@ class FragmentsTest {
     build(OpenFlowVersion.OF_1_3, "deny proto=udp dport=5000");
     fabric.stop(fragments);
 
-    assertThat(arriving(packet(Kind.UDP, DENIED))).isZero();
+    assertThat(onPacketIn(packet(Kind.UDP, DENIED))).isZero();
 
     fabric.configure(acl, new Acl.Settings(List.of("deny dport=5000 proto=tcp"), "edge"));
     fabric.rest();
-    assertThat(arriving(packet(Kind.TCP, DENIED))).isZero();
-    assertThat(arriving(packet(Kind.TCP_ON_IPV6, DENIED))).isLessThan(3);
+    assertThat(onPacketIn(packet(Kind.TCP, DENIED))).isZero();
+    assertThat(onPacketIn(packet(Kind.TCP_ON_IPV6, DENIED))).isLessThan(3);
   }
 
   /** It may have left no rules, or none yet. */
@@ -176,8 +176,8 @@ class FragmentsTest {
     fabric.stop(fragments);
     build(OpenFlowVersion.OF_1_3, "deny proto=udp dport=5000");
 
-    assertThat(arriving(packet(Kind.UDP, DENIED))).isZero();
-    assertThat(arriving(packet(Kind.TCP, DENIED))).isEqualTo(3);
+    assertThat(onPacketIn(packet(Kind.UDP, DENIED))).isZero();
+    assertThat(onPacketIn(packet(Kind.TCP, DENIED))).isEqualTo(3);
   }
 
   @Test

@@ -14,10 +14,10 @@ import static io.vantage.path.TopologyBuilder.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.intent.IntentStatus.Way;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.RuleWalk.Outcome;
-import io.vantage.apps.policy.Changes;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -59,7 +59,7 @@ class ChangePlanTest {
       RuleWalk walk, Installed before, Installed after, Random random, Runnable check) {
     walk.install(before);
     check.run();
-    for (Changes stage : ChangePlan.between(before.desired(), after)) {
+    for (RuleChanges stage : ChangePlan.between(before.desired(), after)) {
       List<Runnable> steps = walk.steps(stage);
       assertThat(steps).isNotEmpty();
       Collections.shuffle(steps, random);
@@ -117,8 +117,8 @@ class ChangePlanTest {
           to,
           random,
           () -> {
-            for (Way way : List.of(from.ways().get(0), to.ways().get(0))) {
-              walk.mend().cut(way.path().links().get(0));
+            for (Route route : List.of(from.routes().get(0), to.routes().get(0))) {
+              walk.mend().cut(route.path().links().get(0));
               assertThat(walk.send(host(1), PACKET))
                   .as("seed %d", repetition.getCurrentRepetition())
                   .isEqualTo(Outcome.leftBy(host(SWITCHES)));
@@ -229,7 +229,7 @@ class ChangePlanTest {
     builder.link(1, 3);
     Installed found = installed(protectedFrom(1, 3), builder.build());
 
-    List<Changes> stages = ChangePlan.between(DesiredRules.NOTHING, found);
+    List<RuleChanges> stages = ChangePlan.between(DesiredRules.NOTHING, found);
 
     assertThat(stages).hasSize(2);
     assertThat(stages).allMatch(stage -> stage.stale().equals(DesiredRules.NOTHING));
@@ -239,7 +239,7 @@ class ChangePlanTest {
     DesiredRules second = stages.get(1).missing();
     assertThat(second.rules()).extracting(rule -> rule.dpid().value()).containsExactly(1L);
     assertThat(ChangePlan.between(found.desired(), Installed.NOTHING))
-        .containsExactly(new Changes(DesiredRules.NOTHING, found.desired()));
+        .containsExactly(new RuleChanges(DesiredRules.NOTHING, found.desired()));
   }
 
   @RepeatedTest(20)
@@ -293,7 +293,7 @@ class ChangePlanTest {
         installed(pointToPoint(1, 5, avoiding(avoiding(Constraints.NONE, old23), old45)), topology);
 
     List<List<Long>> changed = new ArrayList<>();
-    for (Changes stage : ChangePlan.between(before.desired(), after)) {
+    for (RuleChanges stage : ChangePlan.between(before.desired(), after)) {
       if (!stage.missing().rules().isEmpty()) {
         changed.add(
             stage.missing().rules().stream().map(rule -> rule.dpid().value()).sorted().toList());

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.Installation.Progress;
-import io.vantage.apps.policy.DesiredRules;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.kit.Fabric;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;

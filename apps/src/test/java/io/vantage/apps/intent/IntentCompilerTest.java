@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.intent.IntentStatus.Way;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.RuleWalk.Outcome;
-import io.vantage.apps.policy.Changes;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -52,8 +52,8 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class IntentCompilerTest {
-  private static Link firstLink(Way way) {
-    return way.path().links().get(0);
+  private static Link firstLink(Route route) {
+    return route.path().links().get(0);
   }
 
   @Test
@@ -84,8 +84,8 @@ class IntentCompilerTest {
     Installed found = installed(intent, topology);
 
     assertThat(found.groups()).isEmpty();
-    assertThat(found.ways().get(0).backup()).isEmpty();
-    assertThat(found.ways().get(0).unprotected()).isEmpty();
+    assertThat(found.routes().get(0).backup()).isEmpty();
+    assertThat(found.routes().get(0).unprotected()).isEmpty();
     assertThat(new RuleWalk(topology).install(found).send(host(1), PACKET))
         .isEqualTo(Outcome.leftBy(other));
   }
@@ -116,18 +116,18 @@ class IntentCompilerTest {
     for (int to = 2; to <= 10; to++) {
       if (compile(protectedFrom(1, to), topology) instanceof Installed found) {
         RuleWalk walk = new RuleWalk(topology).install(found);
-        Way way = found.ways().get(0);
+        Route route = found.routes().get(0);
         assertThat(walk.send(host(1), PACKET)).isEqualTo(Outcome.leftBy(host(to)));
-        if (way.backup().isPresent()) {
-          Link second = way.backup().get().links().get(0);
-          assertThat(walk.cut(firstLink(way)).send(host(1), PACKET))
+        if (route.backup().isPresent()) {
+          Link second = route.backup().get().links().get(0);
+          assertThat(walk.cut(firstLink(route)).send(host(1), PACKET))
               .as("seed %d, to %d, first link cut", repetition.getCurrentRepetition(), to)
               .isEqualTo(Outcome.leftBy(host(to)));
           assertThat(walk.cut(second).send(host(1), PACKET).lost()).containsExactly(host(1));
           assertThat(walk.mend().cut(second).send(host(1), PACKET))
               .isEqualTo(Outcome.leftBy(host(to)));
         } else {
-          assertThat(way.unprotected()).isNotEmpty();
+          assertThat(route.unprotected()).isNotEmpty();
           assertThat(found.groups()).isEmpty();
         }
       }
@@ -144,13 +144,13 @@ class IntentCompilerTest {
     Topology topology = waist.build();
 
     Installed found = installed(protectedFrom(1, 3), topology);
-    Way way = found.ways().get(0);
+    Route route = found.routes().get(0);
     RuleWalk walk = new RuleWalk(topology).install(found);
 
-    assertThat(new PathPair(way.path(), way.backup().orElseThrow()).disjoint())
+    assertThat(new PathPair(route.path(), route.backup().orElseThrow()).disjoint())
         .isEqualTo(PathPair.Disjoint.LINKS);
     assertThat(walk.send(host(1), PACKET)).isEqualTo(Outcome.leftBy(host(3)));
-    assertThat(walk.cut(firstLink(way)).cut(way.path().links().get(1)).send(host(1), PACKET))
+    assertThat(walk.cut(firstLink(route)).cut(route.path().links().get(1)).send(host(1), PACKET))
         .isEqualTo(Outcome.leftBy(host(3)));
   }
 
@@ -188,7 +188,7 @@ class IntentCompilerTest {
     RuleWalk walk = new RuleWalk(whole).install(before).cut(first);
 
     Installed after = installed(protectedFrom(1, 4), builder.cut(first).build());
-    Changes change = ChangePlan.between(before.desired(), after).get(0);
+    RuleChanges change = ChangePlan.between(before.desired(), after).get(0);
 
     assertThat(before.groups()).isEmpty();
     assertThat(before.rules()).hasSize(5);
@@ -209,8 +209,8 @@ class IntentCompilerTest {
 
     Installed found = installed(protectedFrom(1, 2), topology);
 
-    assertThat(found.ways().get(0).path().links()).containsExactly(link);
-    assertThat(found.ways().get(0).unprotected())
+    assertThat(found.routes().get(0).path().links()).containsExactly(link);
+    assertThat(found.routes().get(0).unprotected())
         .startsWith("no two link-disjoint paths lead from switch");
     assertThat(new RuleWalk(topology).install(found).send(host(1), PACKET))
         .isEqualTo(Outcome.leftBy(host(2)));
@@ -264,8 +264,8 @@ class IntentCompilerTest {
 
     Installed found = installed(hostToHost(1, 2, Constraints.NONE, true), topology);
     RuleWalk walk = new RuleWalk(topology).install(found);
-    Way there = found.ways().get(0);
-    Way back = found.ways().get(1);
+    Route there = found.routes().get(0);
+    Route back = found.routes().get(1);
 
     assertThat(back.path()).isEqualTo(there.path().reversed());
     assertThat(back.backup()).isEqualTo(there.backup().map(Path::reversed)).isPresent();
@@ -328,8 +328,8 @@ class IntentCompilerTest {
 
     Installed found = installed(compile(intent, topology, busy));
 
-    assertThat(found.ways())
-        .extracting(way -> way.path().links().get(0))
+    assertThat(found.routes())
+        .extracting(route -> route.path().links().get(0))
         .containsExactly(first, second.reversed());
     assertThat(found.reservations())
         .isEqualTo(Reservations.on(List.of(first, second.reversed()), 500));

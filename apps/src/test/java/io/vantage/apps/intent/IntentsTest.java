@@ -150,7 +150,7 @@ class IntentsTest {
 
   /** The switches on the way from the first host to the second. */
   private List<Long> way(String key) {
-    return status(key).orElseThrow().ways().get(0).path().links().stream()
+    return status(key).orElseThrow().routes().get(0).path().links().stream()
         .map(link -> link.to().dpid().value())
         .toList();
   }
@@ -166,7 +166,7 @@ class IntentsTest {
     assertConnected(1, 3);
     IntentStatus status = status("a").orElseThrow();
     assertThat(status.reason()).isEmpty();
-    assertThat(status.ways()).hasSize(2).allMatch(way -> way.backup().isPresent());
+    assertThat(status.routes()).hasSize(2).allMatch(route -> route.backup().isPresent());
     assertThat(way("a")).containsExactly(2L, 3L);
 
     remove("a");
@@ -186,12 +186,13 @@ class IntentsTest {
     assertConnected(1, 3);
     assertConnected(1, 4);
     assertThat(fabric.rules(2)).isEmpty();
-    assertThat(status("b").orElseThrow().ways()).noneMatch(way -> way.unprotected().isEmpty());
+    assertThat(status("b").orElseThrow().routes())
+        .noneMatch(route -> route.unprotected().isEmpty());
 
     fabric.mend(at(2, 2), at(3, 1));
     fabric.until(
         "the second way to be back",
-        () -> status("b").orElseThrow().ways().stream().allMatch(w -> w.unprotected().isEmpty()));
+        () -> status("b").orElseThrow().routes().stream().allMatch(w -> w.unprotected().isEmpty()));
     assertThat(way("a")).as("stays on a way that is good").hasSize(4);
   }
 

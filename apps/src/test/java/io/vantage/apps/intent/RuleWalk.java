@@ -1,6 +1,6 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.policy.Changes;
+import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -96,7 +96,7 @@ final class RuleWalk {
   }
 
   /** The single steps of a stage, in the stage's order. */
-  List<Runnable> steps(Changes stage) {
+  List<Runnable> steps(RuleChanges stage) {
     List<Runnable> steps = new ArrayList<>();
     stage.missing().groups().forEach(group -> steps.add(() -> put(group)));
     stage.missing().rules().forEach(rule -> steps.add(() -> put(rule)));

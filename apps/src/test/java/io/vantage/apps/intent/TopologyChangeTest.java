@@ -135,7 +135,7 @@ class TopologyChangeTest {
         Installed installed = each.compilation().wanted();
         RuleWalk walk = new RuleWalk(whole).install(installed).cut(cut);
         boolean uses =
-            installed.ways().get(0).links().anyMatch(Set.of(cut, cut.reversed())::contains);
+            installed.routes().get(0).links().anyMatch(Set.of(cut, cut.reversed())::contains);
         assertThat(affected.contains(intent.id())).isEqualTo(uses);
         if (!uses) {
           assertThat(walk.send(intent.ingress(), PACKET))

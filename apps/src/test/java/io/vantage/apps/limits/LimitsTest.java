@@ -16,6 +16,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkCommand;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +78,7 @@ class LimitsTest {
 
     assertThat(meters(1)).containsExactly(meter(1, 0, 1000, 200));
     assertThat(rules(1))
-        .allMatch(rule -> rule.meter().equals(OptionalInt.of(Limits.FIRST_METER)))
+        .allMatch(rule -> rule.meter().equals(OptionalInt.of(TableLayout.LIMIT_METERS)))
         .allMatch(rule -> rule.table() == 1 && rule.gotoTable().equals(OptionalInt.of(2)))
         .as("both ways, in both families")
         .extracting(FlowRule::match)
@@ -110,7 +111,7 @@ class LimitsTest {
   }
 
   private static Meter meter(long dpid, int index, long kbps, long burst) {
-    int id = Limits.FIRST_METER + index;
+    int id = TableLayout.LIMIT_METERS + index;
     return new Meter(at(dpid, 1).dpid(), id, Meter.Unit.KBPS, kbps, burst, "limits");
   }
 

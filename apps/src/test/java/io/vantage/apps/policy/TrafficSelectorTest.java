@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.kit.Fabric;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TrafficSelectorTest {
   private static TrafficSelector traffic(String line) {
-    return TrafficSelector.of(PolicyLine.parse(line, TrafficSelector.KEYS));
+    return TrafficSelector.of(SettingLine.parse(line, TrafficSelector.KEYS));
   }
 
   private static List<String> matches(String line, boolean exactly) {
@@ -149,11 +150,11 @@ class TrafficSelectorTest {
     Function<String, TrafficSelector> reader = TrafficSelectorTest::traffic;
 
     assertThatThrownBy(
-            () -> PolicyLine.each("rules", List.of("src=10.0.0.1", "dport=1"), 5, reader))
+            () -> SettingLine.each("rules", List.of("src=10.0.0.1", "dport=1"), 5, reader))
         .hasMessageStartingWith("rules[1] 'dport=1': sport and dport need");
-    assertThatThrownBy(() -> PolicyLine.each("rules", List.of("", "", ""), 2, reader))
+    assertThatThrownBy(() -> SettingLine.each("rules", List.of("", "", ""), 2, reader))
         .hasMessage("rules: at most 2 lines, not 3");
-    assertThatThrownBy(() -> PolicyLine.each("rules", Arrays.asList("src=::1", null), 2, reader))
+    assertThatThrownBy(() -> SettingLine.each("rules", Arrays.asList("src=::1", null), 2, reader))
         .hasMessage("rules[1]: must be a string");
   }
 }

@@ -4,7 +4,7 @@ import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vantage.apps.counters.PortRates;
+import io.vantage.apps.support.PortRates;
 import io.vantage.kit.Fabric;
 import io.vantage.model.PortCounters;
 import io.vantage.network.NetworkCommand;

@@ -1,7 +1,7 @@
 package io.vantage.devtools.faults;
 
 import com.google.common.net.InetAddresses;
-import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;

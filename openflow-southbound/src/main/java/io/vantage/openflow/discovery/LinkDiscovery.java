@@ -8,7 +8,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
-import io.vantage.runtime.PortKnowledge;
+import io.vantage.runtime.DiscoveredPorts;
 import io.vantage.southbound.WarningLimiter;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the discovery of all switches shares: the key and the settled ports. Thread-safe. */
-public final class LinkDiscovery implements PortKnowledge {
+public final class LinkDiscovery implements DiscoveredPorts {
   /** Configuration key of the secret that signs probes; the first replica creates it. */
   public static final String KEY = "discovery.key";
 

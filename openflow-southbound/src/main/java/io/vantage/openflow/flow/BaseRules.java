@@ -10,6 +10,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.List;
  */
 public final class BaseRules {
   public static final String OWNER = StateKey.CORE;
-  public static final int PROBE_PRIORITY = 40000;
 
   private static final int BDDP = 0x8942;
 
@@ -65,7 +65,7 @@ public final class BaseRules {
   }
 
   private static FlowRule probes(DatapathId dpid, MatchField type) {
-    return toController(dpid).priority(PROBE_PRIORITY).match(type).build();
+    return toController(dpid).priority(TableLayout.PROBE_PRIORITY).match(type).build();
   }
 
   private static FlowRule.Builder goOn(SwitchInfo sw, Stage stage) {

@@ -1,6 +1,6 @@
 package io.vantage.server.remote;
 
-import io.vantage.apps.neighbours.Neighbours;
+import io.vantage.apps.support.Neighbours;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
@@ -63,10 +63,10 @@ final class RemoteApp implements App {
     context = given;
     neighbours = new Neighbours(given);
     given.onPacketIn(this::handle);
+    given.onStop(this::stop);
   }
 
-  @Override
-  public void stop() {
+  private void stop() {
     stopped = true;
     recall();
   }

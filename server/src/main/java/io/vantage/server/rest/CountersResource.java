@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.Context;
-import io.vantage.apps.counters.PortRates;
-import io.vantage.apps.counters.Sample;
+import io.vantage.apps.support.PortRates;
+import io.vantage.apps.support.PortSample;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -76,7 +76,8 @@ final class CountersResource {
       @Description("Switches that have not answered.") List<DatapathId> missing) {}
 
   /** What the switches have answered in one round. */
-  private record Reading(Instant time, Map<DatapathId, Sample> samples, List<DatapathId> missing) {}
+  private record Reading(
+      Instant time, Map<DatapathId, PortSample> samples, List<DatapathId> missing) {}
 
   private final ApiContext backend;
   private final Semaphore streams = new Semaphore(MAX_STREAMS);
@@ -174,7 +175,7 @@ final class CountersResource {
   /** Asks the switches at once, and leaves out those that do not answer. */
   private Reading readAll(Optional<DatapathId> only) {
     Reading reading = new Reading(now(), new TreeMap<>(), new ArrayList<>());
-    Map<DatapathId, CompletableFuture<Optional<Sample>>> answers = new TreeMap<>();
+    Map<DatapathId, CompletableFuture<Optional<PortSample>>> answers = new TreeMap<>();
     for (DatapathId dpid : backend.switches(only)) {
       answers.put(
           dpid,
@@ -196,11 +197,11 @@ final class CountersResource {
     return Instant.ofEpochMilli(System.currentTimeMillis());
   }
 
-  private CompletableFuture<Sample> ask(DatapathId dpid) {
+  private CompletableFuture<PortSample> ask(DatapathId dpid) {
     return backend
         .portCounters()
         .apply(dpid)
-        .thenApply(counters -> Sample.of(counters, System.nanoTime()));
+        .thenApply(counters -> PortSample.of(counters, System.nanoTime()));
   }
 
   /** Has no rates if both readings are the same. */
@@ -213,7 +214,7 @@ final class CountersResource {
     List<PortCountersAnswer> ports = new ArrayList<>();
     now.samples.forEach(
         (dpid, sample) -> {
-          Sample earlier = before.samples.getOrDefault(dpid, sample);
+          PortSample earlier = before.samples.getOrDefault(dpid, sample);
           for (PortCounters each : sample.counters().values()) {
             ConnectPoint place = new ConnectPoint(dpid, each.port());
             Optional<Port> port = Optional.ofNullable(topology.ports().get(place));

@@ -219,14 +219,14 @@ public final class IntentJson {
           Optional<PathPair.Disjoint> disjoint,
       @Description("Why there is no backup although one was requested.")
           Optional<String> unprotected) {
-    static IntentPathAnswer of(IntentStatus.Way way) {
+    static IntentPathAnswer of(IntentStatus.Route route) {
       return new IntentPathAnswer(
-          way.path().from(),
-          way.path().to(),
-          way.path().links(),
-          way.backup().map(Path::links),
-          way.backup().map(backup -> new PathPair(way.path(), backup).disjoint()),
-          Optional.of(way.unprotected()).filter(reason -> !reason.isEmpty()));
+          route.path().from(),
+          route.path().to(),
+          route.path().links(),
+          route.backup().map(Path::links),
+          route.backup().map(backup -> new PathPair(route.path(), backup).disjoint()),
+          Optional.of(route.unprotected()).filter(reason -> !reason.isEmpty()));
     }
   }
 
@@ -247,7 +247,7 @@ public final class IntentJson {
     }
 
     static IntentAnswer of(String key, Intent intent, IntentStatus status, String reason) {
-      List<IntentPathAnswer> paths = status.ways().stream().map(IntentPathAnswer::of).toList();
+      List<IntentPathAnswer> paths = status.routes().stream().map(IntentPathAnswer::of).toList();
       int number = intent.id().number();
       return new IntentAnswer(key, number, status.state(), reason, paths, IntentSent.of(intent));
     }

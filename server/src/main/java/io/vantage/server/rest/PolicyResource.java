@@ -1,8 +1,8 @@
 package io.vantage.server.rest;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.apps.policy.DesiredRules;
 import io.vantage.apps.segments.Segments;
+import io.vantage.apps.support.DesiredRules;
 import io.vantage.apps.verification.Expectation;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.Trace;

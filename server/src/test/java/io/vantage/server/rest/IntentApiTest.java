@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentStatus;
+import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
-import io.vantage.apps.intent.IntentStatus.Way;
 import io.vantage.apps.intent.Intents;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -247,8 +247,8 @@ class IntentApiTest {
             "a \"reason\"",
             7,
             List.of(
-                new Way(path, Optional.of(new Path(from, to, List.of(other))), ""),
-                new Way(path.reversed(), Optional.empty(), "no two paths")));
+                new Route(path, Optional.of(new Path(from, to, List.of(other))), ""),
+                new Route(path.reversed(), Optional.empty(), "no two paths")));
 
     String text = IntentCodec.encode(status);
 

@@ -1,4 +1,4 @@
-package io.vantage.apps.neighbours;
+package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;

@@ -3,6 +3,7 @@ package io.vantage.apps.policy;
 import io.vantage.model.Field;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
+import io.vantage.model.TableLayout;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,16 +11,15 @@ import java.util.Set;
  * The metadata of a fragment on a switch: protocol and ports of the packet, and a bit that marks
  * them as known.
  */
-public final class Label {
-  private static final long KNOWN = 1L << 40;
+public final class FragmentLabel {
 
   /** Matches packets without a label. */
-  static final MatchField NONE = Field.METADATA.is(0, KNOWN);
+  static final MatchField NONE = Field.METADATA.is(0, TableLayout.FRAGMENT_BIT);
 
   /** TCP, UDP, and the IPv6 extension headers that one of them may follow. */
   private static final Set<Integer> PROTOCOLS_WITH_PORTS = Set.of(6, 17, 0, 43, 44, 60);
 
-  private Label() {}
+  private FragmentLabel() {}
 
   /** Returns whether the label of a fragment needs more than its protocol. */
   public static boolean needsPorts(int protocol) {
@@ -27,7 +27,7 @@ public final class Label {
   }
 
   public static MatchField of(int protocol, int srcPort, int dstPort) {
-    return Field.METADATA.is(KNOWN | bits(protocol, srcPort, dstPort), -1);
+    return Field.METADATA.is(TableLayout.FRAGMENT_BIT | bits(protocol, srcPort, dstPort), -1);
   }
 
   /** Returns a match for fragments of packets with the protocol and ports of the given match. */
@@ -38,8 +38,9 @@ public final class Label {
     Optional<Integer> dst =
         match.get(Field.TCP_DST).or(() -> match.get(Field.UDP_DST)).map(MatchField::number);
     return Field.METADATA.is(
-        KNOWN | bits(protocol.orElse(0), src.orElse(0), dst.orElse(0)),
-        KNOWN | bits(mask(protocol, 0xff), mask(src, 0xffff), mask(dst, 0xffff)));
+        TableLayout.FRAGMENT_BIT | bits(protocol.orElse(0), src.orElse(0), dst.orElse(0)),
+        TableLayout.FRAGMENT_BIT
+            | bits(mask(protocol, 0xff), mask(src, 0xffff), mask(dst, 0xffff)));
   }
 
   private static int mask(Optional<Integer> value, int all) {

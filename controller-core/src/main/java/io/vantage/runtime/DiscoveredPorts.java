@@ -4,7 +4,7 @@ import io.vantage.model.ConnectPoint;
 
 /** What link discovery knows of the ports of switches that this replica leads. Thread-safe. */
 @FunctionalInterface
-public interface PortKnowledge {
+public interface DiscoveredPorts {
   /** Returns whether a link on this port would have been found by now. */
   boolean isSettled(ConnectPoint port);
 

@@ -1,4 +1,4 @@
-package io.vantage.apps.policy;
+package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * that requested them.
  *
  * <p>A switch gets one change at a time: the next waits until it has confirmed the last one, since
- * the order that makes {@link Changes} safe holds only within one. Runs on the app's thread.
+ * the order that makes {@link RuleChanges} safe holds only within one. Runs on the app's thread.
  */
 public final class RuleReconciler {
   private static final Duration SOON = Duration.ofMillis(100);
@@ -41,7 +41,7 @@ public final class RuleReconciler {
 
   private final AppContext context;
   private final String owner;
-  private final Wakeup soon;
+  private final CoalescingTask soon;
   private final Map<DatapathId, DesiredRules> confirmed = new HashMap<>();
   private final Map<DatapathId, Request> underWay = new HashMap<>();
   private volatile Goal goal;
@@ -52,11 +52,6 @@ public final class RuleReconciler {
 
   private record Request(DesiredRules rules, CompletableFuture<?> commit, long sinceNanos) {}
 
-  /** Begins to keep the rules of an app that depend on its settings and the topology. */
-  public RuleReconciler(AppContext context, String owner) {
-    this(context, owner, event -> Wakeup.isOfTopology(event) || SecondPass.isOf(event));
-  }
-
   /**
    * Begins to keep the rules of an app. Until it says what it wants, they stay as they are.
    *
@@ -66,7 +61,7 @@ public final class RuleReconciler {
   public RuleReconciler(AppContext context, String owner, Predicate<NetworkEvent> concerns) {
     this.context = context;
     this.owner = owner;
-    this.soon = new Wakeup(context, SOON, () -> look(false));
+    this.soon = new CoalescingTask(context, SOON, () -> look(false));
     this.goal = new Goal(this::present, () -> {});
     soon.follow(event -> concerns.test(event) || (waiting && isOurs(event)));
     context.every(NOW_AND_THEN, () -> look(true));
@@ -158,7 +153,7 @@ public final class RuleReconciler {
     underWay.remove(id);
     DesiredRules desired = now.rules.apply(sw, topology);
     if (thorough || !desired.equals(confirmed.get(id))) {
-      Changes changes = Changes.between(present(sw, topology), desired);
+      RuleChanges changes = RuleChanges.between(present(sw, topology), desired);
       if (!changes.isEmpty()) {
         confirmed.remove(id);
         CompletableFuture<Void> commit = changes.make(context);
@@ -180,7 +175,8 @@ public final class RuleReconciler {
             id ->
                 new Request(present, CompletableFuture.completedFuture(true), context.nanoTime()));
     long age = context.nanoTime() - last.sinceNanos;
-    boolean isHidden = age < VISIBLE.toNanos() && !Changes.between(present, last.rules).isEmpty();
+    boolean isHidden =
+        age < VISIBLE.toNanos() && !RuleChanges.between(present, last.rules).isEmpty();
     boolean isPending =
         age < PATIENCE.toNanos()
             && DesiredRules.entries(context.network(), sw.id(), owner)

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
  * Limits how often each port may cause something that costs all ports, such as a command: a token
  * bucket per port. A port that runs out is named in the log, once a minute. Thread-safe.
  */
-public final class PortBudget {
-  private static final Logger LOG = LoggerFactory.getLogger(PortBudget.class);
+public final class PortRateLimiter {
+  private static final Logger LOG = LoggerFactory.getLogger(PortRateLimiter.class);
   private static final int PURGE_EVERY = 65_536;
   private static final int MAX_NAMED = 10;
 
@@ -31,7 +31,7 @@ public final class PortBudget {
    * @param burst how many a port may cause at once
    * @param interval after which it may cause one more
    */
-  public PortBudget(String what, int burst, Duration interval, LongSupplier nanoTime) {
+  public PortRateLimiter(String what, int burst, Duration interval, LongSupplier nanoTime) {
     long perMinute = Duration.ofMinutes(1).dividedBy(interval);
     this.what = what + " (" + burst + " at once, " + perMinute + " a minute)";
     this.burst = burst;
@@ -41,7 +41,7 @@ public final class PortBudget {
   }
 
   /** Charges a port; returns false if it has nothing left. */
-  public boolean spend(ConnectPoint port) {
+  public boolean tryAcquire(ConnectPoint port) {
     if (take(port)) {
       return true;
     }

@@ -1,4 +1,4 @@
-package io.vantage.apps.policy;
+package io.vantage.apps.support;
 
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.AppContext;
@@ -11,17 +11,17 @@ import java.util.function.Supplier;
  * Runs a task on the app's thread soon after it is requested; one run serves many requests.
  * Thread-safe.
  */
-public final class Wakeup {
+public final class CoalescingTask {
   private final AppContext context;
   private final Supplier<Duration> delay;
   private final Runnable task;
   private final AtomicBoolean requested = new AtomicBoolean();
 
-  public Wakeup(AppContext context, Duration delay, Runnable task) {
+  public CoalescingTask(AppContext context, Duration delay, Runnable task) {
     this(context, () -> delay, task);
   }
 
-  public Wakeup(AppContext context, Supplier<Duration> delay, Runnable task) {
+  public CoalescingTask(AppContext context, Supplier<Duration> delay, Runnable task) {
     this.context = context;
     this.delay = delay;
     this.task = task;
@@ -38,7 +38,7 @@ public final class Wakeup {
   }
 
   /** Returns whether switches, ports, links or hosts may have changed. */
-  public static boolean isOfTopology(NetworkEvent event) {
+  public static boolean isTopologyChange(NetworkEvent event) {
     return event instanceof NetworkEvent.SwitchChanged
         || event instanceof NetworkEvent.PortChanged
         || event instanceof NetworkEvent.LinkChanged

@@ -1,4 +1,4 @@
-package io.vantage.apps.policy;
+package io.vantage.apps.support;
 
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
@@ -64,7 +64,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
   /**
    * Returns an app's rules, meters and groups on a switch with their states, whatever these are.
    */
-  static Stream<DesiredEntry> entries(NetworkView view, DatapathId dpid, String owner) {
+  public static Stream<DesiredEntry> entries(NetworkView view, DatapathId dpid, String owner) {
     return Stream.<Stream<? extends DesiredEntry>>of(
             view.flows(dpid, entry -> entry.rule().owner().equals(owner)).stream(),
             view.meters(dpid).stream().filter(entry -> entry.meter().owner().equals(owner)),

@@ -1,4 +1,4 @@
-package io.vantage.apps.policy;
+package io.vantage.apps.support;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A line of settings: words and key-value pairs, as in {@code deny src=10.0.0.1 proto=tcp}. */
-public record PolicyLine(List<String> words, Map<String, String> values) {
-  public PolicyLine {
+public record SettingLine(List<String> words, Map<String, String> values) {
+  public SettingLine {
     words = List.copyOf(words);
     values = Map.copyOf(values);
   }
@@ -28,7 +28,7 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
    * @param keys allowed keys, each at most once
    * @throws IllegalArgumentException naming the invalid part
    */
-  public static PolicyLine parse(String text, Set<String> keys) {
+  public static SettingLine parse(String text, Set<String> keys) {
     List<String> words = new ArrayList<>();
     Map<String, String> values = new LinkedHashMap<>();
     for (String part : text.strip().split("\\s+")) {
@@ -45,7 +45,7 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
         throw new IllegalArgumentException(key + " is given twice");
       }
     }
-    return new PolicyLine(words, values);
+    return new SettingLine(words, values);
   }
 
   /**
@@ -106,7 +106,7 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
    *     range
    */
   public static int number(String value, int min, int max, String rule) {
-    return PolicyLine.<Integer>parse(
+    return SettingLine.<Integer>parse(
         value, Integer::valueOf, number -> number >= min && number <= max, rule);
   }
 
@@ -146,7 +146,7 @@ public record PolicyLine(List<String> words, Map<String, String> values) {
   }
 
   /** Returns this line; rejects words, where only key-value pairs are allowed. */
-  public PolicyLine noWords() {
+  public SettingLine noWords() {
     if (!words.isEmpty()) {
       throw new IllegalArgumentException(
           "'" + words.get(0) + "' is not KEY=VALUE, the only form allowed here");

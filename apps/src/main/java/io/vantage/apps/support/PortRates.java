@@ -1,4 +1,4 @@
-package io.vantage.apps.counters;
+package io.vantage.apps.support;
 
 import io.vantage.model.PortCounters;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.vantage.apps.counters;
+package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
  * flight per switch, and reports how fast they grow. Rates are known from the second answer on, and
  * only on this replica: the next leader of a switch starts over.
  */
-public final class PortWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(PortWatch.class);
+public final class PortPoller {
+  private static final Logger LOG = LoggerFactory.getLogger(PortPoller.class);
 
   private final AppContext context;
   private final IntSupplier pollSeconds;
   private final Listener listener;
-  private final ConcurrentMap<DatapathId, Sample> samples = new ConcurrentHashMap<>();
+  private final ConcurrentMap<DatapathId, PortSample> samples = new ConcurrentHashMap<>();
   private final Set<DatapathId> asked = ConcurrentHashMap.newKeySet();
   private volatile long polledNanos;
 
@@ -47,7 +47,7 @@ public final class PortWatch {
     void onAnswer(DatapathId dpid, Map<Port, Optional<PortRates>> rates);
   }
 
-  private PortWatch(AppContext context, IntSupplier pollSeconds, Listener listener) {
+  private PortPoller(AppContext context, IntSupplier pollSeconds, Listener listener) {
     this.context = context;
     this.pollSeconds = pollSeconds;
     this.listener = listener;
@@ -60,7 +60,7 @@ public final class PortWatch {
    * @param pollSeconds interval between requests to a switch; read before each poll
    */
   public static void begin(AppContext context, IntSupplier pollSeconds, Listener listener) {
-    context.every(Duration.ofSeconds(1), new PortWatch(context, pollSeconds, listener)::poll);
+    context.every(Duration.ofSeconds(1), new PortPoller(context, pollSeconds, listener)::poll);
   }
 
   private void poll() {
@@ -100,8 +100,8 @@ public final class PortWatch {
   }
 
   private void look(DatapathId dpid, List<PortCounters> counters) {
-    Sample now = Sample.of(counters, context.nanoTime());
-    Optional<Sample> before = Optional.ofNullable(samples.put(dpid, now));
+    PortSample now = PortSample.of(counters, context.nanoTime());
+    Optional<PortSample> before = Optional.ofNullable(samples.put(dpid, now));
     Map<ConnectPoint, Port> ports = context.network().topology().ports();
     Map<Port, Optional<PortRates>> rates = new HashMap<>();
     for (PortCounters each : counters) {

@@ -1,4 +1,4 @@
-package io.vantage.apps.neighbours;
+package io.vantage.apps.support;
 
 import static io.vantage.kit.Fabric.HOST_PORT;
 import static io.vantage.kit.Fabric.at;
@@ -155,16 +155,16 @@ class NeighboursTest {
 
     @Override
     public void start(AppContext context) {
-      context.guard(this);
+      context.intercept(this);
     }
 
     @Override
-    public boolean arriving(PacketIn packet, Switch from) {
+    public boolean onPacketIn(PacketIn packet, Switch from) {
       return false;
     }
 
     @Override
-    public List<Action> leaving(DatapathId dpid, byte[] frame, List<Action> actions) {
+    public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
       throw new IllegalStateException("a test");
     }
   }

@@ -1,4 +1,4 @@
-package io.vantage.apps.policy;
+package io.vantage.apps.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-class WakeupTest {
+class CoalescingTaskTest {
   private final AtomicReference<AppContext> context = new AtomicReference<>();
   private final AtomicInteger runs = new AtomicInteger();
 
@@ -32,7 +32,8 @@ class WakeupTest {
   @Test
   void shouldRunOnceForManyRequestsAndAgainAfterTheAppHadTooManyTasks() {
     try (Fabric fabric = new Fabric(app)) {
-      Wakeup wakeup = new Wakeup(context.get(), Duration.ofMillis(10), runs::incrementAndGet);
+      CoalescingTask wakeup =
+          new CoalescingTask(context.get(), Duration.ofMillis(10), runs::incrementAndGet);
       wakeup.request();
       wakeup.request();
       fabric.advance(Duration.ofMillis(20));

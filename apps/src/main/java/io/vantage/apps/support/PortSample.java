@@ -1,4 +1,4 @@
-package io.vantage.apps.counters;
+package io.vantage.apps.support;
 
 import io.vantage.model.PortCounters;
 import java.util.Collections;
@@ -13,16 +13,16 @@ import java.util.TreeMap;
  * @param counters by port number, in unsigned order
  * @param nanos the moment, on a monotonic clock
  */
-public record Sample(SortedMap<Integer, PortCounters> counters, long nanos) {
+public record PortSample(SortedMap<Integer, PortCounters> counters, long nanos) {
   /** Creates a sample from a switch's answer. */
-  public static Sample of(List<PortCounters> answer, long nanos) {
+  public static PortSample of(List<PortCounters> answer, long nanos) {
     SortedMap<Integer, PortCounters> counters = new TreeMap<>(Integer::compareUnsigned);
     answer.forEach(each -> counters.put(each.port(), each));
-    return new Sample(Collections.unmodifiableSortedMap(counters), nanos);
+    return new PortSample(Collections.unmodifiableSortedMap(counters), nanos);
   }
 
   /** Returns how fast the counters of a port have grown since an earlier sample, if known. */
-  public Optional<PortRates> ratesSince(Sample before, int port) {
+  public Optional<PortRates> ratesSince(PortSample before, int port) {
     return Optional.ofNullable(before.counters.get(port))
         .flatMap(old -> PortRates.between(old, counters.get(port), nanos - before.nanos));
   }

@@ -1,4 +1,4 @@
-package io.vantage.apps.policy;
+package io.vantage.apps.support;
 
 import io.vantage.model.FlowRule;
 import io.vantage.northbound.AppContext;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * @param missing what to add or replace
  * @param stale what to delete
  */
-public record Changes(DesiredRules missing, DesiredRules stale) {
+public record RuleChanges(DesiredRules missing, DesiredRules stale) {
   private static final Comparator<FlowRule> BY_PRIORITY =
       Comparator.comparingInt(FlowRule::priority);
 
@@ -24,8 +24,8 @@ public record Changes(DesiredRules missing, DesiredRules stale) {
    * while they change, also in parts, the first match of a packet is always that of the old rules
    * or that of the new ones.
    */
-  public static Changes between(DesiredRules present, DesiredRules wanted) {
-    return new Changes(
+  public static RuleChanges between(DesiredRules present, DesiredRules wanted) {
+    return new RuleChanges(
         new DesiredRules(
             without(wanted.rules(), present.rules(), rule -> rule).stream()
                 .sorted(BY_PRIORITY.reversed())

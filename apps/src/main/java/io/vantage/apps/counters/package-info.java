@@ -1,2 +1,0 @@
-/** Port counters of switches as rates, for apps that monitor them. */
-package io.vantage.apps.counters;

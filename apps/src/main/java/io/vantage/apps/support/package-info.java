@@ -1,0 +1,13 @@
+/**
+ * Provides the library that the built-in apps share.
+ *
+ * <ul>
+ *   <li>{@link io.vantage.apps.support.RuleReconciler} keeps the desired rules of an app on the
+ *       switches.
+ *   <li>{@link io.vantage.apps.support.Neighbours} learns hosts and answers ARP and IPv6 neighbour
+ *       discovery.
+ *   <li>{@link io.vantage.apps.support.PortPoller} measures the traffic of ports.
+ *   <li>{@link io.vantage.apps.support.SettingLine} parses and validates settings.
+ * </ul>
+ */
+package io.vantage.apps.support;
