@@ -19,7 +19,7 @@ import java.util.Optional;
  * loops of the switches instead.
  */
 public interface App {
-  /** Version of the app API. An app declares the one it was built for. */
+  /** The version of the app API. The jar of an app declares the version that it was built for. */
   int API = 1;
 
   /**
@@ -28,16 +28,17 @@ public interface App {
   String name();
 
   /**
-   * Returns whether the app leaves no packet to the next one, as a forwarding app does. Of the
-   * built-in apps, such an app is offered packets after those that answer only some.
+   * Returns whether the app handles every packet, as a forwarding app does. Such a built-in app is
+   * offered packets after the built-in apps that handle only some.
    */
   default boolean takesAllPackets() {
     return false;
   }
 
   /**
-   * Returns the defaults that {@link #start} gives to {@link AppContext#configure}, if any. With
-   * them, the settings of a built-in app can be shown and checked while it is stopped.
+   * Returns the default settings that {@link #start} passes to {@link AppContext#configure}, if
+   * any. They allow the settings of a built-in app to be shown and validated while the app is
+   * stopped.
    */
   default Optional<Record> defaultSettings() {
     return Optional.empty();

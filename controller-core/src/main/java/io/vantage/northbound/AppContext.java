@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** An app's access to the network. Thread-safe; never blocks. */
+/**
+ * Gives a running app access to the network and the cluster. All methods are thread-safe and
+ * non-blocking.
+ */
 public interface AppContext {
   /** Returns the replica on which this instance of the app runs. */
   ReplicaId replica();
@@ -32,7 +35,7 @@ public interface AppContext {
   /** Returns the clock for the time of day, which may jump. */
   Clock clock();
 
-  /** Returns nanoseconds since an arbitrary origin, by a clock that never jumps: for durations. */
+  /** Returns the time of a monotonic clock in nanoseconds. Use it to measure durations. */
   long nanoTime();
 
   /** Returns the network's state as applied on this replica. */
@@ -42,23 +45,24 @@ public interface AppContext {
   Paths paths();
 
   /**
-   * Registers a handler for packets of the switches that this replica leads. Installed apps get
-   * them first, by name, then built-in ones in the order of their start.
+   * Registers a handler for the packet-ins of the switches that this replica leads. Installed apps
+   * get a packet first, ordered by name. Then built-in apps get it, in the order of their start.
    */
   void onPacketIn(PacketHandler handler);
 
   /**
-   * Registers an interceptor for what passes between this replica and its switches, for any app.
+   * Registers an interceptor for the packet-ins and packet-outs of all apps on this replica.
    *
-   * @throws IllegalStateException if the app was installed: it could hold up all others
+   * @throws IllegalStateException if the app is not built in, because a slow interceptor would
+   *     delay all apps
    */
   void intercept(PacketInterceptor interceptor);
 
   /**
-   * Registers settings that can be changed while the app runs and are the same on all replicas.
-   * They are a record: its components are the keys, and its compact constructor checks the values
-   * and throws {@link IllegalArgumentException} naming the rule; settings that it rejects are not
-   * applied. Call it at most once, in {@link App#start}.
+   * Registers the app's settings, which are the same on all replicas and can be changed while the
+   * app runs. The settings are a record whose components are the keys. Its compact constructor
+   * should validate the values and throw an {@link IllegalArgumentException} that names the rule.
+   * Rejected settings are not applied. Call this at most once, in {@link App#start}.
    *
    * @param defaults values that apply where nothing is set
    * @param onChange called immediately with the current settings, then on the app's own thread
@@ -70,35 +74,36 @@ public interface AppContext {
   void onEvent(NetworkListener listener);
 
   /**
-   * Returns whether the port is up and discovery has settled on it without a link: a place for
-   * hosts. Known only for the switches that this replica leads; false for all others.
+   * Returns whether hosts may be attached to the port: it is up, and discovery has found no link on
+   * it. Always false for switches that this replica does not lead.
    */
   boolean isEdge(ConnectPoint port);
 
   /**
    * Returns whether the port's links cross an unmanaged switch, which learns addresses by itself.
-   * Known only for the switches that this replica leads; false for all others.
+   * Always false for switches that this replica does not lead.
    */
   boolean isShared(ConnectPoint port);
 
   /**
-   * Returns whether this replica leads the switch's partition; only the leader should act on it.
-   * False until this replica has caught up in all partitions after its start: half a network
-   * misleads.
+   * Returns whether this replica leads the switch's partition. Only the leader should act on a
+   * switch. After a restart, this is false until the replica has caught up in all partitions,
+   * because its topology may still be incomplete.
    */
   boolean leads(DatapathId dpid);
 
   /**
-   * Returns true on one replica of the cluster, the leader of the system partition: for work to be
-   * done once, not by every instance of the app. False until that replica has caught up in all
-   * partitions after its start, while the app's stored settings cannot be read, and once the
-   * cluster has stopped the app. Ask again each time; leadership moves.
+   * Returns whether this replica leads the system partition. Use it for work that only one instance
+   * of the app should do. Call it each time, because the leadership moves.
+   *
+   * <p>It is also false until the replica has caught up after its start, while the app's stored
+   * settings cannot be read, and once the app has been stopped in the cluster's configuration.
    */
   boolean leadsCluster();
 
   /**
-   * Returns whether this replica has caught up after its start. Until then, its events tell of
-   * earlier changes.
+   * Returns whether this replica has caught up after its start. Until then, events replay earlier
+   * changes.
    */
   boolean isUpToDate();
 
@@ -106,37 +111,49 @@ public interface AppContext {
   Optional<Switch> switchOf(DatapathId dpid);
 
   /**
-   * Requests the port counters of a switch.
+   * Requests the port counters of a switch. The future fails if this replica does not lead the
+   * switch, or if the switch does not answer in time.
    *
-   * @return fails if this replica does not lead the switch, or if the switch does not answer in
-   *     time
+   * @return the counters of each port
    */
   CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid);
 
-  /** Requests the counters of a switch's rules, of all apps; fails like {@link #portCounters}. */
+  /**
+   * Requests the counters of all rules on a switch. The future fails like that of {@link
+   * #portCounters}.
+   */
   CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid);
 
   /**
-   * Adds flow rules, for any switches. Completes when all are committed; only then are they sent to
-   * the switches. There is one commit, with a receipt, for each switch, or several for many rules.
-   * If this fails, which is logged, some of the rules may have been added all the same.
+   * Adds flow rules to any switches. The future completes when all rules are committed, and only
+   * then are they sent to the switches. Each switch gets one commit with a receipt, or several if
+   * it has many rules. A failure is logged, and some of the rules may have been added anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
 
+  /** Removes flow rules. The future behaves like that of {@link #addFlows}. */
   CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys);
 
-  /** Adds a group; completes and fails like {@link #addFlows}. Requires OpenFlow 1.3. */
+  /**
+   * Adds or replaces a group, which requires OpenFlow 1.3. The future behaves like that of {@link
+   * #addFlows}.
+   */
   CompletableFuture<Receipt> putGroup(Group group);
 
+  /** Removes a group. The future behaves like that of {@link #addFlows}. */
   CompletableFuture<Receipt> removeGroup(DatapathId dpid, int id);
 
-  /** Adds a meter; completes and fails like {@link #addFlows}. Requires OpenFlow 1.3. */
+  /**
+   * Adds or replaces a meter, which requires OpenFlow 1.3. The future behaves like that of {@link
+   * #addFlows}.
+   */
   CompletableFuture<Receipt> putMeter(Meter meter);
 
+  /** Removes a meter. The future behaves like that of {@link #addFlows}. */
   CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id);
 
   /**
-   * Returns a persistent map that all instances of this app share; the same name is the same map.
+   * Returns the persistent map with this name, which all instances of the app share.
    *
    * @param write converts a value to text
    * @param read converts such text back to the value
@@ -147,16 +164,16 @@ public interface AppContext {
   AppCounter counter(String name);
 
   /**
-   * Records where a host is attached; repeating known facts costs nothing. Does nothing while its
-   * port is over its budget of changes.
+   * Records where a host is attached. Repeating what is already known is cheap. The call is ignored
+   * while the host's port exceeds its rate limit for host updates.
    */
   void learn(Host host);
 
   /**
-   * Probes whether a host is where it was seen and has this address; if so, records that too. Call
-   * it before answering on behalf of a host: what was seen yesterday may be out of date.
+   * Probes whether a host is still at its location and has this address, and records the address if
+   * so. Call this before answering on behalf of a host, because its entry may be out of date.
    *
-   * @return false also if the host has not answered within a tenth of a second; never fails
+   * @return whether the host has answered within about 100 ms. The future never fails
    */
   CompletableFuture<Boolean> confirm(Host host, InetAddress address);
 
@@ -186,7 +203,10 @@ public interface AppContext {
    */
   void schedule(Duration delay, Runnable task);
 
-  /** Runs a task repeatedly, each time one period after it has finished; see {@link #schedule}. */
+  /**
+   * Runs a task repeatedly, with this delay between the end of one run and the start of the next.
+   * See {@link #schedule}.
+   */
   void every(Duration period, Runnable task);
 
   /**

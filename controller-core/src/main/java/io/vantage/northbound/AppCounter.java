@@ -3,13 +3,16 @@ package io.vantage.northbound;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number that all instances of an app share, initially 0. Thread-safe; never blocks; fails like
- * {@link AppContext#addFlows}.
+ * A counter that all instances of an app share. It starts at 0. All methods are thread-safe and
+ * non-blocking, and changes can fail like {@link AppContext#addFlows}.
  */
 public interface AppCounter {
   /** Returns the value as applied on this replica. */
   long get();
 
-  /** Adds; completes with the sum, which no other caller gets if the summand is positive. */
+  /**
+   * Adds to the counter, and completes with the new value. If all callers add positive numbers,
+   * each gets a unique value.
+   */
   CompletableFuture<Long> add(long summand);
 }

@@ -7,19 +7,20 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A map that all instances of an app share. Changes are committed like those of the network, and
- * are never lost once acknowledged; reads return what this replica has applied, without a network
- * hop. Keys are spread over the partitions by hash. Per partition, an app may have 50,000 entries
- * and 16 million characters; a key may have 256 characters, a value about 48,000 bytes.
+ * A persistent map that all instances of an app share. Changes are committed, and are never lost
+ * once they are acknowledged. Reads are local, and return what this replica has applied.
  *
- * <p>Thread-safe; never blocks. Changes fail like {@link AppContext#addFlows}; a key that is too
- * long causes an {@link IllegalArgumentException}.
+ * <p>Keys are spread over the partitions by their hash. Per partition, an app may store 50,000
+ * entries and 16 million characters. A key may have 256 characters, and a value about 48,000 bytes.
+ *
+ * <p>All methods are thread-safe and non-blocking. Changes can fail like {@link
+ * AppContext#addFlows}. A key that is too long causes an {@link IllegalArgumentException}.
  */
 public interface AppMap<V> {
   /**
    * A value with its version.
    *
-   * @param version grows with every change of the entry; never 0
+   * @param version grows with every change of the entry, and is never 0
    */
   record Versioned<V>(V value, long version) {}
 
@@ -29,15 +30,20 @@ public interface AppMap<V> {
   /** Returns the value with its version, for {@link #putIf}. */
   Optional<Versioned<V>> versioned(String key);
 
-  /** Returns all entries as applied on this replica; a snapshot, but not of one instant. */
+  /**
+   * Returns a copy of all entries as applied on this replica. The copy is not atomic across keys.
+   */
   SortedMap<String, V> all();
 
-  /** Puts a value; completes when it is committed and this replica shows it. */
+  /**
+   * Puts a value. The future completes when the change is committed and visible on this replica.
+   */
   CompletableFuture<Void> put(String key, V value);
 
   /**
-   * Puts a value if the entry still has this version, or does not exist if the version is 0.
-   * Completes with whether the value was put; if not, this replica then shows the newer version.
+   * Puts a value if the entry still has this version (compare-and-set). Version 0 means that the
+   * entry must not exist. The future completes with whether the value was put. If it was not, the
+   * newer version is then visible on this replica.
    */
   CompletableFuture<Boolean> putIf(String key, V value, long version);
 
@@ -47,14 +53,14 @@ public interface AppMap<V> {
    * effect in the order of the calls. To count: {@code visits.update(host, n ->
    * Optional.of(n.orElse(0) + 1))}.
    *
-   * <p>Fails with what the function throws; with {@link io.vantage.cluster.OverloadedException} if
-   * 1,024 updates are waiting, or if other replicas have always come first for 10 s. Nothing has
-   * changed then. After a {@link java.util.concurrent.TimeoutException}, the update has taken
-   * effect once or not at all.
+   * <p>The future fails if the function throws. It fails with {@link
+   * io.vantage.cluster.OverloadedException} if 1,024 updates are waiting, or after 10 s of
+   * conflicts with other replicas. In these cases nothing has changed. After a {@link
+   * java.util.concurrent.TimeoutException}, the update has taken effect once or not at all.
    *
-   * @param change gets the value, or empty if there is none; returns the new one, or empty to
-   *     remove the entry. It runs on another thread, may see an outdated value, and then runs
-   *     again: it must have no side effects
+   * @param change gets the current value, if any, and returns the new one, or empty to remove the
+   *     entry. It runs on another thread, may see an outdated value, and then runs again, so it
+   *     must have no side effects
    * @return the value that was committed
    */
   CompletableFuture<Optional<V>> update(String key, UnaryOperator<Optional<V>> change);
@@ -63,8 +69,9 @@ public interface AppMap<V> {
   CompletableFuture<Void> remove(String key);
 
   /**
-   * Registers a listener for changes by any instance; the value is empty for a removal. It is first
-   * called for all existing entries. If called more than once for an entry, the last call counts.
+   * Registers a listener for changes by any instance. The value is empty for a removal. The
+   * listener is first called for all existing entries. It may be called more than once for a
+   * change, and the last call has the current value.
    */
   void onChange(BiConsumer<String, Optional<V>> listener);
 }

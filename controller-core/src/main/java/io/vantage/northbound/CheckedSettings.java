@@ -4,19 +4,22 @@ import io.vantage.network.NetworkView;
 import java.util.List;
 
 /**
- * Implemented by the settings record of an app to have it checked against the network: whenever
- * somebody changes the settings, and whenever apps are listed. The app need not be running.
+ * Lets the settings record of an app check itself against the network. The check runs whenever the
+ * settings are changed and whenever the apps are listed, even if the app is not running.
  */
 public interface CheckedSettings {
   /**
-   * Something that keeps settings from doing what they say.
+   * A problem that keeps the settings from having the intended effect.
    *
-   * @param text for users: names the setting, and says what is wrong and what follows from that
-   * @param harmful whether the setting can only do harm. A change that brings such a finding is
-   *     refused; all others are warnings
+   * @param text a message for users that names the setting, the problem and its consequence
+   * @param harmful whether the setting can only do harm. A change that introduces a harmful finding
+   *     is refused, and all other findings are warnings
    */
   record Finding(String text, boolean harmful) {}
 
-  /** Returns what is wrong in the network as it is now. Called by any thread; must not block. */
+  /**
+   * Returns the problems in the current network. It may be called on any thread, and must not
+   * block.
+   */
   List<Finding> check(NetworkView network);
 }

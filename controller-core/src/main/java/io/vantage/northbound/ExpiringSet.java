@@ -7,24 +7,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A bounded set whose elements expire. It keeps a task from being started twice: a packet may reach
- * the controller many times before the rule that it triggered is in place. Thread-safe.
+ * A bounded set whose elements expire. Use it to avoid starting a task twice, for example because
+ * many packets of a flow reach the controller before their rule is installed. Thread-safe.
  */
 public final class ExpiringSet<K> {
   private final int capacity;
-  private final long lifeNanos;
+  private final long lifetimeNanos;
   private final LongSupplier nanoTime;
   private final ConcurrentMap<K, Long> expiries = new ConcurrentHashMap<>();
   private final AtomicLong nextPurge;
 
   /**
-   * @param nanoTime a clock that never jumps, such as {@code System::nanoTime}
+   * Creates an empty set.
+   *
+   * @param nanoTime a monotonic clock, such as {@code System::nanoTime}
    */
-  public ExpiringSet(int capacity, Duration life, LongSupplier nanoTime) {
+  public ExpiringSet(int capacity, Duration lifetime, LongSupplier nanoTime) {
     this.capacity = capacity;
-    this.lifeNanos = life.toNanos();
+    this.lifetimeNanos = lifetime.toNanos();
     this.nanoTime = nanoTime;
-    this.nextPurge = new AtomicLong(nanoTime.getAsLong() + lifeNanos);
+    this.nextPurge = new AtomicLong(nanoTime.getAsLong() + lifetimeNanos);
   }
 
   /**
@@ -37,9 +39,9 @@ public final class ExpiringSet<K> {
     purge(now);
     Long before = expiries.get(element);
     if (before != null) {
-      return before - now <= 0 && expiries.replace(element, before, now + lifeNanos);
+      return before - now <= 0 && expiries.replace(element, before, now + lifetimeNanos);
     }
-    return expiries.size() < capacity && expiries.putIfAbsent(element, now + lifeNanos) == null;
+    return expiries.size() < capacity && expiries.putIfAbsent(element, now + lifetimeNanos) == null;
   }
 
   public boolean contains(K element) {
@@ -53,7 +55,7 @@ public final class ExpiringSet<K> {
 
   private void purge(long now) {
     long due = nextPurge.get();
-    if (now - due >= 0 && nextPurge.compareAndSet(due, now + lifeNanos)) {
+    if (now - due >= 0 && nextPurge.compareAndSet(due, now + lifetimeNanos)) {
       expiries.values().removeIf(expiry -> expiry - now <= 0);
     }
   }

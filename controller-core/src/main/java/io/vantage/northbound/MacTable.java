@@ -3,20 +3,24 @@ package io.vantage.northbound;
 import io.netty.util.collection.LongObjectHashMap;
 
 /**
- * Ports by MAC address, with the VLAN above its 48 bits. When full, it starts over and keeps the
- * previous generation for lookups, so that addresses that are put regularly stay. Allocates only
- * for what is new. Not thread-safe.
+ * Maps MAC addresses to ports, as a learning switch does. A key is a MAC address with the VLAN ID
+ * above its 48 bits.
+ *
+ * <p>The table has two generations. When the current one is full, it replaces the previous one, so
+ * addresses that are put regularly stay. Only new entries allocate memory. Not thread-safe.
  */
 public final class MacTable {
-  /** No port has this number, which is the wildcard. */
+  /** The result for an unknown address. No real port has this number. */
   public static final int UNKNOWN = -1;
 
   private final int generationSize;
   private LongObjectHashMap<Integer> ports = new LongObjectHashMap<>();
-  private LongObjectHashMap<Integer> formerPorts = new LongObjectHashMap<>();
+  private LongObjectHashMap<Integer> previousPorts = new LongObjectHashMap<>();
 
   /**
-   * @param capacity maximum number of addresses, in two generations; at least 2
+   * Creates an empty table.
+   *
+   * @param capacity maximum number of addresses in both generations together, at least 2
    */
   public MacTable(int capacity) {
     generationSize = capacity / 2;
@@ -24,9 +28,9 @@ public final class MacTable {
 
   /** Returns the port of an address, or {@link #UNKNOWN}. */
   public int get(long mac) {
-    long key = spread(mac);
+    long key = mix(mac);
     Integer port = ports.get(key);
-    Integer known = port == null ? formerPorts.get(key) : port;
+    Integer known = port == null ? previousPorts.get(key) : port;
     return known == null ? UNKNOWN : known;
   }
 
@@ -35,24 +39,30 @@ public final class MacTable {
   }
 
   public void put(long mac, int port) {
-    long key = spread(mac);
+    long key = mix(mac);
     Integer before = ports.get(key);
     if (before == null && ports.size() == generationSize) {
-      startOver();
+      startGeneration();
     }
     if (before == null || before != port) {
       ports.put(key, Integer.valueOf(port));
     }
   }
 
-  /** Forgets the addresses that have not been put since the last time. */
-  public void startOver() {
-    formerPorts = ports;
+  /**
+   * Starts a new generation, which forgets the addresses that have not been put since the previous
+   * one started.
+   */
+  public void startGeneration() {
+    previousPorts = ports;
     ports = new LongObjectHashMap<>();
   }
 
-  /** Returns a key for each address: the map goes by the lowest bits, which many have in common. */
-  private static long spread(long mac) {
+  /**
+   * Mixes the bits of an address, because the map hashes by the lowest bits, which many addresses
+   * have in common.
+   */
+  private static long mix(long mac) {
     return Long.reverseBytes(mac * 0x9e37_79b9_7f4a_7c15L);
   }
 }

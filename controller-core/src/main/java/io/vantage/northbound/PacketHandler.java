@@ -2,11 +2,11 @@ package io.vantage.northbound;
 
 import io.vantage.model.PacketIn;
 
-/** A handler of packets that switches send to the controller. */
+/** Handles the packets that switches send to the controller. */
 @FunctionalInterface
 public interface PacketHandler {
   /**
-   * Handles a packet; must not block. Packets of one switch arrive in order.
+   * Handles a packet without blocking. The packets of one switch arrive in order.
    *
    * @param from handle of the switch, valid only during the call
    * @return true if the packet has been handled, false to offer it to the next app

@@ -6,38 +6,39 @@ import io.vantage.model.PacketIn;
 import java.util.List;
 
 /**
- * Sits between the apps and the switches that this replica leads. Called for every packet, mostly
- * on the event loops of switches: must not block.
+ * Inspects the packets between the apps and the switches that this replica leads. It is called for
+ * every packet, mostly on the event loops of the switches, so it must not block.
  */
 public interface PacketInterceptor {
   /**
-   * Cookie of rules that send packets to an interceptor only. If none handles such a packet, as
-   * while its app is stopped, it is dropped.
+   * The cookie for rules that send packets only to interceptors. If no interceptor handles such a
+   * packet, for example because its app is stopped, the packet is dropped.
    */
   long COOKIE = 0x6970_6672_6167L;
 
   /**
-   * Called for a packet from a switch, before the apps are offered it.
+   * Inspects a packet-in before it is offered to the apps.
    *
    * @return true if the packet has been handled and must not reach any app
    */
   boolean onPacketIn(PacketIn packet, Switch from);
 
   /**
-   * Called before a frame is sent out of ports of a switch.
+   * Inspects a frame before it is sent out of a switch.
    *
-   * @param actions what an app wants to do with the frame: mostly outputs, or their {@link
-   *     io.vantage.network.Egress} groups
-   * @return the actions to apply instead; an empty list drops the frame
+   * @param actions what an app wants to do with the frame. These are mostly outputs, or their
+   *     {@link io.vantage.network.Egress} groups
+   * @return the actions to apply instead. An empty list drops the frame
    */
   default List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
     return actions;
   }
 
   /**
-   * Called for a frame that is sent out of ports of a switch.
+   * Returns additional actions that send copies of an outgoing frame. They must leave the frame
+   * unchanged.
    *
-   * @return actions that send copies and leave the frame as it was; no interceptor changes them
+   * @return the actions, which do not pass through any interceptor
    */
   default List<Action> copies(DatapathId dpid, byte[] frame) {
     return List.of();

@@ -9,54 +9,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how often each port may cause something that costs all ports, such as a command: a token
- * bucket per port. A port that runs out is named in the log, once a minute. Thread-safe.
+ * Limits how often each port may cause work that affects all ports, such as a commit. Each port has
+ * a token bucket. A port that exceeds its limit is logged once a minute. Thread-safe.
  */
 public final class PortRateLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(PortRateLimiter.class);
   private static final int PURGE_EVERY = 65_536;
-  private static final int MAX_NAMED = 10;
+  private static final int MAX_LOGGED_PORTS = 10;
 
-  private final String what;
+  private final String description;
   private final int burst;
   private final long intervalNanos;
   private final LongSupplier nanoTime;
-  private final ExpiringSet<ConnectPoint> named;
+  private final ExpiringSet<ConnectPoint> recentlyLogged;
 
-  /** When the bucket of a port will be full again. */
+  /** The time at which the bucket of each port will be full again. */
   private final Map<ConnectPoint, Long> fullAt = new HashMap<>();
 
   /**
-   * @param what is limited, in the plural, for the log
-   * @param burst how many a port may cause at once
-   * @param interval after which it may cause one more
+   * Creates a rate limiter.
+   *
+   * @param description what is limited, in the plural, for the log
+   * @param burst the size of each bucket
+   * @param interval the time after which a bucket gains one token
    */
-  public PortRateLimiter(String what, int burst, Duration interval, LongSupplier nanoTime) {
+  public PortRateLimiter(String description, int burst, Duration interval, LongSupplier nanoTime) {
     long perMinute = Duration.ofMinutes(1).dividedBy(interval);
-    this.what = what + " (" + burst + " at once, " + perMinute + " a minute)";
+    this.description = description + " (" + burst + " at once, " + perMinute + " a minute)";
     this.burst = burst;
     this.intervalNanos = interval.toNanos();
     this.nanoTime = nanoTime;
-    this.named = new ExpiringSet<>(MAX_NAMED, Duration.ofMinutes(1), nanoTime);
+    this.recentlyLogged = new ExpiringSet<>(MAX_LOGGED_PORTS, Duration.ofMinutes(1), nanoTime);
   }
 
-  /** Charges a port; returns false if it has nothing left. */
+  /** Takes a token from the bucket of a port. Returns false if the bucket is empty. */
   public boolean tryAcquire(ConnectPoint port) {
-    if (take(port)) {
+    if (takeToken(port)) {
       return true;
     }
-    warn(port, what);
+    warn(port, description);
     return false;
   }
 
-  /** Logs that a port is over this or a related budget, unless it has just been named. */
-  public void warn(ConnectPoint port, String budget) {
-    if (named.add(port)) {
-      LOG.warn("Port {} is over its budget of {}", port, budget);
+  /**
+   * Logs that a port exceeds this or a related limit, unless the port was logged within the last
+   * minute.
+   */
+  public void warn(ConnectPoint port, String limit) {
+    if (recentlyLogged.add(port)) {
+      LOG.warn("Port {} exceeds its limit for {}", port, limit);
     }
   }
 
-  private synchronized boolean take(ConnectPoint port) {
+  private synchronized boolean takeToken(ConnectPoint port) {
     long now = nanoTime.getAsLong();
     long debt = Math.max(0, fullAt.getOrDefault(port, now) - now) + intervalNanos;
     if (debt > burst * intervalNanos) {

@@ -21,7 +21,7 @@ public interface Switch {
    */
   boolean packetOut(PacketIn packet, List<Action> actions);
 
-  /** Does the same with a single output. */
+  /** Sends a packet-in back out of one port. See {@link #packetOut(PacketIn, List)}. */
   default boolean packetOut(PacketIn packet, int port) {
     return packetOut(packet, List.of(new Action.Output(port)));
   }
@@ -46,9 +46,9 @@ public interface Switch {
   void floodMulticast(PacketIn packet);
 
   /**
-   * Starts to flood a unicast packet whose destination is unknown. An app that otherwise sends
-   * packets along shortest paths needs this and {@link #continueFlood}, because the destination may
-   * become known while copies are on their way, and would then get several of them.
+   * Starts to flood a unicast packet whose destination is unknown. An app that forwards along
+   * shortest paths must use this method and {@link #continueFlood}. Otherwise, if the destination
+   * becomes known while copies are in transit, it would get several of them.
    */
   void floodUnicast(PacketIn packet);
 
@@ -74,9 +74,10 @@ public interface Switch {
   /**
    * Removes the ephemeral rules whose cookie equals {@code cookie} in the bits of {@code mask}.
    *
-   * @param mask of the 48 bits available to owners; 0 for the rules of all apps
-   * @return false for the same reasons; with OpenFlow 1.0, which has to be asked for its rules
-   *     first, also while it is being asked
+   * @param mask selects from the 48 cookie bits that apps can use. A mask of 0 removes the rules of
+   *     all apps
+   * @return false if the switch is gone or its queue is full. For an OpenFlow 1.0 switch, whose
+   *     rules must be listed first, also false while an earlier call is in progress
    */
   boolean removeEphemeral(long cookie, long mask);
 }

@@ -1,5 +1,5 @@
 /**
- * The API for apps. An app is one small class that implements {@link io.vantage.northbound.App}; it
- * never deals with a southbound library.
+ * Defines the API for apps. An app implements {@link io.vantage.northbound.App}, and uses the
+ * network through its {@link io.vantage.northbound.AppContext}. It needs no OpenFlow library.
  */
 package io.vantage.northbound;

@@ -3,10 +3,10 @@ package io.vantage.runtime;
 import java.time.Instant;
 
 /**
- * An exception thrown by an app's code.
+ * Describes an exception that an app's code has thrown.
  *
  * @param during what the app was called for, such as "a packet-in"
- * @param error class and message
- * @param place innermost stack frame in the app's own package; empty if unknown
+ * @param error the class and message of the exception
+ * @param place the innermost stack frame in the app's own package, or empty if that is unknown
  */
 public record AppFailure(Instant when, String during, String error, String place) {}

@@ -14,19 +14,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /**
- * One app on this replica. Failures of its code are counted, logged at a bounded rate, and
- * contained.
+ * Runs one instance of an app on this replica. It catches the exceptions of the app's code, counts
+ * them, and logs them at a limited rate.
  *
- * <p>An isolated app is called only on its own thread; others get packets on the event loops of
- * switches and events on the partitions' threads.
+ * <p>An isolated app is called only on its own thread. Other apps get packets on the event loops of
+ * the switches, and events on the threads of the partitions.
  */
 final class AppRuntime implements AutoCloseable {
-  private static final Duration START_DEADLINE = Duration.ofSeconds(10);
-  private static final Duration STOP_DEADLINE = Duration.ofSeconds(1);
-  private static final int LONGEST_ERROR = 500;
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_ERROR_LENGTH = 500;
 
   final String name;
   final Apps.Isolation isolation;
@@ -34,7 +35,8 @@ final class AppRuntime implements AutoCloseable {
   final boolean takesAllPackets;
   final AppThread thread;
   final RuntimeContext context;
-  final Dispatcher dispatcher;
+  final TimeSource time;
+  private final Apps apps;
 
   final LongAdder packets = new LongAdder();
   final LongAdder passedBy = new LongAdder();
@@ -47,27 +49,38 @@ final class AppRuntime implements AutoCloseable {
   private final WarningLimiter log =
       new WarningLimiter(LoggerFactory.getLogger(AppRuntime.class), 1, Duration.ofMinutes(1));
 
-  /** What the names of the app's own classes begin with. */
-  private final String ownCode;
+  /** The common prefix of the names of the app's own classes. */
+  private final String classPrefix;
 
   private volatile Optional<AppFailure> lastFailure = Optional.empty();
 
-  /** Empty once the app is suspended, so that its memory can be freed. */
+  /** The app, or empty once it is suspended, so that its memory can be freed. */
   private volatile Optional<App> app;
 
   private volatile Optional<String> suspended = Optional.empty();
 
-  AppRuntime(App app, Dispatcher dispatcher, Apps.Isolation isolation) {
+  AppRuntime(
+      App app,
+      Apps.Isolation isolation,
+      Apps apps,
+      TimeSource time,
+      Function<AppRuntime, RuntimeContext> contexts) {
     this.app = Optional.of(app);
     this.name = app.name();
     this.isolation = isolation;
     this.isolated = isolation == Apps.Isolation.OWN_THREAD;
     this.takesAllPackets = app.takesAllPackets();
-    this.dispatcher = dispatcher;
-    String home = app.getClass().getPackageName();
-    this.ownCode = home.isEmpty() ? app.getClass().getName() : home + ".";
-    this.thread = new AppThread(this, dispatcher.time);
-    this.context = new RuntimeContext(this, dispatcher);
+    this.apps = apps;
+    this.time = time;
+    String appPackage = app.getClass().getPackageName();
+    this.classPrefix = appPackage.isEmpty() ? app.getClass().getName() : appPackage + ".";
+    this.thread = new AppThread(this, time);
+    this.context = contexts.apply(this);
+  }
+
+  /** Returns whether the app is enabled in the cluster's configuration. */
+  boolean isEnabled() {
+    return apps.isEnabled.test(name);
   }
 
   boolean runs(App instance) {
@@ -75,14 +88,14 @@ final class AppRuntime implements AutoCloseable {
   }
 
   /** Records an exception that a remote app has reported. */
-  void failedRemotely(String during, String error) {
+  void recordRemoteFailure(String during, String error) {
     failures.increment();
-    lastFailure = Optional.of(new AppFailure(dispatcher.time.clock().instant(), during, error, ""));
+    lastFailure = Optional.of(new AppFailure(time.clock().instant(), during, error, ""));
     log.warn("app {} failed on {}: {}", name, during, error);
   }
 
   /** Counts a packet that a remote app has not answered in time. */
-  void passedLate() {
+  void countLatePacket() {
     late.increment();
     passedBy.increment();
   }
@@ -97,34 +110,35 @@ final class AppRuntime implements AutoCloseable {
   }
 
   /**
-   * Starts the app; blocks until it has registered what it wants.
+   * Starts the app, and blocks until it has registered its handlers.
    *
-   * @throws AppFailedException if it fails or takes too long; the caller must then close it
+   * @throws AppFailedException if it fails or takes too long. The caller must then close this
+   *     object
    */
   void start() {
-    if (!call("start", each -> each.start(context), START_DEADLINE)) {
+    if (!call("start", each -> each.start(context), START_TIMEOUT)) {
       throw new AppFailedException(name, "was stopped while it started");
     }
   }
 
   /**
-   * Calls the app where its code runs, and waits until it is done.
+   * Calls the app on the thread that its isolation requires, and waits until the call returns.
    *
    * @return false if this thread was interrupted before that
    */
-  private boolean call(String what, Consumer<App> code, Duration deadline) {
+  private boolean call(String what, Consumer<App> code, Duration timeout) {
     if (!isolated) {
       app.ifPresent(code);
       return true;
     }
     try {
-      thread.call(() -> app.ifPresent(code), deadline);
+      thread.call(() -> app.ifPresent(code), timeout);
       return true;
     } catch (ExecutionException e) {
       throw new AppFailedException(name, "failed to " + what + ": " + e.getCause(), e.getCause());
     } catch (TimeoutException e) {
       throw new AppFailedException(
-          name, "did not " + what + " within " + deadline.toSeconds() + " s", e);
+          name, "did not " + what + " within " + timeout.toSeconds() + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -135,16 +149,14 @@ final class AppRuntime implements AutoCloseable {
   public void close() {
     context.close();
     if (app.isPresent()) {
-      guarded(
-          "stop",
-          () -> call("stop", each -> context.stopTasks.forEach(Runnable::run), STOP_DEADLINE));
+      callSafely("stop", () -> call("stop", each -> context.runStopTasks(), STOP_TIMEOUT));
     }
-    end();
+    closeThread();
   }
 
-  /** Packets still queued for the app go to the apps that run now. */
-  private void end() {
-    thread.close().forEach(waiting -> dispatcher.redeliver(waiting.packet()));
+  /** Ends the app's thread. Packets that are still queued go to the apps that are running now. */
+  private void closeThread() {
+    thread.close().forEach(waiting -> apps.redeliver(waiting.packet()));
   }
 
   /** Stops calling the app, but keeps it in the list of apps. */
@@ -153,25 +165,25 @@ final class AppRuntime implements AutoCloseable {
       suspended = Optional.of(reason);
       context.close();
       context.settings = Optional.empty();
-      end();
-      Optional<App> ended = app;
+      closeThread();
+
       app = Optional.empty();
-      dispatcher.apps.suspended(name, reason);
-      ended.ifPresent(this::release);
+      apps.notifySuspended(name, reason);
+      runStopTasksInBackground();
     }
   }
 
-  /** It may have opened sockets and started threads of its own. */
-  private void release(App ended) {
+  /** Runs the stop tasks of a suspended app, which may have opened sockets or started threads. */
+  private void runStopTasksInBackground() {
     Runnable stop =
         () -> {
-          thread.awaitEnd(STOP_DEADLINE);
-          guarded("stop", () -> context.stopTasks.forEach(Runnable::run));
+          thread.awaitEnd(STOP_TIMEOUT);
+          callSafely("stop", context::runStopTasks);
         };
     try {
       Async.daemon("stop-" + name, stop).start();
     } catch (OutOfMemoryError e) {
-      failed("stop", e); // it may have used up the threads
+      recordFailure("stop", e); // the app may have used up all threads
     }
   }
 
@@ -187,35 +199,35 @@ final class AppRuntime implements AutoCloseable {
     if (!isolated) {
       return handle(packet, from);
     }
-    boolean taken =
-        thread.packet(new AppThread.Waiting(packet, from, dispatcher.nanoTime.getAsLong()));
-    if (!taken) {
+    boolean queued =
+        thread.enqueue(new AppThread.Waiting(packet, from, time.nanoTime().getAsLong()));
+    if (!queued) {
       passedBy.increment();
     }
-    return taken;
+    return queued;
   }
 
   /**
-   * Offers a packet on the app's thread. If the app was stopped while the packet waited, the packet
-   * goes to the apps that run now.
+   * Handles a queued packet on the app's thread. If the app was stopped while the packet waited,
+   * the packet goes to the apps that are running now.
    *
-   * @return whether the packet is settled, or else to be passed on
+   * @return false if the packet must be offered to the next app
    */
-  boolean settle(AppThread.Waiting waiting) {
-    if (context.handlers.isEmpty() || !waiting.from().acts()) {
-      dispatcher.redeliver(waiting.packet());
+  boolean handleQueued(AppThread.Waiting waiting) {
+    if (context.handlers.isEmpty() || !waiting.from().isActive()) {
+      apps.redeliver(waiting.packet());
       return true;
     }
     return handle(waiting.packet(), waiting.from());
   }
 
   void passOn(AppThread.Waiting waiting) {
-    dispatcher.apps.offerAfter(this, waiting.packet(), waiting.from());
+    apps.offerAfter(this, waiting.packet(), waiting.from());
   }
 
   private boolean handle(PacketIn packet, SwitchHandle from) {
     packets.increment();
-    long start = dispatcher.nanoTime.getAsLong();
+    long start = time.nanoTime().getAsLong();
     try {
       for (PacketHandler handler : context.handlers) {
         if (handler.handle(packet, from)) {
@@ -223,92 +235,101 @@ final class AppRuntime implements AutoCloseable {
         }
       }
     } catch (RuntimeException | Error e) {
-      caught("a packet-in", e);
+      handleThrown("a packet-in", e);
     } finally {
-      took(dispatcher.nanoTime.getAsLong() - start);
+      recordDuration(time.nanoTime().getAsLong() - start);
     }
     return false;
   }
 
-  /** Passes on a packet that this app is late with. */
-  void passBy(AppThread.Waiting waiting) {
+  /** Offers a packet to the next app, because this app is late. */
+  void skip(AppThread.Waiting waiting) {
     passedBy.increment();
     passOn(waiting);
   }
 
   /**
-   * Calls the app's code.
+   * Calls the app's code, measures the time, and catches what it throws.
    *
    * @param what the reason, such as "a task"
    */
-  void guarded(String what, Runnable code) {
-    long start = dispatcher.nanoTime.getAsLong();
+  void callSafely(String what, Runnable code) {
+    long start = time.nanoTime().getAsLong();
     try {
       code.run();
     } catch (RuntimeException | Error e) {
-      caught(what, e);
+      handleThrown(what, e);
     } finally {
-      took(dispatcher.nanoTime.getAsLong() - start);
+      recordDuration(time.nanoTime().getAsLong() - start);
     }
   }
 
-  /** Only an app with its own thread can be identified as the cause of a JVM error. */
-  private void caught(String what, Throwable thrown) {
-    boolean ofTheJvm = thrown instanceof Error && !isMistake(thrown);
-    if (ofTheJvm && !isolated) {
+  /**
+   * Handles what the app's code has thrown. A JVM error, such as lack of memory, is rethrown unless
+   * the app is isolated, because only then is the app known to be the cause.
+   */
+  private void handleThrown(String what, Throwable thrown) {
+    boolean isJvmError = thrown instanceof Error && !isProgrammingError(thrown);
+    if (isJvmError && !isolated) {
       throw (Error) thrown;
     }
-    failed(what, thrown);
+    recordFailure(what, thrown);
     if (thrown instanceof OutOfMemoryError) {
       suspend("it ran out of memory");
     }
   }
 
-  private static boolean isMistake(Throwable thrown) {
+  private static boolean isProgrammingError(Throwable thrown) {
     return thrown instanceof LinkageError
         || thrown instanceof AssertionError
         || thrown instanceof StackOverflowError;
   }
 
   /** Records a call that has returned. */
-  private void took(long nanos) {
+  private void recordDuration(long nanos) {
     busyNanos.add(nanos);
     longestNanos.accumulate(nanos);
-    if (nanos > AppThread.BUDGET_NANOS) {
+    if (nanos > AppThread.LATE_AFTER_NANOS) {
       late.increment();
     }
   }
 
   /** Records an exception of the app's code, and logs it at a bounded rate. */
-  private void failed(String during, Throwable thrown) {
+  private void recordFailure(String during, Throwable thrown) {
     failures.increment();
     lastFailure = Optional.of(describe(during, thrown));
     log.warn("app {} failed on {}", name, during, thrown);
   }
 
-  /** The JVM omits message and trace of frequent exceptions; they are copied from the last one. */
+  /**
+   * Describes an exception. The JVM omits the message and stack trace of frequent exceptions, so
+   * these are then copied from the previous failure.
+   */
   private AppFailure describe(String during, Throwable thrown) {
-    Optional<AppFailure> alike =
+    Optional<AppFailure> sameType =
         lastFailure
             .filter(before -> thrown.getStackTrace().length == 0 && thrown.getMessage() == null)
             .filter(before -> before.error().startsWith(thrown.getClass().getName()));
-    String text = Ascii.truncate(thrown.toString(), LONGEST_ERROR, " ...");
+    String text = Ascii.truncate(thrown.toString(), MAX_ERROR_LENGTH, " ...");
     return new AppFailure(
-        dispatcher.time.clock().instant(),
+        time.clock().instant(),
         during,
-        alike.map(AppFailure::error).orElse(text),
-        alike.map(AppFailure::place).orElseGet(() -> place(thrown)));
+        sameType.map(AppFailure::error).orElse(text),
+        sameType.map(AppFailure::place).orElseGet(() -> ownStackFrame(thrown)));
   }
 
-  private String place(Throwable thrown) {
+  private String ownStackFrame(Throwable thrown) {
     return Arrays.stream(thrown.getStackTrace())
-        .filter(frame -> frame.getClassName().startsWith(ownCode))
+        .filter(frame -> frame.getClassName().startsWith(classPrefix))
         .findFirst()
         .map(StackTraceElement::toString)
         .orElse("");
   }
 
-  /** Counts the call that is still running, too: it may never return. */
+  /**
+   * Returns the statistics. They include the call that is still running, because it may never
+   * return.
+   */
   AppStatistics statistics() {
     long currentNanos = thread.currentNanos();
     return new AppStatistics(
@@ -318,7 +339,7 @@ final class AppRuntime implements AutoCloseable {
         missedEvents.sum(),
         failures.sum(),
         lastFailure,
-        late.sum() + (currentNanos > AppThread.BUDGET_NANOS ? 1 : 0),
+        late.sum() + (currentNanos > AppThread.LATE_AFTER_NANOS ? 1 : 0),
         busyNanos.sum() + currentNanos,
         Math.max(longestNanos.get(), currentNanos),
         currentNanos,

@@ -3,28 +3,38 @@ package io.vantage.runtime;
 import io.vantage.cluster.PartitionId;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
+import io.vantage.network.NetworkView;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The settings of an app, which follow the configuration that the cluster shares. Thread-safe;
- * changes are delivered one at a time.
+ * Delivers an app's settings to the app whenever they change in the cluster's configuration.
+ * Changes are delivered one at a time. Thread-safe.
  */
 final class AppSettings<C extends Record> implements NetworkListener {
   final C defaults;
   private final AppRuntime app;
+  private final NetworkView view;
+  private final AppSettingsReader reader;
   private final Consumer<C> onChange;
   private final AtomicBoolean changed = new AtomicBoolean();
   private C current;
 
   /**
-   * False while the app cannot read its stored settings, for example after an upgrade. It must not
-   * replace its rules by those that follow from its defaults.
+   * Whether the stored settings could be read. This may be false after an upgrade of the app, which
+   * must then not replace its rules with those of its default settings.
    */
   volatile boolean readable;
 
-  AppSettings(AppRuntime app, C defaults, Consumer<C> onChange) {
+  AppSettings(
+      AppRuntime app,
+      NetworkView view,
+      AppSettingsReader reader,
+      C defaults,
+      Consumer<C> onChange) {
+    this.view = view;
+    this.reader = reader;
     this.app = app;
     this.defaults = defaults;
     this.onChange = onChange;
@@ -33,11 +43,11 @@ final class AppSettings<C extends Record> implements NetworkListener {
 
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    boolean ours =
+    boolean affectsApp =
         event instanceof NetworkEvent.ConfigurationChanged setting
                 && setting.key().equals(Apps.settingsKey(app.name))
             || event instanceof NetworkEvent.PartitionRestored;
-    if (ours && changed.compareAndSet(false, true)) {
+    if (affectsApp && changed.compareAndSet(false, true)) {
       app.thread.execute(
           () -> {
             changed.set(false);
@@ -48,16 +58,19 @@ final class AppSettings<C extends Record> implements NetworkListener {
 
   /** Delivers the settings to the app. If they cannot be read, it keeps its current ones. */
   void apply() {
-    app.guarded("its settings", this::deliver);
+    app.callSafely("its settings", this::deliver);
   }
 
-  /** Reads the newest settings under the lock, so that no call delivers older ones than before. */
+  /**
+   * Reads and delivers the settings under one lock, so that older settings never overtake newer
+   * ones.
+   */
   private synchronized void deliver() {
     readable = false;
     try {
-      Map<String, String> stored = app.dispatcher.view.configuration();
+      Map<String, String> stored = view.configuration();
       String text = stored.getOrDefault(Apps.settingsKey(app.name), "{}");
-      current = app.dispatcher.settings.read(text, defaults);
+      current = reader.read(text, defaults);
       readable = true;
     } finally {
       onChange.accept(current);

@@ -3,20 +3,20 @@ package io.vantage.runtime;
 import java.util.Optional;
 
 /**
- * What an app has done on this replica since it started here.
+ * Counts what an app has done on this replica since it started here.
  *
- * @param packets handed to it
- * @param passedBy packets not offered to it because it was late or its queue was full
- * @param events network events delivered to it
- * @param missedEvents events dropped because its queue was full; it was told to read the view again
- * @param failures exceptions thrown by its code
- * @param lastFailure the newest of them
- * @param late calls that exceeded the time budget
- * @param busyNanos time spent in its code, over all threads
- * @param longestNanos duration of its longest call
- * @param currentNanos how long the current call on its own thread has been running; 0 if none
- * @param allocatedBytes by its own thread; 0 if it has none or the JVM does not report it
- * @param suspended why it is no longer called, if it is suspended
+ * @param packets packets that were offered to the app
+ * @param passedBy packets that skipped the app because it was late or its queue was full
+ * @param events network events that were delivered to the app
+ * @param missedEvents events that were dropped because the app's queue was full
+ * @param failures exceptions that the app's code has thrown
+ * @param lastFailure the latest of those exceptions
+ * @param late calls that took longer than 100 ms
+ * @param busyNanos time spent in the app's code, on all threads
+ * @param longestNanos duration of the longest call
+ * @param currentNanos how long the current call on the app's thread has been running, or 0
+ * @param allocatedBytes memory allocated by the app's thread, or 0 if that is unknown
+ * @param suspended why the app is no longer called, if it is suspended
  */
 public record AppStatistics(
     long packets,

@@ -28,16 +28,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * The thread of one app. Every app's tasks run on its own thread; an isolated app also gets its
- * packets and events there, so that it can block neither a switch nor the log. Queues are bounded
- * in length and, for packets, in waiting time: see {@link #letGo}. Events that do not fit are
- * dropped; behind those that did, each affected listener is told to read the view again.
+ * Runs the code of one app on a thread of its own. Every app runs its scheduled tasks here. An
+ * isolated app also gets its packets and events here, so that it can block neither a switch nor the
+ * log.
  *
- * <p>Thread-safe.
+ * <p>All queues are bounded. Packets also have a maximum waiting time (see {@link
+ * #releaseLatePackets}). Events that do not fit are dropped, and the listener later gets a {@code
+ * PartitionRestored} event, which tells it to read the view again. Thread-safe.
  */
 final class AppThread {
   /** A call that takes longer is late. */
-  static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  static final long LATE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final int MAX_TASKS = 1024;
   private static final int MAX_PACKETS = 1024;
@@ -49,23 +50,28 @@ final class AppThread {
   private final ScheduledExecutorService worker;
   private final BlockingQueue<Waiting> packets = new ArrayBlockingQueue<>(MAX_PACKETS);
 
-  /** The packet that the app is handling, unless it has been let go; null if there is none. */
+  /**
+   * The packet that the app is handling. It is null if there is none, or if the packet has been
+   * released to the next app.
+   */
   private final AtomicReference<Waiting> current = new AtomicReference<>();
 
-  /** Whether a task that handles the next packet is queued; there is never more than one. */
-  private final AtomicBoolean nextIsDue = new AtomicBoolean();
+  /** Whether a task that handles the next packet is queued. There is never more than one. */
+  private final AtomicBoolean isNextScheduled = new AtomicBoolean();
 
-  /** Room for further events and tasks. */
+  /** The free capacity for events and, below, for tasks. */
   private final Semaphore events = new Semaphore(MAX_EVENTS);
 
   private final Semaphore tasks = new Semaphore(MAX_TASKS);
   private volatile long busySinceNanos = IDLE;
   private volatile long threadId;
 
-  /** A packet that waits for the app since this time on the thread's clock. */
+  /** A queued packet, with the time at which it was queued. */
   record Waiting(PacketIn packet, SwitchHandle from, long sinceNanos) {}
 
   /**
+   * Creates the thread of an app.
+   *
    * @param time provides the clock that detects late calls, and the thread
    */
   AppThread(AppRuntime app, TimeSource time) {
@@ -85,7 +91,10 @@ final class AppThread {
     return worker.isShutdown();
   }
 
-  /** Returns the bytes that the thread has allocated since its start; 0 if unknown. */
+  /**
+   * Returns the number of bytes that the thread has allocated since its start, or 0 if that is
+   * unknown.
+   */
   long allocatedBytes() {
     return threadId > 0
             && ManagementFactory.getThreadMXBean()
@@ -98,28 +107,31 @@ final class AppThread {
   /**
    * Queues a packet for the app.
    *
-   * @return false if the app is late or too many packets wait: it does not get this one
+   * @return false if the app does not get the packet, because it is late or its queue is full
    */
-  boolean packet(Waiting packet) {
-    if (isLate() || headIsLate() || !packets.offer(packet)) {
+  boolean enqueue(Waiting packet) {
+    if (isLate() || isOldestPacketLate() || !packets.offer(packet)) {
       return false;
     }
-    handleNext();
+    scheduleNext();
     return !isClosed() || !packets.remove(packet);
   }
 
-  /** After the end, the packets go to whoever has closed this, or back to their senders. */
-  private void handleNext() {
-    if (nextIsDue.compareAndSet(false, true)) {
-      execute(this::next);
+  /**
+   * Schedules the handling of the next packet. If the thread has been closed, nothing happens, and
+   * {@link #close} or {@link #enqueue} returns the packet to its caller.
+   */
+  private void scheduleNext() {
+    if (isNextScheduled.compareAndSet(false, true)) {
+      execute(this::handleNext);
     }
   }
 
-  private void next() {
-    nextIsDue.set(false);
+  private void handleNext() {
+    isNextScheduled.set(false);
     Waiting packet = packets.poll();
     if (!packets.isEmpty()) {
-      handleNext(); // behind the events and tasks that have come before
+      scheduleNext(); // runs after the events and tasks that are already queued
     }
     if (packet != null) {
       handle(packet);
@@ -128,62 +140,63 @@ final class AppThread {
 
   private void handle(Waiting packet) {
     current.set(packet);
-    boolean settled = false;
+    boolean handled = false;
     try {
-      settled = app.settle(packet);
+      handled = app.handleQueued(packet);
     } finally {
-      boolean stillOurs = current.compareAndSet(packet, null);
-      if (stillOurs && !settled) {
+      boolean notReleased = current.compareAndSet(packet, null);
+      if (notReleased && !handled) {
         app.passOn(packet);
       }
     }
   }
 
-  /** Returns whether the current call has exceeded the time budget. */
+  /** Returns whether the current call has been running for too long. */
   private boolean isLate() {
-    return currentNanos() > BUDGET_NANOS;
+    return currentNanos() > LATE_AFTER_NANOS;
   }
 
-  /** Returns how long the current call has been running; 0 if there is none. */
+  /** Returns how long the current call has been running, or 0 if there is none. */
   long currentNanos() {
     long since = busySinceNanos;
     return since == IDLE ? 0 : nanoTime.getAsLong() - since;
   }
 
-  /** Returns whether a packet has waited longer than the budget, even if each call is short. */
-  private boolean headIsLate() {
+  /** Returns whether a packet has waited too long, which can happen even if each call is short. */
+  private boolean isOldestPacketLate() {
     Waiting head = packets.peek();
-    return head != null && nanoTime.getAsLong() - head.sinceNanos() > BUDGET_NANOS;
+    return head != null && nanoTime.getAsLong() - head.sinceNanos() > LATE_AFTER_NANOS;
   }
 
   /**
-   * Passes on the packet that the app is late with, and those that have waited too long. What the
-   * app finally decides about the first one is ignored.
+   * Offers the packets of a late app to the next app: the one that it is handling, and those that
+   * have waited too long. The late app's result for the first one is ignored.
    */
-  void letGo() {
+  void releaseLatePackets() {
     Waiting running = current.get();
     if (running != null && isLate() && current.compareAndSet(running, null)) {
-      app.passBy(running);
+      app.skip(running);
     }
-    while (isLate() || headIsLate()) {
+    while (isLate() || isOldestPacketLate()) {
       Waiting next = packets.poll();
       if (next == null) {
         return;
       }
-      app.passBy(next);
+      app.skip(next);
     }
   }
 
   /**
-   * Subscribes a listener.
+   * Subscribes a listener to the view.
    *
-   * @param listener called on this thread; must not throw
+   * @param listener is called on this thread, and must not throw
    */
-  NetworkView.Subscription follow(NetworkView view, NetworkListener listener) {
+  NetworkView.Subscription subscribe(NetworkView view, NetworkListener listener) {
     Set<PartitionId> missed = ConcurrentHashMap.newKeySet();
     return view.subscribe(
         (partition, index, event) -> {
-          // What follows a missed event is covered by reading the view again.
+          // After a dropped event, later ones are dropped too, because the listener will read the
+          // view again.
           if (!missed.contains(partition) && events.tryAcquire()) {
             execute(
                 () -> {
@@ -196,14 +209,16 @@ final class AppThread {
           if (missed.add(partition)) {
             execute(
                 () -> {
-                  missed.remove(partition); // first: whatever comes from now on is told anew
+                  missed.remove(partition); // first, so that no later event is dropped
                   listener.onEvent(partition, 0, new NetworkEvent.PartitionRestored(partition));
                 });
           }
         });
   }
 
-  /** Runs code soon, unless closed first; the caller must limit how often. */
+  /**
+   * Runs code soon, unless this thread is closed first. The caller must limit the number of calls.
+   */
   void execute(Runnable code) {
     Async.tryExecute(worker, () -> timed(code));
   }
@@ -219,21 +234,21 @@ final class AppThread {
           tasks.release();
           timed(task);
         };
-    admit(() -> worker.schedule(once, delay.toNanos(), TimeUnit.NANOSECONDS));
+    scheduleIfRoom(() -> worker.schedule(once, delay.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   /**
-   * Runs a task periodically until closed; it must not throw.
+   * Runs a task periodically until this thread is closed. The task must not throw.
    *
    * @throws OverloadedException if too many tasks are waiting
    */
   void every(Duration period, Runnable task) {
     long nanos = period.toNanos();
-    admit(
+    scheduleIfRoom(
         () -> worker.scheduleWithFixedDelay(() -> timed(task), nanos, nanos, TimeUnit.NANOSECONDS));
   }
 
-  private void admit(Runnable scheduling) {
+  private void scheduleIfRoom(Runnable scheduling) {
     if (!tasks.tryAcquire()) {
       throw new OverloadedException(MAX_TASKS + " tasks of app " + app.name + " wait already");
     }
@@ -250,18 +265,18 @@ final class AppThread {
    * @throws TimeoutException if it is not done by the deadline
    * @throws ExecutionException if it failed
    */
-  void call(Runnable code, Duration deadline)
+  void call(Runnable code, Duration timeout)
       throws TimeoutException, ExecutionException, InterruptedException {
     try {
-      worker.submit(() -> timed(code)).get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+      worker.submit(() -> timed(code)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       throw new ExecutionException("the app has been stopped", e);
     }
   }
 
   /** Waits until the last call has returned after {@link #close}, but not longer than this. */
-  void awaitEnd(Duration deadline) {
-    var unused = Uninterruptibles.awaitTerminationUninterruptibly(worker, deadline);
+  void awaitEnd(Duration timeout) {
+    var unused = Uninterruptibles.awaitTerminationUninterruptibly(worker, timeout);
   }
 
   private void timed(Runnable code) {
@@ -274,15 +289,15 @@ final class AppThread {
   }
 
   /**
-   * Ends the thread, interrupting it if it is busy; nothing more is called.
+   * Ends the thread, and interrupts it if it is busy. No further code is run.
    *
-   * @return packets that were waiting or being handled; they now belong to the caller
+   * @return the packets that were waiting or being handled, which the caller must pass on
    */
   List<Waiting> close() {
     worker.shutdownNow();
-    List<Waiting> left = new ArrayList<>();
-    Optional.ofNullable(current.getAndSet(null)).ifPresent(left::add);
-    packets.drainTo(left);
-    return left;
+    List<Waiting> remaining = new ArrayList<>();
+    Optional.ofNullable(current.getAndSet(null)).ifPresent(remaining::add);
+    packets.drainTo(remaining);
+    return remaining;
   }
 }

@@ -12,16 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The apps that run on this replica, in the order in which packets are offered to them: installed
- * and remote ones first, by name, so that they can override the built-in ones; then those in
- * starting order, with the apps that take all packets last, remote ones before built-in ones. Apps
- * can start and stop while packets flow. Thread-safe; methods that change something exclude each
- * other.
+ * Holds the apps that run on this replica, and offers packets to them in this order: installed and
+ * remote apps by name, so that they can override the built-in apps, then built-in apps in the order
+ * of their start. Remote and built-in apps that {@linkplain App#takesAllPackets take all packets}
+ * come last, the remote ones first.
+ *
+ * <p>Apps can start and stop while packets flow. Thread-safe.
  */
 public final class Apps implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Apps.class);
@@ -34,24 +36,31 @@ public final class Apps implements AutoCloseable {
           .thenComparing(app -> app.isolation == Isolation.NONE ? "" : app.name);
 
   /** Decay of past allocations per tenth of a second: half remains after seven seconds. */
-  private static final double REMEMBERED = 0.99;
+  private static final double ALLOCATION_DECAY = 0.99;
 
-  private final Dispatcher dispatcher;
-  private Map<AppRuntime, Appetite> appetites = Map.of();
+  private final MasteredSwitches switches;
+  private final PacketRouter router;
+  private final FloodRules floodRules;
+  private final TimeSource time;
+  private final Function<AppRuntime, RuntimeContext> contexts;
+  private Map<AppRuntime, Allocation> allocations = Map.of();
   private boolean closed;
   private volatile List<AppRuntime> running = List.of();
-  private volatile BiConsumer<String, String> suspended = (app, reason) -> {};
+  private volatile BiConsumer<String, String> suspensionListener = (app, reason) -> {};
 
-  /** Tells whether the cluster wants an app, by name. */
-  volatile Predicate<String> wanted = app -> true;
+  /** Returns whether the app with a given name is enabled in the cluster's configuration. */
+  volatile Predicate<String> isEnabled = app -> true;
 
   /** The threads on which an app's code runs. */
   public enum Isolation {
-    /** The event loops of switches and the threads of partitions; for trusted code. */
+    /** The event loops of switches and the threads of partitions. This is for trusted code. */
     NONE,
     /** A thread of its own. */
     OWN_THREAD,
-    /** As with {@link #NONE}, but the code only stands in for an app in another process. */
+    /**
+     * The same threads as {@link #NONE}, but the code is only a proxy for an app in another
+     * process.
+     */
     OTHER_PROCESS
   }
 
@@ -63,8 +72,17 @@ public final class Apps implements AutoCloseable {
     };
   }
 
-  Apps(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
+  Apps(
+      MasteredSwitches switches,
+      PacketRouter router,
+      FloodRules floodRules,
+      TimeSource time,
+      Function<AppRuntime, RuntimeContext> contexts) {
+    this.switches = switches;
+    this.router = router;
+    this.floodRules = floodRules;
+    this.time = time;
+    this.contexts = contexts;
   }
 
   /** Returns the key of an app's settings in the configuration that the cluster shares. */
@@ -73,16 +91,16 @@ public final class Apps implements AutoCloseable {
   }
 
   /**
-   * Starts an app in place of any of the same name, which gets packets until the new one has
-   * started.
+   * Starts an app. If an app with the same name is running, it gets packets until the new one has
+   * started, and is then stopped.
    *
    * @throws AppFailedException if it does not start; the apps that were running continue
    */
   public synchronized void start(App app, Isolation isolation) {
-    AppRuntime next = new AppRuntime(app, dispatcher, isolation);
+    AppRuntime next = new AppRuntime(app, isolation, this, time, contexts);
     try {
       if (closed) {
-        throw new AppFailedException(next.name, "comes when all are being stopped");
+        throw new AppFailedException(next.name, "cannot start because the replica is stopping");
       }
       next.start();
     } catch (RuntimeException | LinkageError e) {
@@ -106,60 +124,63 @@ public final class Apps implements AutoCloseable {
             app -> {
               app.close();
               running = running.stream().filter(each -> each != app).toList();
-              dispatcher.floodRules.removeAll();
+              floodRules.removeAll();
             });
   }
 
-  /** Stops an app, unless another one has taken its place. */
+  /** Stops an app, unless it has already been replaced by another one with the same name. */
   public synchronized void stop(App app) {
     runtime(app.name()).filter(each -> each.runs(app)).ifPresent(each -> stop(each.name));
   }
 
   /**
-   * Offers a packet that a remote app has taken to the apps after it; thread-safe.
+   * Offers a packet to the apps after a remote app that has not handled it. May be called on any
+   * thread.
    *
    * @param late whether the app has not answered in time
    */
   public void passOn(String app, PacketIn packet, boolean late) {
     Optional<AppRuntime> before = runtime(app);
-    Optional<SwitchHandle> from = dispatcher.router.acting(packet.dpid());
+    Optional<SwitchHandle> from = switches.active(packet.dpid());
     if (before.isEmpty() || from.isEmpty()) {
-      dispatcher.redeliver(packet);
+      redeliver(packet);
       return;
     }
     if (late) {
-      before.get().passedLate();
+      before.get().countLatePacket();
     }
     offerAfter(before.get(), packet, from.get());
   }
 
   /** Records an exception in the process of a remote app. */
   public void failed(String app, String during, String error) {
-    runtime(app).ifPresent(each -> each.failedRemotely(during, error));
+    runtime(app).ifPresent(each -> each.recordRemoteFailure(during, error));
   }
 
-  /** Returns whether any running app could be the one that fills the memory. */
+  /** Returns whether an isolated app is running. Only those can be suspended when memory is low. */
   boolean hasIsolated() {
     return running.stream().anyMatch(app -> app.isolated && !app.isSuspended());
   }
 
   /**
-   * Records what the isolated apps allocate; must be called periodically, by one thread.
+   * Measures how much memory the isolated apps allocate. Must be called periodically, always on the
+   * same thread.
    *
    * @return false if one of them has ended since the last call, so that memory is about to be freed
    */
-  boolean watchAllocation() {
-    Map<AppRuntime, Appetite> next = new HashMap<>();
+  boolean sampleAllocation() {
+    Map<AppRuntime, Allocation> next = new HashMap<>();
     for (AppRuntime app : running) {
       if (app.isolated && !app.isSuspended()) {
         long now = app.thread.allocatedBytes();
-        Appetite before = appetites.getOrDefault(app, new Appetite(now, 0));
-        next.put(app, new Appetite(now, REMEMBERED * before.recent() + now - before.total()));
+        Allocation before = allocations.getOrDefault(app, new Allocation(now, 0));
+        next.put(
+            app, new Allocation(now, ALLOCATION_DECAY * before.recent() + now - before.total()));
       }
     }
-    boolean allThere = next.keySet().containsAll(appetites.keySet());
-    appetites = next;
-    return allThere;
+    boolean noneStopped = next.keySet().containsAll(allocations.keySet());
+    allocations = next;
+    return noneStopped;
   }
 
   /**
@@ -167,32 +188,36 @@ public final class Apps implements AutoCloseable {
    *
    * @param recent bytes, with older ones weighted less
    */
-  private record Appetite(long total, double recent) {}
+  private record Allocation(long total, double recent) {}
 
-  /** Suspends the isolated app that has recently allocated most; it has to be started again. */
-  void suspendGreediest(String reason) {
-    appetites.entrySet().stream()
+  /**
+   * Suspends the isolated app that has recently allocated the most memory. It stays suspended until
+   * it is started again.
+   */
+  void suspendTopAllocator(String reason) {
+    allocations.entrySet().stream()
         .filter(entry -> !entry.getKey().isSuspended() && entry.getValue().recent() > 0)
         .max(Comparator.comparingDouble(entry -> entry.getValue().recent()))
         .ifPresent(entry -> entry.getKey().suspend(reason));
   }
 
-  /** Sets the listener that gets the name of a suspended app and the reason; it must not block. */
+  /** Sets the listener that gets the name of a suspended app and the reason. It must not block. */
   public void onSuspended(BiConsumer<String, String> listener) {
-    suspended = listener;
+    suspensionListener = listener;
   }
 
   /**
-   * Sets what tells whether the cluster wants an app, by name. One that it has stopped may still
-   * run here for a moment, above all after a restart, but does not act for the cluster any more.
+   * Sets the check for whether an app is enabled in the cluster's configuration. A disabled app may
+   * still run here for a moment, especially after a restart, but it must no longer act for the
+   * cluster.
    */
-  public void setWanted(Predicate<String> newWanted) {
-    wanted = newWanted;
+  public void setEnabledCheck(Predicate<String> check) {
+    isEnabled = check;
   }
 
-  void suspended(String name, String reason) {
-    LOG.warn("app {} gets no more calls here: {}", name, reason);
-    suspended.accept(name, reason);
+  void notifySuspended(String name, String reason) {
+    LOG.warn("app {} is suspended on this replica: {}", name, reason);
+    suspensionListener.accept(name, reason);
   }
 
   /** Returns the statistics of all apps, in the order in which packets are offered to them. */
@@ -200,12 +225,12 @@ public final class Apps implements AutoCloseable {
     return running.stream().collect(toImmutableMap(app -> app.name, AppRuntime::statistics));
   }
 
-  /** Returns the default settings of an app; empty if it is not running or has none. */
+  /** Returns the default settings of an app, or empty if it is not running or has none. */
   public Optional<Record> defaultSettings(String name) {
     return runtime(name).flatMap(app -> app.context.settings).map(found -> found.defaults);
   }
 
-  /** Returns a way to call an app, if it runs and is of this type. */
+  /** Returns a caller for an app, if the app is running and implements the given type. */
   public <S> Optional<AppCaller<S>> caller(String name, Class<S> type) {
     return runtime(name)
         .filter(app -> app.instance().filter(type::isInstance).isPresent())
@@ -216,7 +241,7 @@ public final class Apps implements AutoCloseable {
     return running.stream().filter(app -> app.name.equals(name)).findFirst();
   }
 
-  /** Offers a packet to one app after the other; must be called on the switch's event loop. */
+  /** Offers a packet to one app after the other. Must be called on the switch's event loop. */
   void offer(PacketIn packet, SwitchHandle from) {
     for (AppRuntime app : running) {
       if (app.offer(packet, from)) {
@@ -225,12 +250,12 @@ public final class Apps implements AutoCloseable {
     }
   }
 
-  /** Offers a packet to the apps that now come after the given one; thread-safe. */
+  /** Offers a packet to the apps that now come after the given one. May be called on any thread. */
   void offerAfter(AppRuntime before, PacketIn packet, SwitchHandle from) {
     from.onEventLoop(
         () -> {
-          if (!from.acts()) {
-            dispatcher.redeliver(packet);
+          if (!from.isActive()) {
+            redeliver(packet);
             return;
           }
           for (AppRuntime app : running) {
@@ -241,10 +266,15 @@ public final class Apps implements AutoCloseable {
         });
   }
 
+  /** Delivers a packet again from the start, to the apps and the leader that are current now. */
+  void redeliver(PacketIn packet) {
+    router.redeliver(packet);
+  }
+
   /** Passes on the packets that are waiting for late apps. */
-  void letGo() {
+  void releaseLatePackets() {
     for (AppRuntime app : running) {
-      app.thread.letGo();
+      app.thread.releaseLatePackets();
     }
   }
 

@@ -7,31 +7,35 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Forwarded packets that wait, oldest first, and only for a limited time. A packet-in that already
- * waits here is not added again: until roles are set, a switch sends its packets to every replica,
- * and those that the others forward are copies. Thread-safe; off the fast path.
+ * Queues packets that cannot be delivered yet, oldest first, for a limited time. Duplicates of a
+ * waiting packet-in are dropped. They occur because a switch sends its packets to every replica
+ * until the roles are set, and the other replicas forward theirs. Thread-safe.
  */
 final class Backlog {
   private static final int CAPACITY = 4096;
 
-  private final Dispatcher dispatcher;
-  private final PortShares room = new PortShares(CAPACITY);
+  private final LongSupplier nanoTime;
+  private final PortConcurrencyLimiter capacity = new PortConcurrencyLimiter(CAPACITY);
 
-  /** In the order of their arrival; see {@link Waiting#key}. */
+  /** The packets in the order of their arrival, by {@link Waiting#key}. */
   private final Map<Object, Waiting> queue = new LinkedHashMap<>();
 
-  Backlog(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
+  Backlog(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
   }
 
   /** What to do with a packet if another replica turns out to lead its switch. */
   enum OtherLeaderAction {
     /** Forward it to that replica. */
-    CARRY,
-    /** Drop it: that replica has it from the switch itself, or it has been forwarded before. */
+    FORWARD,
+    /**
+     * Drop it, because that replica has received it from the switch, or because it has been
+     * forwarded once already.
+     */
     DROP
   }
 
@@ -42,26 +46,26 @@ final class Backlog {
    */
   record Waiting(
       ForwardedPacket forwarded, long deadlineNanos, OtherLeaderAction otherLeaderAction) {
-    boolean isOver(long nowNanos) {
+    boolean isExpired(long nowNanos) {
       return nowNanos - deadlineNanos >= 0;
     }
 
-    /** Returns what copies of a packet-in have in common; what apps send has no copies. */
+    /** Returns a key that is equal for duplicates of a packet-in, and unique for other packets. */
     private Object key() {
       return forwarded instanceof ForwardedPacket.Arrival arrival
-          ? new Content(arrival.place(), ByteBuffer.wrap(arrival.packet().data()))
+          ? new Content(arrival.port(), ByteBuffer.wrap(arrival.packet().data()))
           : new Object();
     }
   }
 
   private record Content(ConnectPoint from, ByteBuffer data) {}
 
-  /** Adds a packet, unless it has waited too long or its port has no room. */
+  /** Adds a packet, unless it has expired or its port has too many packets waiting. */
   synchronized void add(Waiting waiting) {
     Object key = waiting.key();
-    if (!waiting.isOver(dispatcher.nanoTime.getAsLong())
+    if (!waiting.isExpired(nanoTime.getAsLong())
         && !queue.containsKey(key)
-        && room.tryAcquire(waiting.forwarded().place())) {
+        && capacity.tryAcquire(waiting.forwarded().port())) {
       queue.put(key, waiting);
     }
   }
@@ -71,22 +75,26 @@ final class Backlog {
    *
    * @param mustWait must not block
    */
-  void retry(Predicate<ForwardedPacket> mustWait, Consumer<Waiting> onwards) {
-    long now = dispatcher.nanoTime.getAsLong();
-    for (Waiting waiting : take(each -> each.isOver(now) || !mustWait.test(each.forwarded()))) {
+  void retry(Predicate<ForwardedPacket> mustWait, Consumer<Waiting> next) {
+    long now = nanoTime.getAsLong();
+    for (Waiting waiting :
+        removeIf(each -> each.isExpired(now) || !mustWait.test(each.forwarded()))) {
       if (mustWait.test(waiting.forwarded())) {
         add(waiting);
       } else {
-        onwards.accept(waiting);
+        next.accept(waiting);
       }
     }
   }
 
-  /** The others never leave the queue, so that their copies are recognised at all times. */
-  private synchronized List<Waiting> take(Predicate<Waiting> ready) {
+  /**
+   * Removes and returns the matching packets. The rest stay in the queue, so that their duplicates
+   * are always recognised.
+   */
+  private synchronized List<Waiting> removeIf(Predicate<Waiting> ready) {
     List<Waiting> taken = new ArrayList<>();
     queue.values().removeIf(waiting -> ready.test(waiting) && taken.add(waiting));
-    taken.forEach(waiting -> room.release(waiting.forwarded().place()));
+    taken.forEach(waiting -> capacity.release(waiting.forwarded().port()));
     return taken;
   }
 }

@@ -2,7 +2,10 @@ package io.vantage.runtime;
 
 import io.vantage.model.ConnectPoint;
 
-/** What link discovery knows of the ports of switches that this replica leads. Thread-safe. */
+/**
+ * Reports what link discovery knows about the ports of the switches that this replica leads.
+ * Thread-safe.
+ */
 @FunctionalInterface
 public interface DiscoveredPorts {
   /** Returns whether a link on this port would have been found by now. */
@@ -13,7 +16,7 @@ public interface DiscoveredPorts {
     return false;
   }
 
-  /** Returns a number that differs after each change of what the other methods return. */
+  /** Returns a number that changes whenever the result of another method changes. */
   default long version() {
     return 0;
   }

@@ -1,10 +1,13 @@
 package io.vantage.runtime;
 
+import com.google.common.annotations.VisibleForTesting;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
@@ -30,39 +33,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the apps of this replica and delivers the packet-ins of the switches that it is master of.
- * The southbound side reports mastership and packet-ins. Thread-safe, but the packet-ins of one
- * switch must arrive on its event loop, where the apps handle them directly.
+ * Runs the apps of this replica, and delivers to them the packet-ins of the switches that it is
+ * master of. The southbound side reports mastership and packet-ins. This class also creates and
+ * connects all other parts of the package.
+ *
+ * <p>It is thread-safe, but the packet-ins of a switch must arrive on that switch's event loop,
+ * where the built-in apps handle them directly.
  */
 public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
   private static final long RETRY_MILLIS = 100;
-  private static final long WATCH_MILLIS = 1_000;
+  private static final long HOST_CHECK_MILLIS = 1_000;
 
-  /** How much longer than its budget an app may keep a packet waiting. */
-  private static final long LET_GO_MILLIS = 50;
+  /** How often the packets that wait for a late app are passed to the next app. */
+  private static final long RELEASE_MILLIS = 50;
 
-  final Cluster cluster;
-  final Network network;
-  final NetworkView view;
-  final Edges edges;
-  final TimeSource time;
-  final LongSupplier nanoTime;
-  final AppSettingsReader settings;
-  final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
-  final PacketInterceptors interceptors = new PacketInterceptors();
-  final PacketRouter router;
-  final FloodTree floodTree;
-  final FloodRules floodRules;
-  final UnicastFloods unicastFloods;
-  final HostProbes probes;
-  final Apps apps = new Apps(this);
-  final HostLearning hosts;
-  final HostWatch watch;
+  @VisibleForTesting final MasteredSwitches switches;
+  @VisibleForTesting final PacketInterceptors interceptors = new PacketInterceptors();
+  @VisibleForTesting final HostLearning hosts;
+
+  private final Cluster cluster;
+  private final NetworkView view;
+  private final LongSupplier nanoTime;
+  private final Edges edges;
+  private final FloodTree floodTree;
+  private final PacketRouter router;
+  private final Flooder flooder;
+  private final HostProbes probes;
+  private final HostAging aging;
+  private final Apps apps;
   private final ScheduledExecutorService timer;
   private final MemoryGuard memory = MemoryGuard.ofHeap();
+  private final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
   /**
+   * Creates a dispatcher, which does nothing until {@link #start} is called.
+   *
    * @param discovery knows the ports of the switches that this replica leads
    * @param settings parses the settings of apps
    */
@@ -74,25 +80,59 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       AppSettingsReader settings,
       TimeSource time) {
     this.cluster = cluster;
-    this.network = network;
     this.view = network.view();
-    this.edges = new Edges(view::topology, paths, discovery);
-    this.time = time;
     this.nanoTime = time.nanoTime();
-    this.settings = settings;
     this.timer = time.threads().apply(task -> Async.daemon("dispatch", task));
-    this.router = new PacketRouter(this);
+    this.edges = new Edges(view::topology, paths, discovery);
+    this.switches = new MasteredSwitches(cluster, view);
     this.floodTree = new FloodTree(paths::spanningTree, this::areAllPartitionsLed, nanoTime);
-    this.floodRules = new FloodRules(this);
-    this.unicastFloods = new UnicastFloods(this);
-    this.hosts = new HostLearning(this);
-    this.probes = new HostProbes(this);
-    this.watch = new HostWatch(this);
+    ConflictDetection conflicts = new ConflictDetection(nanoTime);
+    this.router = new PacketRouter(cluster, switches, edges, floodTree, conflicts, nanoTime);
+    this.flooder =
+        new Flooder(
+            edges, router, new FloodRules(view, nanoTime), new UnicastFloods(cluster, nanoTime));
+    this.probes =
+        new HostProbes(
+            cluster.messaging(),
+            switches,
+            router,
+            edges,
+            conflicts,
+            timer,
+            nanoTime,
+            this::onProbeResult);
+    this.hosts = new HostLearning(network, paths, router, probes, timer, time);
+    this.aging = new HostAging(network, switches, edges, probes, hosts, nanoTime);
+    this.apps =
+        new Apps(
+            switches,
+            router,
+            flooder.rules(),
+            time,
+            app ->
+                new RuntimeContext(
+                    app,
+                    cluster,
+                    network,
+                    edges,
+                    switches,
+                    router,
+                    interceptors,
+                    hosts,
+                    probes,
+                    settings));
+  }
+
+  private void onProbeResult(Host host, boolean answered) {
+    if (answered) {
+      hosts.learn(host);
+    }
+    aging.markAlive(host);
   }
 
   /**
-   * Starts the apps, which get each packet in this order; one that fails is left out. Call once,
-   * before switches connect.
+   * Starts the apps, which get each packet in the given order. An app that fails to start is left
+   * out. Call this once, before switches connect.
    */
   public void start(List<App> inOrder) {
     for (App app : inOrder) {
@@ -102,16 +142,16 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         LOG.error("{}", e.getMessage(), e);
       }
     }
-    view.subscribe((partition, index, event) -> followEgress(event));
+    view.subscribe((partition, index, event) -> updateEgress(event));
     router.start();
     probes.start();
-    unicastFloods.start();
-    every(RETRY_MILLIS, "follow the spanning tree", this::followSpanningTree);
-    every(RETRY_MILLIS, "place packets that wait", router::retry);
-    every(RETRY_MILLIS, "watch the memory", this::watchMemory);
-    every(LET_GO_MILLIS, "let go of packets", apps::letGo);
-    every(WATCH_MILLIS, "look after hosts", watch::tick);
-    every(WATCH_MILLIS, "limit the hosts of ports", hosts::trim);
+    flooder.unicastFloods().start();
+    every(RETRY_MILLIS, "follow the spanning tree", this::updateSpanningTree);
+    every(RETRY_MILLIS, "deliver waiting packets", router::retry);
+    every(RETRY_MILLIS, "check the memory", this::checkMemory);
+    every(RELEASE_MILLIS, "release the packets of late apps", apps::releaseLatePackets);
+    every(HOST_CHECK_MILLIS, "age out hosts", aging::tick);
+    every(HOST_CHECK_MILLIS, "limit the number of hosts per port", hosts::trim);
   }
 
   private boolean areAllPartitionsLed() {
@@ -119,16 +159,16 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         .allMatch(log -> log.leadership().leader().isPresent());
   }
 
-  private void followSpanningTree() {
+  private void updateSpanningTree() {
     var unused = floodTree.open();
-    floodRules.removeOutdated();
+    flooder.rules().removeOutdated();
   }
 
-  private void followEgress(NetworkEvent event) {
+  private void updateEgress(NetworkEvent event) {
     if (event instanceof NetworkEvent.PartitionRestored) {
-      router.switches.values().forEach(SwitchHandle::egressChanged);
+      switches.handles.values().forEach(SwitchHandle::egressChanged);
     }
-    Egress.changedBy(event).map(router.switches::get).ifPresent(SwitchHandle::egressChanged);
+    Egress.changedBy(event).map(switches.handles::get).ifPresent(SwitchHandle::egressChanged);
   }
 
   private void every(long millis, String what, Runnable code) {
@@ -136,26 +176,21 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         () -> {
           try {
             code.run();
-          } catch (RuntimeException | Error e) { // it would end the timer
+          } catch (RuntimeException | Error e) { // an exception would cancel the periodic task
             log.warn("cannot {}", what, e);
           }
         };
     timer.scheduleWithFixedDelay(attempt, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Runs code on the thread of the timer after a delay; it must neither block nor throw. */
-  void after(Duration delay, Runnable code) {
-    timer.schedule(code, delay.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  /** Takes a packet-in; must be called on the event loop of the switch. */
+  /** Handles a packet-in. Must be called on the event loop of the switch. */
   @Override
   public void packetIn(SwitchChannel channel, PacketIn packet) {
-    SwitchHandle handle = router.switches.get(channel.dpid());
-    if (handle != null && handle.channel == channel && handle.acts()) {
-      deliver(packet, handle);
+    SwitchHandle handle = switches.handles.get(channel.dpid());
+    if (handle != null && handle.channel == channel && handle.isActive()) {
+      handle.deliver(packet);
     } else {
-      router.take(new ForwardedPacket.Arrival(packet), otherLeaderAction(channel, handle));
+      router.route(new ForwardedPacket.Arrival(packet), otherLeaderAction(channel, handle));
     }
   }
 
@@ -183,9 +218,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     } else if (actions.size() == 1 && actions.get(0) instanceof Action.Output output) {
       int port = output.port() == PortNumbers.IN_PORT ? inPort : output.port();
       if (PortNumbers.mayHaveHost(port)) {
-        router.take(
+        router.route(
             new ForwardedPacket.Departure(new ConnectPoint(channel.dpid(), port), frame),
-            OtherLeaderAction.CARRY);
+            OtherLeaderAction.FORWARD);
       }
     }
   }
@@ -198,8 +233,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    */
   @Override
   public void mastered(SwitchChannel channel, Leadership confirmed) {
-    SwitchHandle now = new SwitchHandle(this, channel, confirmed);
-    SwitchHandle before = router.switches.put(channel.dpid(), now);
+    SwitchHandle now = newHandle(channel, confirmed);
+    SwitchHandle before = switches.handles.put(channel.dpid(), now);
     if (before != null) {
       before.retire();
     }
@@ -207,11 +242,25 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     router.retry();
   }
 
+  private SwitchHandle newHandle(SwitchChannel channel, Leadership confirmed) {
+    PartitionLog partition = cluster.partition(confirmed.partition());
+    return new SwitchHandle(
+        channel,
+        () -> partition.leadsIn(confirmed.term()),
+        view,
+        new PortLists(channel.dpid(), edges, floodTree::open),
+        new SenderFilter(edges, nanoTime, this::offer),
+        flooder,
+        interceptors,
+        nanoTime);
+  }
+
   /** Records that this replica is no longer the switch's master, or has lost its connection. */
   @Override
   public void unmastered(SwitchChannel channel) {
-    SwitchHandle handle = router.switches.get(channel.dpid());
-    if (handle != null && handle.channel == channel) { // else the switch has connected anew
+    SwitchHandle handle = switches.handles.get(channel.dpid());
+    if (handle != null
+        && handle.channel == channel) { // otherwise the switch has already reconnected
       handle.retire();
     }
   }
@@ -226,13 +275,14 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   public void close() {
     timer.shutdownNow();
     apps.close();
-    router.switches.values().forEach(SwitchHandle::retire);
+    switches.handles.values().forEach(SwitchHandle::retire);
   }
 
   /**
-   * A switch that has no roles yet sends its packets to every replica, and an OpenFlow 1.0 switch
-   * always does, so the leader has them anyway. Only a recent master, or a replica whose leader has
-   * no connection to the switch, holds a packet that no other replica has.
+   * Decides whether a packet must be forwarded if another replica leads its switch. A switch that
+   * has no roles yet sends its packets to every replica, and an OpenFlow 1.0 switch always does, so
+   * the leader has them already. Only two kinds of replica hold a packet that no other replica has:
+   * a recent master, and a replica whose leader has no connection to the switch.
    */
   private OtherLeaderAction otherLeaderAction(SwitchChannel channel, SwitchHandle latest) {
     boolean wasMaster =
@@ -241,25 +291,19 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             && latest.channel == channel
             && latest.isOrWasJustMaster();
     boolean leaderHasIt = !wasMaster && view.topology().connected().contains(channel.dpid());
-    return leaderHasIt ? OtherLeaderAction.DROP : OtherLeaderAction.CARRY;
+    return leaderHasIt ? OtherLeaderAction.DROP : OtherLeaderAction.FORWARD;
   }
 
-  /** Must be called on the event loop of the switch. */
-  void deliver(PacketIn packet, SwitchHandle from) {
-    byte[] frame = packet.data();
-    if (EthernetHeader.isComplete(frame) && !EthernetHeader.isDiscovery(frame)) {
-      from.senders.filter(packet);
-    }
-  }
-
-  /** Goes on with a packet whose sender is within the budget of its port. */
-  void offer(PacketIn packet, SwitchHandle from) {
-    if (probes.take(packet)) {
+  /**
+   * Passes a packet that the {@link SenderFilter} has admitted to the interceptors and the apps.
+   */
+  private void offer(PacketIn packet, SwitchHandle from) {
+    if (probes.consume(packet)) {
       return;
     }
     if (EthernetHeader.isMulticast(EthernetHeader.dst(packet.data()))
         && edges.isUndecided(packet.receivedAt())) {
-      router.takeWhenDecided(packet);
+      router.routeWhenDecided(packet);
       return;
     }
     if (!interceptors.onPacketIn(packet, from) && packet.cookie() != PacketInterceptor.COOKIE) {
@@ -267,17 +311,13 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     }
   }
 
-  /** Takes a packet whose switch this replica led until recently. */
-  void redeliver(PacketIn packet) {
-    router.take(new ForwardedPacket.Arrival(packet), OtherLeaderAction.CARRY);
-  }
-
-  private void watchMemory() {
-    if (!apps.watchAllocation()) {
+  private void checkMemory() {
+    if (!apps.sampleAllocation()) {
       memory.awaitFreed();
     }
-    if (apps.hasIsolated() && memory.isShort()) {
-      apps.suspendGreediest("this replica runs out of memory, and it allocates most");
+    if (apps.hasIsolated() && memory.isMemoryLow()) {
+      apps.suspendTopAllocator(
+          "this replica is running out of memory, and this app allocates most");
     }
   }
 }

@@ -9,22 +9,27 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Determines where hosts may be attached. Thread-safe.
+ * Classifies ports: edge ports, where hosts may be attached, ports with links, and ports that
+ * discovery has not decided on yet. Thread-safe.
  *
  * @param discovery knows the ports of the switches that this replica leads
  */
 record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery) {
   /**
-   * Returns whether the port is up and discovery has settled on it without a link. Of the ports
-   * that an unmanaged switch joins, one is an edge port: its hosts are learned there.
+   * Returns whether the port is up and discovery has found no link on it. If an unmanaged switch
+   * joins several ports, the designated one among them also counts as an edge port, because the
+   * hosts on that switch are learned there.
    */
-  boolean isEdge(ConnectPoint place) {
-    return isUp(place)
-        && discovery.isSettled(place)
-        && (paths.isEdge(place) || (isShared(place) && place.equals(paths.designatedPort(place))));
+  boolean isEdge(ConnectPoint port) {
+    return isUp(port)
+        && discovery.isSettled(port)
+        && (paths.isEdge(port) || (isShared(port) && port.equals(paths.designatedPort(port))));
   }
 
-  /** Returns the edge port where hosts behind this port are known; empty if it has a link. */
+  /**
+   * Returns the edge port at which the hosts behind this port are recorded, or empty if the port
+   * has a direct link.
+   */
   Optional<ConnectPoint> hostPort(ConnectPoint port) {
     return isShared(port)
         ? Optional.of(paths.designatedPort(port))
@@ -32,30 +37,32 @@ record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery
   }
 
   /** Returns whether the port has links that cross an unmanaged switch. */
-  boolean isShared(ConnectPoint place) {
-    return !paths.isEdge(place) && discovery.isShared(place);
+  boolean isShared(ConnectPoint port) {
+    return !paths.isEdge(port) && discovery.isShared(port);
   }
 
-  /** Returns whether no host can be at the port: its links are direct, or it is not the gate. */
-  boolean isInternalPort(ConnectPoint place) {
-    return isUp(place) && discovery.isSettled(place) && !isEdge(place);
+  /**
+   * Returns whether no host can be recorded at the port, because it has a direct link or is a
+   * shared port other than the designated one.
+   */
+  boolean isInternalPort(ConnectPoint port) {
+    return isUp(port) && discovery.isSettled(port) && !isEdge(port);
   }
 
   /** Returns whether the port is up, but discovery does not know yet what is attached to it. */
-  boolean isUndecided(ConnectPoint place) {
-    return isUp(place) && !discovery.isSettled(place);
+  boolean isUndecided(ConnectPoint port) {
+    return isUp(port) && !discovery.isSettled(port);
   }
 
   /** Returns whether flooded frames pass the port, given the open ports of the spanning tree. */
-  boolean floods(ConnectPoint place, SpanningTree tree) {
-    return isUp(place)
-        && discovery.isSettled(place)
-        && (paths.isEdge(place)
-            || (tree.ports().contains(place)
-                && (!tree.leaves().contains(place) || isShared(place))));
+  boolean floods(ConnectPoint port, SpanningTree tree) {
+    return isUp(port)
+        && discovery.isSettled(port)
+        && (paths.isEdge(port)
+            || (tree.ports().contains(port) && (!tree.leaves().contains(port) || isShared(port))));
   }
 
-  private boolean isUp(ConnectPoint place) {
-    return topology.get().isUp(place) && PortNumbers.mayHaveHost(place.port());
+  private boolean isUp(ConnectPoint port) {
+    return topology.get().isUp(port) && PortNumbers.mayHaveHost(port.port());
   }
 }

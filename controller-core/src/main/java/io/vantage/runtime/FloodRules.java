@@ -14,6 +14,7 @@ import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.model.packet.TransportHeader.Ports;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PortRateLimiter;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Moves broadcast and multicast streams into the switches. When a second frame of a stream reaches
@@ -36,25 +38,24 @@ final class FloodRules {
   /** Smaller values of the type field are lengths (IEEE 802.3), which OpenFlow cannot match. */
   private static final int FIRST_ETHER_TYPE = 0x600;
 
-  private final Dispatcher dispatcher;
+  private final NetworkView view;
   private final ExpiringSet<FlowKey> seen;
   private final ExpiringSet<FlowKey> installing;
-  private final PortRateLimiter rateLimit;
+  private final PortRateLimiter rateLimiter;
 
   /** The switches that have such rules, with the flood ports for which these were made. */
-  private final Map<SwitchHandle, List<Action>> madeFor = new LinkedHashMap<>();
+  private final Map<SwitchHandle, List<Action>> floodPorts = new LinkedHashMap<>();
 
-  FloodRules(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
-    this.seen = new ExpiringSet<>(MAX_STREAMS, Duration.ofSeconds(1), dispatcher.nanoTime);
-    this.installing = new ExpiringSet<>(MAX_STREAMS, Duration.ofMillis(200), dispatcher.nanoTime);
-    this.rateLimit =
-        new PortRateLimiter(
-            "rules for multicast streams", 200, Duration.ofMillis(20), dispatcher.nanoTime);
+  FloodRules(NetworkView view, LongSupplier nanoTime) {
+    this.view = view;
+    this.seen = new ExpiringSet<>(MAX_STREAMS, Duration.ofSeconds(1), nanoTime);
+    this.installing = new ExpiringSet<>(MAX_STREAMS, Duration.ofMillis(200), nanoTime);
+    this.rateLimiter =
+        new PortRateLimiter("rules for multicast streams", 200, Duration.ofMillis(20), nanoTime);
   }
 
-  /** Notes a multicast frame that has reached the controller, and adds a rule if it is a stream. */
-  void note(PacketIn packet, SwitchHandle at) {
+  /** Records a flooded multicast frame, and installs a rule if the frame is part of a stream. */
+  void onFlooded(PacketIn packet, SwitchHandle sw) {
     Optional<FlowRule.Builder> rule =
         EthernetFrame.parse(packet.data()).flatMap(frame -> rule(frame, packet));
     if (rule.isEmpty()) {
@@ -63,12 +64,15 @@ final class FloodRules {
     FlowKey stream = rule.get().build().key();
     if (!seen.contains(stream)) {
       seen.add(stream);
-    } else if (installing.add(stream) && rateLimit.tryAcquire(packet.receivedAt())) {
-      install(rule.get(), packet, at);
+    } else if (installing.add(stream) && rateLimiter.tryAcquire(packet.receivedAt())) {
+      install(rule.get(), packet, sw);
     }
   }
 
-  /** Returns no rule for ARP, neighbour discovery and DHCP, because the apps need those frames. */
+  /**
+   * Returns the rule for the frame's stream. ARP, neighbour discovery and DHCP get no rule, because
+   * the apps need to see those frames.
+   */
   private Optional<FlowRule.Builder> rule(EthernetFrame frame, PacketIn packet) {
     if (frame.ethType() == EthernetFrame.ARP
         || frame.ethType() < FIRST_ETHER_TYPE
@@ -85,7 +89,7 @@ final class FloodRules {
                 ? MatchField.PRIORITY_TAGGED
                 : Field.VLAN_VID.is(frame.vlan()));
     if (frame.dst().isBroadcast() && frame.ethType() == EthernetFrame.IPV4) {
-      // Without the port, the rule would also hide the host's next DHCP request.
+      // The rule must match the UDP port, or it would also hide the host's next DHCP request.
       if (frame.payload() instanceof Ip ip
           && ip.protocol() == MatchField.UDP.number()
           && ip.transport() instanceof Ports udp
@@ -97,40 +101,40 @@ final class FloodRules {
     }
     return Optional.of(
         FlowRule.on(packet.dpid())
-            .table(dispatcher.view.topology().table(packet.dpid(), Stage.FORWARDING))
+            .table(view.topology().table(packet.dpid(), Stage.FORWARDING))
             .priority(TableLayout.FORWARDING_PRIORITY)
             .match(match)
             .cookie(COOKIE)
             .idleTimeoutSeconds(IDLE_TIMEOUT_SECONDS));
   }
 
-  private synchronized void install(FlowRule.Builder rule, PacketIn packet, SwitchHandle at) {
-    List<Action> all = at.ports.flood();
+  private synchronized void install(FlowRule.Builder rule, PacketIn packet, SwitchHandle sw) {
+    List<Action> all = sw.ports.flood();
     List<Action> outputs =
-        at.ports.blocks(packet.inPort()) ? List.of() : at.ports.flood(packet.inPort());
+        sw.ports.blocks(packet.inPort()) ? List.of() : sw.ports.flood(packet.inPort());
     // If the ports have changed, the outdated rules must go first.
-    if (madeFor.computeIfAbsent(at, first -> all).equals(all)
-        && at.fitsInRule(packet.data(), outputs)) {
-      at.installEphemeral(rule.actions(outputs).build());
+    if (floodPorts.computeIfAbsent(sw, first -> all).equals(all)
+        && sw.fitsInRule(packet.data(), outputs)) {
+      sw.installEphemeral(rule.actions(outputs).build());
     }
   }
 
-  /** Has all rules removed soon. The streams that an app still floods get new ones. */
+  /** Marks all rules for removal. The streams that an app still floods get new rules. */
   synchronized void removeAll() {
-    madeFor.replaceAll((at, ports) -> List.of());
+    floodPorts.replaceAll((sw, ports) -> List.of());
   }
 
   /**
    * Removes the rules of the switches whose flood ports have changed. Must be called periodically.
    */
   synchronized void removeOutdated() {
-    madeFor
+    floodPorts
         .entrySet()
         .removeIf(
-            made -> {
-              SwitchHandle at = made.getKey();
-              return !at.acts()
-                  || (!made.getValue().equals(at.ports.flood()) && at.removeEphemeral(COOKIE, -1));
+            entry -> {
+              SwitchHandle sw = entry.getKey();
+              return !sw.isActive()
+                  || (!entry.getValue().equals(sw.ports.flood()) && sw.removeEphemeral(COOKIE, -1));
             });
   }
 }

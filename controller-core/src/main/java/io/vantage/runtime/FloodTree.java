@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The part of the spanning tree that may carry floods now. Thread-safe.
+ * Tracks the ports of the spanning tree that may carry flooded frames now. Thread-safe.
  *
  * <p>Replicas see a change of links at slightly different times, and a mix of two trees can contain
  * a loop. So a port that leaves the tree blocks at once, but the ports that replace it open only
@@ -20,8 +20,11 @@ import java.util.function.Supplier;
 final class FloodTree {
   static final Duration FORWARD_DELAY = Duration.ofSeconds(1);
 
-  /** A newer link has not carried floods yet, because discovery takes a second to settle a port. */
-  private static final Duration UNUSED = Duration.ofMillis(500);
+  /**
+   * A younger link has not carried flooded frames yet, because discovery takes a second to decide
+   * on a port.
+   */
+  private static final Duration MIN_AGE_IN_USE = Duration.ofMillis(500);
 
   private final Supplier<SpanningTree> trees;
   private final BooleanSupplier allPartitionsLed;
@@ -30,8 +33,8 @@ final class FloodTree {
   /** The open ports, with the time since which each may have been in use. */
   private final Map<ConnectPoint, Long> openSince = new HashMap<>();
 
-  private SpanningTree wanted = new SpanningTree(Set.of(), Set.of());
-  private SpanningTree open = wanted;
+  private SpanningTree target = new SpanningTree(Set.of(), Set.of());
+  private SpanningTree open = target;
   private long blockedAtNanos;
 
   FloodTree(Supplier<SpanningTree> trees, BooleanSupplier allPartitionsLed, LongSupplier nanoTime) {
@@ -47,34 +50,35 @@ final class FloodTree {
    */
   synchronized SpanningTree open() {
     SpanningTree latest = trees.get();
-    if (latest == wanted && open == wanted) {
+    if (latest == target && open == target) {
       return open;
     }
     long now = nanoTime.getAsLong();
-    boolean wasDelayed = open != wanted;
-    if (latest != wanted) {
-      wanted = latest;
+    boolean wasDelayed = open != target;
+    if (latest != target) {
+      target = latest;
       blockPortsThatLeft(now);
     }
     if (wasDelayed && !allPartitionsLed.getAsBoolean()) {
       blockedAtNanos = now; // switches without a master may still flood along the old tree
     }
     if (now - blockedAtNanos >= FORWARD_DELAY.toNanos()) {
-      wanted
+      target
           .ports()
           .forEach(port -> openSince.putIfAbsent(port, wasDelayed ? blockedAtNanos : now));
-      open = wanted;
+      open = target;
     }
     return open;
   }
 
   private void blockPortsThatLeft(long now) {
     for (ConnectPoint port : Set.copyOf(openSince.keySet())) {
-      if (!wanted.ports().contains(port) && now - openSince.remove(port) >= UNUSED.toNanos()) {
+      if (!target.ports().contains(port)
+          && now - openSince.remove(port) >= MIN_AGE_IN_USE.toNanos()) {
         blockedAtNanos = now;
       }
     }
-    open = new SpanningTree(Set.copyOf(openSince.keySet()), wanted.leaves());
+    open = new SpanningTree(Set.copyOf(openSince.keySet()), target.leaves());
   }
 
   /** Returns whether a port has left the tree, or a forward delay has run, since the given time. */

@@ -12,10 +12,10 @@ sealed interface ForwardedPacket {
   RecordCodec CODEC = RecordCodec.forMessages(ForwardedPacket.class);
 
   /** Returns the port on which the packet arrived, or by which it is to leave. */
-  ConnectPoint place();
+  ConnectPoint port();
 
   default DatapathId dpid() {
-    return place().dpid();
+    return port().dpid();
   }
 
   default byte[] encode() {
@@ -25,7 +25,7 @@ sealed interface ForwardedPacket {
   /** A packet from a switch to the apps. */
   record Arrival(PacketIn packet) implements ForwardedPacket {
     @Override
-    public ConnectPoint place() {
+    public ConnectPoint port() {
       return packet.receivedAt();
     }
 
@@ -36,12 +36,12 @@ sealed interface ForwardedPacket {
   }
 
   /** A frame from an app to a port. */
-  record Departure(ConnectPoint place, byte[] frame) implements ForwardedPacket {}
+  record Departure(ConnectPoint port, byte[] frame) implements ForwardedPacket {}
 
   /** A frame for all edge ports except this one. */
-  record Broadcast(ConnectPoint place, byte[] frame) implements ForwardedPacket {}
+  record Broadcast(ConnectPoint port, byte[] frame) implements ForwardedPacket {}
 
-  /** Decodes what {@link #encode} wrote; returns empty for anything else. */
+  /** Decodes the result of {@link #encode}. Returns empty for anything else. */
   static Optional<ForwardedPacket> decode(byte[] bytes) {
     try {
       return Optional.of(CODEC.decode(bytes, ForwardedPacket.class));

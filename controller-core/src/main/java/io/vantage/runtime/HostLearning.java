@@ -6,13 +6,16 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.HostKey;
+import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand.RemoveAddresses;
 import io.vantage.network.NetworkCommand.RemoveHost;
 import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.network.Receipt;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PortRateLimiter;
+import io.vantage.path.Paths;
 import java.net.InetAddress;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,156 +27,179 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Turns sightings of hosts into as few commands as possible: none for what is known, one at a time
- * for what many packets report, and one move of a host per {@link #SETTLING}, so that two hosts
- * with the same address cannot flood the log. Each port has a budget of commands and of hosts.
- * Thread-safe.
+ * Records the hosts that apps have seen in the replicated state, with as few commands as possible.
+ * Known facts cause no command, and each host has at most one command in flight. A host moves at
+ * most once per {@link #MOVE_INTERVAL}, so that two hosts with the same MAC address cannot flood
+ * the log. Each port has a rate limit for updates, and a maximum number of hosts. Thread-safe.
  */
 final class HostLearning {
-  /** Changes of hosts that a port may cause at once; then one per {@link #INTERVAL}. */
+  /**
+   * The number of host updates that a port may cause in a burst. After that, it gets one per {@link
+   * #INTERVAL}.
+   */
   static final int BURST = 2_000;
 
   static final Duration INTERVAL = Duration.ofMillis(20);
 
-  /** Addresses of the hosts at one port; a host without any counts as one. */
+  /** Maximum number of host addresses at one port. A host without an address counts as one. */
   static final int MAX_PER_PORT = 4_096;
 
-  /** How often a host may take one address from others. */
-  private static final Duration TAKING = Duration.ofSeconds(10);
+  /** The minimum time between two attempts of a host to take the same address from other hosts. */
+  private static final Duration CLAIM_INTERVAL = Duration.ofSeconds(10);
 
-  /** Of the hosts that have an address, so many are asked when another claims it. */
-  private static final int MAX_RIVALS = 4;
+  /** How many current owners of an address are probed when another host claims it. */
+  private static final int MAX_OWNERS_PROBED = 4;
 
-  private static final Duration SETTLING = Duration.ofMillis(500);
-  private static final Duration VISIBLE = Duration.ofSeconds(1);
-  private static final Duration REFUSED = Duration.ofMillis(100);
-  private static final int MAX_UNDER_WAY = 16_384;
+  private static final Duration MOVE_INTERVAL = Duration.ofMillis(500);
+  private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+  private static final int MAX_IN_FLIGHT = 16_384;
 
-  private final Dispatcher dispatcher;
+  private final Network network;
+  private final Paths paths;
+  private final PacketRouter router;
+  private final HostProbes probes;
+  private final ScheduledExecutorService timer;
+  private final Clock clock;
   private final ExpiringSet<HostKey> moved;
   private final ExpiringSet<Claim> claims;
-  private final PortRateLimiter changes;
+  private final PortRateLimiter rateLimiter;
 
   /** Ports whose hosts have changed since they were last counted. */
-  private final Set<ConnectPoint> grown = ConcurrentHashMap.newKeySet();
+  private final Set<ConnectPoint> changedPorts = ConcurrentHashMap.newKeySet();
 
-  /** Hosts with a command in flight, and all that is known of them by now. Guarded by itself. */
-  private final Map<HostKey, Host> underWay = new HashMap<>();
+  /** The hosts with a command in flight, each with the latest sighting. Guarded by its own lock. */
+  private final Map<HostKey, Host> inFlight = new HashMap<>();
 
   private record Claim(HostKey host, InetAddress address) {}
 
-  HostLearning(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
-    this.moved = new ExpiringSet<>(MAX_UNDER_WAY, SETTLING, dispatcher.nanoTime);
-    this.claims = new ExpiringSet<>(MAX_UNDER_WAY, TAKING, dispatcher.nanoTime);
-    this.changes = new PortRateLimiter("changes of hosts", BURST, INTERVAL, dispatcher.nanoTime);
+  HostLearning(
+      Network network,
+      Paths paths,
+      PacketRouter router,
+      HostProbes probes,
+      ScheduledExecutorService timer,
+      TimeSource time) {
+    this.network = network;
+    this.paths = paths;
+    this.router = router;
+    this.probes = probes;
+    this.timer = timer;
+    this.clock = time.clock();
+    this.moved = new ExpiringSet<>(MAX_IN_FLIGHT, MOVE_INTERVAL, time.nanoTime());
+    this.claims = new ExpiringSet<>(MAX_IN_FLIGHT, CLAIM_INTERVAL, time.nanoTime());
+    this.rateLimiter = new PortRateLimiter("host updates", BURST, INTERVAL, time.nanoTime());
   }
 
   void learn(Host seen) {
-    if (!knows(seen)
-        && begin(seen, known(seen).filter(host -> displaces(seen, host)).isPresent())) {
+    if (!HostProbes.isKnown(seen, network.view().topology())
+        && tryStart(seen, known(seen).filter(host -> mayFlap(seen, host)).isPresent())) {
       submit(seen);
     }
   }
 
-  /** Returns whether the next packet might undo the change: a move, or one address for another. */
-  private static boolean displaces(Host seen, Host known) {
+  /**
+   * Returns whether the next packet might undo the change, because the host moves or one of its
+   * addresses replaces another.
+   */
+  private static boolean mayFlap(Host seen, Host known) {
     return !known.location().equals(seen.location())
         || !known.and(seen.addresses()).addresses().containsAll(seen.addresses());
   }
 
-  /** Returns whether the host is known at this location, with at least these addresses. */
-  boolean knows(Host seen) {
-    return known(seen)
-        .filter(host -> host.location().equals(seen.location()))
-        .filter(host -> host.addresses().containsAll(seen.addresses()))
-        .isPresent();
-  }
-
-  /** Returns what is known of the host by now. */
+  /** Returns the current entry of the host in the topology. */
   Optional<Host> known(Host seen) {
-    return dispatcher.view.topology().host(seen.mac(), seen.vlan());
+    return network.view().topology().host(seen.mac(), seen.vlan());
   }
 
-  /** Allows one command per host at a time, since the next one builds on the result of this one. */
-  private boolean begin(Host seen, boolean move) {
+  /**
+   * Returns whether a command for the host may be submitted now. Only one may be in flight per
+   * host, because the next command builds on its result.
+   */
+  private boolean tryStart(Host seen, boolean move) {
     HostKey key = HostKey.of(seen);
-    synchronized (underWay) {
-      Host before = underWay.get(key);
+    synchronized (inFlight) {
+      Host before = inFlight.get(key);
       if (before != null) {
         boolean same = before.location().equals(seen.location());
-        underWay.put(key, same ? seen.and(before.addresses()) : seen);
+        inFlight.put(key, same ? seen.and(before.addresses()) : seen);
         return false;
       }
-      if (underWay.size() >= MAX_UNDER_WAY
+      if (inFlight.size() >= MAX_IN_FLIGHT
           || (move && !moved.add(key))
-          || !changes.tryAcquire(seen.location())) {
+          || !rateLimiter.tryAcquire(seen.location())) {
         return false;
       }
-      underWay.put(key, seen);
+      inFlight.put(key, seen);
       return true;
     }
   }
 
   private void submit(Host seen) {
     Optional<Host> known = known(seen);
-    long now = dispatcher.time.clock().millis();
-    Host host = known.map(before -> after(before, seen, now)).orElse(seen.since(now));
-    CompletableFuture<Receipt> update = dispatcher.network.submit(new UpdateHost(host));
+    long now = clock.millis();
+    Host host = known.map(before -> merge(before, seen, now)).orElse(seen.since(now));
+    CompletableFuture<Receipt> update = network.submit(new UpdateHost(host));
     known
         .filter(before -> !before.location().dpid().equals(host.location().dpid()))
-        .ifPresent(
-            before -> update.thenRun(() -> dispatcher.network.submit(new RemoveHost(before))));
+        .ifPresent(before -> update.thenRun(() -> network.submit(new RemoveHost(before))));
     update
-        .thenCompose(receipt -> dispatcher.network.await(receipt, VISIBLE))
+        .thenCompose(receipt -> network.await(receipt, VIEW_TIMEOUT))
         .whenComplete(
             (done, error) -> {
               if (update.isCompletedExceptionally()) {
-                // A host whose packets come from an impossible location must not flood the log.
-                dispatcher.after(REFUSED, () -> end(seen));
+                // Wait before the next attempt, so that a host at an invalid location cannot flood
+                // the log.
+                timer.schedule(() -> finish(seen), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
               } else {
-                end(seen);
+                finish(seen);
               }
             });
-    takeFromOthers(seen);
+    resolveConflicts(seen);
   }
 
-  /** Of two locations the later one wins, whatever the clocks of two replicas say. */
-  private static Host after(Host known, Host seen, long now) {
+  /**
+   * Merges a sighting into the known entry. A new location always gets a later time than the old
+   * one, even if the clocks of the replicas differ.
+   */
+  private static Host merge(Host known, Host seen, long now) {
     return known.location().equals(seen.location())
         ? seen.since(known.sinceMillis())
         : seen.and(known.addresses()).since(Math.max(now, known.sinceMillis() + 1));
   }
 
-  /** Continues with what packets have reported meanwhile, even if this command failed. */
-  private void end(Host seen) {
+  /** Ends a command, successful or not, and continues with the sightings that arrived meanwhile. */
+  private void finish(Host seen) {
     Host now;
-    synchronized (underWay) {
-      now = underWay.remove(HostKey.of(seen));
+    synchronized (inFlight) {
+      now = inFlight.remove(HostKey.of(seen));
     }
-    grown.add(seen.location());
+    changedPorts.add(seen.location());
     if (!now.equals(seen)) {
       learn(now);
     }
   }
 
-  /** Removes hosts from ports that have too many; must be called once a second. */
+  /** Removes hosts from the ports that have too many. Must be called once a second. */
   void trim() {
-    for (ConnectPoint port : grown) {
-      grown.remove(port);
-      List<Host> surplus = surplus(dispatcher.view.topology().hostsAt(port));
+    for (ConnectPoint port : changedPorts) {
+      changedPorts.remove(port);
+      List<Host> surplus = surplus(network.view().topology().hostsAt(port));
       if (!surplus.isEmpty()) {
-        changes.warn(port, MAX_PER_PORT + " addresses of hosts");
+        rateLimiter.warn(port, MAX_PER_PORT + " host addresses");
       }
-      surplus.stream()
-          .limit(BURST)
-          .forEach(host -> dispatcher.network.submit(new RemoveHost(host)));
+      surplus.stream().limit(BURST).forEach(host -> network.submit(new RemoveHost(host)));
     }
   }
 
-  /** Spares the oldest hosts, which were there before a flood, and the newest, which follow it. */
+  /**
+   * Selects the hosts to remove from a full port. It keeps the oldest hosts, which were there
+   * before a flood of spoofed addresses, and the newest, which may have come after it.
+   */
   private static List<Host> surplus(List<Host> all) {
     int excess = all.stream().mapToInt(HostLearning::weight).sum() - MAX_PER_PORT;
     List<Host> surplus = new ArrayList<>();
@@ -194,50 +220,48 @@ final class HostLearning {
   }
 
   /**
-   * Removes the addresses of a host from all others that no longer answer for them, and announces
-   * that: hosts that talked to the former owner would otherwise go on for half a minute and more.
-   * An owner that answers keeps its address: claims may be forged, and routers share addresses. So
-   * does a silent one if the claimant took the address a moment ago: the two would take turns.
+   * Handles a host that claims addresses of other hosts. A previous owner that no longer answers
+   * loses the address. The change is announced with a gratuitous ARP or an unsolicited
+   * advertisement, because other hosts would use their stale cache entries for half a minute or
+   * more.
+   *
+   * <p>An owner that answers keeps its address, because claims may be forged and routers share
+   * addresses. A silent owner also keeps it if the claimant has just made the same claim, because
+   * the address would otherwise flap between the two.
    */
-  private void takeFromOthers(Host claimant) {
-    SetMultimap<Host, InetAddress> rivals = LinkedHashMultimap.create();
+  private void resolveConflicts(Host claimant) {
+    SetMultimap<Host, InetAddress> owners = LinkedHashMultimap.create();
     for (InetAddress address : claimant.addresses()) {
       List<Host> others =
-          dispatcher.view.topology().hostsWith(address).stream()
+          network.view().topology().hostsWith(address).stream()
               .filter(
                   other -> other.vlan() == claimant.vlan() && !other.mac().equals(claimant.mac()))
-              .filter(
-                  other ->
-                      dispatcher
-                          .edges
-                          .paths()
-                          .areJoined(other.location().dpid(), claimant.location().dpid()))
-              .limit(MAX_RIVALS)
+              .filter(other -> paths.areJoined(other.location().dpid(), claimant.location().dpid()))
+              .limit(MAX_OWNERS_PROBED)
               .toList();
       if (!others.isEmpty() && claims.add(new Claim(HostKey.of(claimant), address))) {
-        others.forEach(other -> rivals.put(other, address));
+        others.forEach(other -> owners.put(other, address));
       }
     }
-    for (Host other : rivals.keySet()) {
-      dispatcher
-          .probes
-          .givenUp(other, rivals.get(other))
-          .thenAccept(taken -> take(taken, other, claimant));
+    for (Host other : owners.keySet()) {
+      probes
+          .releasedAddresses(other, owners.get(other))
+          .thenAccept(taken -> transferAddresses(taken, other, claimant));
     }
   }
 
-  private void take(Set<InetAddress> addresses, Host from, Host to) {
-    withdraw(from, addresses);
+  private void transferAddresses(Set<InetAddress> addresses, Host from, Host to) {
+    removeAddresses(from, addresses);
     for (InetAddress address : addresses) {
-      dispatcher.router.broadcast(Frames.announcement(to.mac(), address, to.vlan()), to.location());
+      router.broadcast(Frames.announcement(to.mac(), address, to.vlan()), to.location());
     }
   }
 
   /** Removes addresses from a host, unless it has moved. */
-  void withdraw(Host host, Set<InetAddress> addresses) {
+  void removeAddresses(Host host, Set<InetAddress> addresses) {
     known(host)
         .filter(now -> now.location().equals(host.location()))
         .filter(now -> !Collections.disjoint(now.addresses(), addresses))
-        .ifPresent(now -> dispatcher.network.submit(new RemoveAddresses(now, addresses)));
+        .ifPresent(now -> network.submit(new RemoveAddresses(now, addresses)));
   }
 }

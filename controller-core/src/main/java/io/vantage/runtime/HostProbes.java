@@ -2,6 +2,7 @@ package io.vantage.runtime;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
@@ -14,6 +15,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
+import io.vantage.network.Topology;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PortRateLimiter;
 import java.net.InetAddress;
@@ -27,110 +29,118 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
- * Probes whether hosts still are where they were seen, with the same address. The replica that
- * leads the switch of a host sends the probe, whichever replica wants to know. If a host is silent,
- * all hosts are asked, at a limited rate. Thread-safe; never blocks.
+ * Probes whether a host is still at its known location and still has its address, with ARP or
+ * neighbour discovery. The replica that leads the host's switch sends the probe, also on behalf of
+ * other replicas. If a host does not answer, the request is broadcast, at a limited rate.
+ * Thread-safe and non-blocking.
  */
 final class HostProbes {
-  /** How long to wait for an answer; without one, the host may be anywhere. */
-  static final Duration PATIENCE = Duration.ofMillis(80);
+  /** How long to wait for the reply to a probe. */
+  static final Duration TIMEOUT = Duration.ofMillis(80);
 
-  private static final Duration TAKEOVER = Duration.ofSeconds(1);
-  private static final Duration DEADLINE = PATIENCE.multipliedBy(3);
+  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(1);
+  private static final Duration REMOTE_TIMEOUT = TIMEOUT.multipliedBy(3);
   private static final String SUBJECT = "hosts";
   private static final RecordCodec CODEC = RecordCodec.forMessages(Host.class);
-  private static final int MAX_OPEN = 4096;
+  private static final int MAX_PENDING = 4096;
   private static final int MAX_SEARCHES = 100;
-  private static final Duration SEARCH = Duration.ofSeconds(30);
-
-  /** The test takes 4 to 6 s (RFC 5227, section 2.1). */
-  private static final Duration TESTING = Duration.ofSeconds(10);
+  private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(30);
 
   private static final byte[] YES = {1};
   private static final byte[] NO = {0};
 
-  private final Dispatcher dispatcher;
+  private final ClusterMessaging messaging;
+  private final MasteredSwitches switches;
+  private final PacketRouter router;
+  private final Edges edges;
+  private final ConflictDetection conflicts;
+  private final ScheduledExecutorService timer;
+  private final Listener listener;
 
-  /** Unanswered questions, each a host where it was seen, with one address and 0 as its time. */
-  private final ConcurrentMap<Host, CompletableFuture<Boolean>> open = new ConcurrentHashMap<>();
+  /**
+   * The unanswered probes. The key is the host with only the probed address, and with 0 as its
+   * time.
+   */
+  private final ConcurrentMap<Host, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
   private final ExpiringSet<Host> searched;
-  private final ExpiringSet<AddressTest> tests;
+  private final PortRateLimiter searchRateLimiter;
 
-  // So that no port fills those sets.
-  private final PortRateLimiter searches;
-  private final PortRateLimiter testers;
-
-  HostProbes(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
-    this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH, dispatcher.nanoTime);
-    this.tests = new ExpiringSet<>(MAX_OPEN, TESTING, dispatcher.nanoTime);
-    this.searches =
-        new PortRateLimiter(
-            "searches for silent hosts",
-            MAX_SEARCHES / 4,
-            SEARCH.dividedBy(10),
-            dispatcher.nanoTime);
-    this.testers =
-        new PortRateLimiter(
-            "tests of addresses", MAX_OPEN / 8, TESTING.dividedBy(500), dispatcher.nanoTime);
+  /** Is notified of hosts that must not be considered silent. */
+  interface Listener {
+    /**
+     * Reports a host with one of its addresses.
+     *
+     * @param answered true if the host has answered, however late, and false if the probe could not
+     *     be sent
+     */
+    void onProbeResult(Host host, boolean answered);
   }
 
-  /**
-   * A host tests whether an address is free before it uses it. It would take a question of ours for
-   * the address as a conflict.
-   *
-   * @param mac the host, or the broadcast address for any
-   */
-  private record AddressTest(MacAddress mac, int vlan, InetAddress address) {}
+  HostProbes(
+      ClusterMessaging messaging,
+      MasteredSwitches switches,
+      PacketRouter router,
+      Edges edges,
+      ConflictDetection conflicts,
+      ScheduledExecutorService timer,
+      LongSupplier nanoTime,
+      Listener listener) {
+    this.messaging = messaging;
+    this.switches = switches;
+    this.router = router;
+    this.edges = edges;
+    this.conflicts = conflicts;
+    this.timer = timer;
+    this.listener = listener;
+    this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH_INTERVAL, nanoTime);
+    this.searchRateLimiter =
+        new PortRateLimiter(
+            "searches for silent hosts", MAX_SEARCHES / 4, SEARCH_INTERVAL.dividedBy(10), nanoTime);
+  }
 
   void start() {
-    dispatcher.cluster.messaging().handle(SUBJECT, (from, message) -> received(message));
+    messaging.handle(SUBJECT, (from, message) -> onRequest(message));
   }
 
-  private CompletableFuture<byte[]> received(byte[] message) {
-    Host question = CODEC.decode(message, Host.class);
-    return dispatcher
-        .router
-        .acting(question.location().dpid())
-        .map(near -> ask(question, Iterables.getOnlyElement(question.addresses()), near))
+  private CompletableFuture<byte[]> onRequest(byte[] message) {
+    Host target = CODEC.decode(message, Host.class);
+    return switches
+        .active(target.location().dpid())
+        .map(sw -> probe(target, Iterables.getOnlyElement(target.addresses()), sw))
         .orElseGet(() -> CompletableFuture.completedFuture(false))
-        .thenApply(there -> there ? YES : NO);
+        .thenApply(answered -> answered ? YES : NO);
   }
 
   /**
-   * Records a host where it was seen. A port to an unmanaged switch also gets frames of hosts that
-   * are elsewhere, so there only hosts that answer a probe are recorded.
+   * Probes one address of a host. The future completes with whether the host has answered in time,
+   * and never fails.
    */
-  void learn(Host seen) {
-    if (!dispatcher.edges.isShared(seen.location())) {
-      dispatcher.hosts.learn(seen);
-    } else if (!dispatcher.hosts.knows(seen)) {
-      seen.addresses().forEach(address -> confirm(seen, address));
-    }
-  }
-
-  /** Completes with whether the host has answered in time; never exceptionally. */
   CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
-    Host question = host.with(Set.of(address)).since(0);
+    Host target = host.with(Set.of(address)).since(0);
     DatapathId dpid = host.location().dpid();
-    Optional<SwitchHandle> near = dispatcher.router.acting(dpid);
-    if (near.isPresent()) {
-      return ask(question, address, near.get());
+    Optional<SwitchHandle> sw = switches.active(dpid);
+    if (sw.isPresent()) {
+      return probe(target, address, sw.get());
     }
-    byte[] message = CODEC.encode(question);
-    return dispatcher
-        .router
+    byte[] message = CODEC.encode(target);
+    return switches
         .otherLeader(dpid)
-        .map(to -> dispatcher.cluster.messaging().request(to, SUBJECT, message, DEADLINE))
+        .map(to -> messaging.request(to, SUBJECT, message, REMOTE_TIMEOUT))
         .orElseGet(() -> CompletableFuture.completedFuture(NO))
         .handle((answer, error) -> error == null && Arrays.equals(answer, YES));
   }
 
-  /** Completes with those of the addresses for which the host has not answered in time. */
-  CompletableFuture<Set<InetAddress>> silent(Host host, Set<InetAddress> addresses) {
+  /**
+   * Probes several addresses of a host, and completes with those for which it has not answered in
+   * time.
+   */
+  CompletableFuture<Set<InetAddress>> unansweredAddresses(Host host, Set<InetAddress> addresses) {
     Map<InetAddress, CompletableFuture<Boolean>> answers = new HashMap<>();
     addresses.forEach(address -> answers.put(address, confirm(host, address)));
     return Async.allOf(answers.values())
@@ -138,116 +148,106 @@ final class HostProbes {
   }
 
   /**
-   * Does the same for a host whose addresses another one has claimed. It may still answer while it
-   * gives them up, as in a planned takeover, so it is asked again later.
+   * Finds the addresses that a host has given up, after another host has claimed them. In a planned
+   * takeover the old owner may still answer for a moment, so it is probed a second time.
    */
-  CompletableFuture<Set<InetAddress>> givenUp(Host host, Set<InetAddress> addresses) {
-    return silent(host, addresses)
+  CompletableFuture<Set<InetAddress>> releasedAddresses(Host host, Set<InetAddress> addresses) {
+    return unansweredAddresses(host, addresses)
         .thenCompose(
             gone -> {
               if (gone.containsAll(addresses)) {
                 return CompletableFuture.completedFuture(gone);
               }
               CompletableFuture<Set<InetAddress>> later = new CompletableFuture<>();
-              dispatcher.after(TAKEOVER, () -> silent(host, addresses).thenAccept(later::complete));
+              timer.schedule(
+                  () -> unansweredAddresses(host, addresses).thenAccept(later::complete),
+                  TAKEOVER_DELAY.toNanos(),
+                  TimeUnit.NANOSECONDS);
               return later;
             });
   }
 
-  /** Concurrent callers with the same question share one probe. */
-  private CompletableFuture<Boolean> ask(Host question, InetAddress address, SwitchHandle near) {
-    if (tests.contains(new AddressTest(question.mac(), question.vlan(), address))) {
+  /** Sends a probe. Concurrent callers for the same host and address share one probe. */
+  private CompletableFuture<Boolean> probe(Host target, InetAddress address, SwitchHandle sw) {
+    if (conflicts.isChecking(target.mac(), target.vlan(), address)) {
       return CompletableFuture.completedFuture(false);
     }
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    CompletableFuture<Boolean> before = open.putIfAbsent(question, answer);
+    CompletableFuture<Boolean> before = pending.putIfAbsent(target, answer);
     if (before != null) {
       return before;
     }
-    byte[] frame = Frames.whoHas(question.mac(), address, question.vlan());
-    boolean asked =
-        open.size() <= MAX_OPEN
-            && near.packetOut(frame, List.of(new Action.Output(question.location().port())));
-    Runnable giveUp =
+    byte[] frame = Frames.whoHas(target.mac(), address, target.vlan());
+    boolean sent =
+        pending.size() <= MAX_PENDING
+            && sw.packetOut(frame, List.of(new Action.Output(target.location().port())));
+    Runnable onTimeout =
         () -> {
-          if (open.remove(question, answer)) {
+          if (pending.remove(target, answer)) {
             answer.complete(false);
-            search(question, address);
+            search(target, address);
           }
         };
-    if (asked) {
-      dispatcher.after(PATIENCE, giveUp);
+    if (sent) {
+      timer.schedule(onTimeout, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } else {
-      dispatcher.watch.heard(question); // the silence of a host that was not asked means nothing
-      giveUp.run();
+      listener.onProbeResult(target, false);
+      onTimeout.run();
     }
     return answer;
   }
 
-  /** A known but silent host may have moved, or another one may now have its address. */
+  /** Returns whether the host is known at this location, with at least these addresses. */
+  static boolean isKnown(Host seen, Topology topology) {
+    return topology
+        .host(seen.mac(), seen.vlan())
+        .filter(host -> host.location().equals(seen.location()))
+        .filter(host -> host.addresses().containsAll(seen.addresses()))
+        .isPresent();
+  }
+
+  /**
+   * Broadcasts a request for the address of a known host that does not answer. The host may have
+   * moved, or another host may have its address now.
+   */
   private void search(Host silent, InetAddress address) {
-    if (dispatcher.hosts.knows(silent)
-        && !tests.contains(new AddressTest(MacAddress.BROADCAST, silent.vlan(), address))
+    if (isKnown(silent, edges.topology().get())
+        && !conflicts.isChecking(MacAddress.BROADCAST, silent.vlan(), address)
         && !searched.contains(silent)
-        && searches.tryAcquire(silent.location())
+        && searchRateLimiter.tryAcquire(silent.location())
         && searched.add(silent)) {
-      dispatcher.router.broadcast(
+      router.broadcast(
           Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()),
           new ConnectPoint(silent.location().dpid(), PortNumbers.ANY));
     }
   }
 
   /**
-   * Takes an answer, from which the host is learned too, or a probe that came back over a link that
-   * is not known yet.
+   * Consumes a packet that is not meant for the apps: a reply to a probe, or a probe that came back
+   * over a link that is not known yet.
    *
    * @return false for any other packet
    */
-  boolean take(PacketIn packet) {
+  boolean consume(PacketIn packet) {
     byte[] frame = packet.data();
     if (EthernetHeader.dst(frame) == Frames.CONTROLLER.value()) {
-      EthernetFrame.parse(frame).ifPresent(answer -> hear(answer, packet.receivedAt()));
+      EthernetFrame.parse(frame).ifPresent(answer -> onReply(answer, packet.receivedAt()));
       return true;
     }
     if (EthernetHeader.src(frame) == Frames.CONTROLLER.value()) {
       return true;
     }
-    note(frame, packet.receivedAt());
+    conflicts.inspect(frame, packet.receivedAt());
     return false;
   }
 
-  /** Notes that a host is testing an address, or has begun to use it. */
-  void note(byte[] frame, ConnectPoint from) {
-    if (!EthernetHeader.isMulticast(EthernetHeader.dst(frame))) {
-      return;
-    }
-    Optional<EthernetFrame> parsed =
-        EthernetFrame.parse(frame).filter(all -> all.ethType() == EthernetFrame.ARP);
-    if (parsed.isPresent()) {
-      EthernetFrame arp = parsed.get();
-      arp.probedAddress()
-          .filter(
-              address ->
-                  !tests.contains(new AddressTest(arp.src(), arp.vlan(), address))
-                      && testers.tryAcquire(from))
-          .ifPresent(
-              address -> {
-                tests.add(new AddressTest(arp.src(), arp.vlan(), address));
-                tests.add(new AddressTest(MacAddress.BROADCAST, arp.vlan(), address));
-              });
-      arp.claimedAddress()
-          .ifPresent(address -> tests.remove(new AddressTest(arp.src(), arp.vlan(), address)));
-    }
-  }
-
-  private void hear(EthernetFrame frame, ConnectPoint at) {
+  private void onReply(EthernetFrame frame, ConnectPoint at) {
     Optional<InetAddress> address = frame.claimedAddress();
-    Optional<ConnectPoint> place = dispatcher.edges.hostPort(at);
-    if (address.isPresent() && place.isPresent()) {
-      Host host = new Host(frame.src(), frame.vlan(), Set.of(address.get()), place.get(), 0);
-      dispatcher.hosts.learn(host);
-      dispatcher.watch.heard(host); // however late the answer is
-      Optional.ofNullable(open.remove(host)).ifPresent(answer -> answer.complete(true));
+    Optional<ConnectPoint> location = edges.hostPort(at);
+    if (address.isPresent() && location.isPresent()) {
+      Host host = new Host(frame.src(), frame.vlan(), Set.of(address.get()), location.get(), 0);
+      listener.onProbeResult(host, true);
+      Optional.ofNullable(pending.remove(host)).ifPresent(answer -> answer.complete(true));
     }
   }
 }

@@ -18,22 +18,23 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Repeats the read-modify-write cycles of one app until they win. Updates of one key take turns, so
- * that only replicas compete. They run on a thread of their own: the app's thread may be waiting
- * for them, and its code must stay off the threads of the partitions. Thread-safe.
+ * Runs the atomic map updates of one app, and retries each compare-and-set until it succeeds.
+ * Updates of one key run one after the other, so that only different replicas compete. They have a
+ * thread of their own, because the app's thread may be waiting for them, and the app's code must
+ * not run on the threads of the partitions. Thread-safe.
  */
 final class MapUpdates implements AutoCloseable {
   static final int MAX_WAITING = 1024;
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final long LONGEST_PAUSE_MILLIS = 16;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final long MAX_BACKOFF_MILLIS = 16;
 
   private final String app;
   private final LongSupplier nanoTime;
   private final ScheduledExecutorService thread;
   private final Executor onThread;
-  private final Set<CompletableFuture<Void>> open = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
 
-  /** The first update of each queue is under way; for the thread only. */
+  /** The updates by key. The first of each queue is running. Used only on the update thread. */
   private final Map<StateKey, Queue<Update>> queues = new HashMap<>();
 
   private record Update(
@@ -47,19 +48,20 @@ final class MapUpdates implements AutoCloseable {
   }
 
   /**
-   * Makes attempts until one completes with true, one fails, or they have lost for too long.
+   * Repeats an attempt until it completes with true, fails, or the timeout has passed.
    *
-   * @param attempt reads the entry and commits its successor if it is still the same
+   * @param attempt reads the entry and commits the new value if the entry is still unchanged
    */
   CompletableFuture<Void> run(StateKey key, Supplier<CompletableFuture<Boolean>> attempt) {
-    if (open.size() >= MAX_WAITING) {
+    if (pending.size() >= MAX_WAITING) {
       return CompletableFuture.failedFuture(
           new OverloadedException(MAX_WAITING + " updates of app " + app + " wait already"));
     }
     Update update = new Update(key, attempt, new CompletableFuture<>());
-    open.add(update.done);
+    pending.add(update.done);
     onThread.execute(() -> enqueue(update));
-    if (thread.isShutdown()) { // asked last, so that either this or close() ends it
+    if (thread
+        .isShutdown()) { // checked last, so that either this method or close() fails the update
       close();
     }
     return update.done;
@@ -73,19 +75,19 @@ final class MapUpdates implements AutoCloseable {
     }
   }
 
-  private void attempt(Update update, long sinceNanos, long pauseMillis) {
+  private void attempt(Update update, long sinceNanos, long backoffMillis) {
     CompletableFuture.completedFuture(update)
         .thenCompose(now -> now.attempt.get())
         .whenCompleteAsync(
-            (won, error) -> {
-              if (error != null || won) {
+            (committed, error) -> {
+              if (error != null || committed) {
                 finish(update, error);
-              } else if (nanoTime.getAsLong() - sinceNanos > PATIENCE.toNanos()) {
+              } else if (nanoTime.getAsLong() - sinceNanos > TIMEOUT.toNanos()) {
                 finish(update, contended(update.key));
               } else {
-                long next = Math.min(2 * pauseMillis + 1, LONGEST_PAUSE_MILLIS);
+                long next = Math.min(2 * backoffMillis + 1, MAX_BACKOFF_MILLIS);
                 thread.schedule(
-                    () -> attempt(update, sinceNanos, next), pauseMillis, TimeUnit.MILLISECONDS);
+                    () -> attempt(update, sinceNanos, next), backoffMillis, TimeUnit.MILLISECONDS);
               }
             },
             onThread);
@@ -93,14 +95,14 @@ final class MapUpdates implements AutoCloseable {
 
   private static OverloadedException contended(StateKey key) {
     return new OverloadedException(
-        "entry %s of %s was not updated: for %d s, others always changed it first"
-            .formatted(key.key(), key.collection(), PATIENCE.toSeconds()));
+        "entry %s of %s was not updated: for %d s, other replicas always changed it first"
+            .formatted(key.key(), key.collection(), TIMEOUT.toSeconds()));
   }
 
   private void finish(Update update, Throwable error) {
     Queue<Update> queue = queues.get(update.key);
     queue.remove();
-    open.remove(update.done);
+    pending.remove(update.done);
     if (error == null) {
       update.done.complete(null);
     } else {
@@ -113,12 +115,12 @@ final class MapUpdates implements AutoCloseable {
     }
   }
 
-  /** Fails the updates that have not completed; those under way may still take effect. */
+  /** Fails the updates that have not completed. Those in flight may still take effect. */
   @Override
   public void close() {
     thread.shutdownNow();
-    for (CompletableFuture<Void> done : open) {
-      open.remove(done);
+    for (CompletableFuture<Void> done : pending) {
+      pending.remove(done);
       done.completeExceptionally(new IllegalStateException("the app has been stopped"));
     }
   }

@@ -9,30 +9,31 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Detects when live data nearly fills the heap. To be sure, it runs a garbage collection, which
- * pauses the replica for a moment, so it does that rarely. Confined to one thread.
+ * Detects when live data nearly fills the heap. To tell live data from garbage, it runs a garbage
+ * collection. That pauses the replica for a moment, so it happens at most every 10 s. Not
+ * thread-safe.
  */
 final class MemoryGuard {
   private static final double NEARLY_FULL = 0.75;
-  private static final double ALL_BUT_FULL = 0.85;
+  private static final double CRITICAL = 0.85;
   private static final int CHECKS = 3;
-  private static final long PAUSE_NANOS = 10_000_000_000L;
-  private static final long FREED_NANOS = 2_000_000_000L;
+  private static final long GC_INTERVAL_NANOS = 10_000_000_000L;
+  private static final long GRACE_NANOS = 2_000_000_000L;
 
-  private final DoubleSupplier share;
+  private final DoubleSupplier usedFraction;
   private final Runnable collect;
   private final LongSupplier nanoTime;
-  private int full;
+  private int fullChecks;
   private long nextNanos;
 
   /**
-   * Creates a guard that watches nothing yet.
+   * Creates a guard.
    *
-   * @param share occupied part of the heap, garbage included, 0..1
+   * @param usedFraction returns the used part of the heap including garbage, from 0 to 1
    * @param collect runs a garbage collection
    */
-  MemoryGuard(DoubleSupplier share, Runnable collect, LongSupplier nanoTime) {
-    this.share = share;
+  MemoryGuard(DoubleSupplier usedFraction, Runnable collect, LongSupplier nanoTime) {
+    this.usedFraction = usedFraction;
     this.collect = collect;
     this.nanoTime = nanoTime;
     this.nextNanos = nanoTime.getAsLong();
@@ -46,29 +47,33 @@ final class MemoryGuard {
             .filter(pool -> pool.getName().matches(".*(Old|Tenured).*"))
             .findFirst();
     return new MemoryGuard(
-        () -> old.map(pool -> share(pool.getUsage())).orElse(0.0), System::gc, System::nanoTime);
+        () -> old.map(pool -> usedFraction(pool.getUsage())).orElse(0.0),
+        System::gc,
+        System::nanoTime);
   }
 
-  private static double share(MemoryUsage usage) {
+  private static double usedFraction(MemoryUsage usage) {
     return usage.getMax() > 0 ? (double) usage.getUsed() / usage.getMax() : 0;
   }
 
-  /** Does not count for a moment what an app that has just ended may still hold. */
+  /**
+   * Pauses the checks for a moment, because an app that has just stopped may still hold its memory.
+   */
   void awaitFreed() {
-    nextNanos = Math.max(nextNanos, nanoTime.getAsLong() + FREED_NANOS);
+    nextNanos = Math.max(nextNanos, nanoTime.getAsLong() + GRACE_NANOS);
   }
 
-  /** Returns whether the heap is nearly full, and not of garbage. */
-  boolean isShort() {
-    double now = share.getAsDouble();
-    full = now > NEARLY_FULL ? full + 1 : 0;
-    boolean isSuspicious = full >= CHECKS || now > ALL_BUT_FULL;
+  /** Returns whether the heap is nearly full even after a garbage collection. */
+  boolean isMemoryLow() {
+    double now = usedFraction.getAsDouble();
+    fullChecks = now > NEARLY_FULL ? fullChecks + 1 : 0;
+    boolean isSuspicious = fullChecks >= CHECKS || now > CRITICAL;
     if (!isSuspicious || nanoTime.getAsLong() - nextNanos < 0) {
       return false;
     }
-    full = 0;
+    fullChecks = 0;
     collect.run();
-    nextNanos = nanoTime.getAsLong() + PAUSE_NANOS;
-    return share.getAsDouble() > NEARLY_FULL;
+    nextNanos = nanoTime.getAsLong() + GC_INTERVAL_NANOS;
+    return usedFraction.getAsDouble() > NEARLY_FULL;
   }
 }

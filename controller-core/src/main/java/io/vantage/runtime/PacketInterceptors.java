@@ -15,7 +15,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** The interceptors that apps have registered, in that order. Thread-safe. */
+/**
+ * Calls the interceptors that apps have registered, in the order of their registration.
+ * Thread-safe.
+ */
 final class PacketInterceptors {
   private static final Action RESUBMIT = new Action.Output(PortNumbers.TABLE);
 
@@ -44,7 +47,10 @@ final class PacketInterceptors {
     return false;
   }
 
-  /** Returns the actions to apply; empty if an interceptor failed, so that nothing may pass. */
+  /**
+   * Returns the actions to apply to a packet-out. Returns empty if an interceptor has failed, and
+   * the frame must then be dropped.
+   */
   Optional<List<Action>> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
     List<Action> allowed = actions;
     try {
@@ -53,13 +59,13 @@ final class PacketInterceptors {
       }
       for (PacketInterceptor interceptor : all) {
         List<Action> copies = interceptor.copies(dpid, frame);
-        // A frame that is sent to the tables is copied there.
+        // A resubmitted frame needs no copies here, because the flow tables mirror it.
         if (!copies.isEmpty() && !allowed.isEmpty() && !allowed.contains(RESUBMIT)) {
           allowed = Stream.concat(copies.stream(), allowed.stream()).toList();
         }
       }
     } catch (RuntimeException e) {
-      failures.warn("an interceptor failed on a frame that was to leave", e);
+      failures.warn("an interceptor failed on a packet-out", e);
       return Optional.empty();
     }
     return Optional.of(allowed);

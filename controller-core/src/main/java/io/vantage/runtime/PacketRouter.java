@@ -1,6 +1,7 @@
 package io.vantage.runtime;
 
 import com.google.common.base.Throwables;
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Action;
@@ -22,172 +23,178 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /**
  * Delivers packets to the replica that leads their switch: directly if it is this one, with one
- * message if it is another, or after waiting up to {@link #HOLD} for a leader. Thread-safe; never
- * blocks.
+ * message if it is another, or after waiting up to {@link #MAX_WAIT} for a leader. Thread-safe;
+ * never blocks.
  */
 final class PacketRouter {
-  static final Duration HOLD = Duration.ofSeconds(3);
+  static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
   private static final String SUBJECT = "dispatch";
 
   /** How long a frame may wait until it is known whether its port has a link. */
-  private static final Duration HOLD_UNDECIDED = Duration.ofSeconds(2);
+  private static final Duration MAX_WAIT_FOR_DISCOVERY = Duration.ofSeconds(2);
 
   private static final int MAX_IN_FLIGHT = 4096;
 
-  /** To one replica, which answers when it has sent them on; half of them from one port. */
+  /** Maximum number of unanswered broadcasts to one replica. One port can use half of them. */
   private static final int MAX_BROADCASTS = 512;
 
-  private static final TimeoutException NO_ROOM = new TimeoutException("too many messages");
-  private static final byte[] TAKEN = {1};
+  private static final TimeoutException OVERLOADED = new TimeoutException("too many messages");
+  private static final byte[] ACCEPTED = {1};
   private static final byte[] REFUSED = {0};
 
-  /** Those that this replica has been master of. */
-  final Map<DatapathId, SwitchHandle> switches = new ConcurrentHashMap<>();
-
-  private final Dispatcher dispatcher;
+  private final Cluster cluster;
+  private final MasteredSwitches switches;
+  private final Edges edges;
+  private final FloodTree floodTree;
+  private final ConflictDetection conflicts;
+  private final LongSupplier nanoTime;
 
   /** Packets that wait for a leader. */
   private final Backlog packets;
 
-  /** Apart, since one broadcast waits for many switches, and would leave no room for packets. */
+  /**
+   * Broadcasts that wait for a leader. They have their own queue, because one broadcast may wait
+   * for many switches and would leave no room for other packets.
+   */
   private final Backlog broadcasts;
 
   /**
-   * Multicast frames that arrived on a port where discovery cannot tell yet whether there is a
-   * link. They must not enter a loop, and a host must not miss them, so they wait until it is
-   * known, about a second after the port came up.
+   * Multicast frames from a port where discovery does not know yet whether there is a link.
+   * Flooding them could cause a loop, and dropping them could hurt a host. So they wait until
+   * discovery has decided, about a second after the port came up.
    */
-  private final Backlog arrived;
+  private final Backlog undecidedArrivals;
 
   /** Broadcasts that are to leave by such a port. */
-  private final Backlog leaving;
+  private final Backlog undecidedBroadcasts;
 
   /** Flooded frames that are to leave by such a port. */
-  private final Backlog flooding;
+  private final Backlog undecidedFloods;
 
-  /** Requests to other replicas. */
+  /** Limits the number of concurrent requests to other replicas. */
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
-  private final Map<ReplicaId, PortShares> broadcastsTo = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, PortConcurrencyLimiter> broadcastsTo = new ConcurrentHashMap<>();
 
-  PacketRouter(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
-    this.packets = new Backlog(dispatcher);
-    this.broadcasts = new Backlog(dispatcher);
-    this.arrived = new Backlog(dispatcher);
-    this.leaving = new Backlog(dispatcher);
-    this.flooding = new Backlog(dispatcher);
+  PacketRouter(
+      Cluster cluster,
+      MasteredSwitches switches,
+      Edges edges,
+      FloodTree floodTree,
+      ConflictDetection conflicts,
+      LongSupplier nanoTime) {
+    this.cluster = cluster;
+    this.switches = switches;
+    this.edges = edges;
+    this.floodTree = floodTree;
+    this.conflicts = conflicts;
+    this.nanoTime = nanoTime;
+    this.packets = new Backlog(nanoTime);
+    this.broadcasts = new Backlog(nanoTime);
+    this.undecidedArrivals = new Backlog(nanoTime);
+    this.undecidedBroadcasts = new Backlog(nanoTime);
+    this.undecidedFloods = new Backlog(nanoTime);
   }
 
   void start() {
-    dispatcher.cluster.messaging().handle(SUBJECT, this::received);
-    dispatcher.cluster.onLeadership(leadership -> retry());
+    cluster.messaging().handle(SUBJECT, this::onMessage);
+    cluster.onLeadership(leadership -> retry());
   }
 
-  /** Returns the log of a switch's partition, once the switch has been assigned. */
-  Optional<PartitionLog> logOf(DatapathId dpid) {
-    return dispatcher.view.partitionOf(dpid).map(dispatcher.cluster::partition);
+  /** Delivers a packet-in again, because this replica has just stopped leading its switch. */
+  void redeliver(PacketIn packet) {
+    route(new Arrival(packet), OtherLeaderAction.FORWARD);
   }
 
-  /** Returns the switch if this replica leads it and is its master. */
-  Optional<SwitchHandle> acting(DatapathId dpid) {
-    return Optional.ofNullable(switches.get(dpid)).filter(SwitchHandle::acts);
-  }
-
-  /** Returns the replica that leads the switch, if it is not this one. */
-  Optional<ReplicaId> otherLeader(DatapathId dpid) {
-    return logOf(dpid)
-        .flatMap(log -> log.leadership().leader())
-        .filter(leader -> !leader.equals(dispatcher.cluster.local()));
-  }
-
-  void take(ForwardedPacket forwarded, OtherLeaderAction otherLeaderAction) {
-    placeOrKeep(waiting(forwarded, HOLD, otherLeaderAction));
+  /** Delivers a packet to the replica that leads its switch, as soon as there is one. */
+  void route(ForwardedPacket forwarded, OtherLeaderAction otherLeaderAction) {
+    deliverOrQueue(waiting(forwarded, MAX_WAIT, otherLeaderAction));
   }
 
   private Waiting waiting(ForwardedPacket forwarded, Duration limit, OtherLeaderAction action) {
-    return new Waiting(forwarded, dispatcher.nanoTime.getAsLong() + limit.toNanos(), action);
+    return new Waiting(forwarded, nanoTime.getAsLong() + limit.toNanos(), action);
   }
 
-  private void keep(Waiting waiting) {
+  private void enqueue(Waiting waiting) {
     (waiting.forwarded() instanceof Broadcast ? broadcasts : packets).add(waiting);
   }
 
-  /** Takes a multicast frame that arrived on a port which may turn out to have a link. */
-  void takeWhenDecided(PacketIn packet) {
-    // Only this replica got it, and carries it to the next master if there is another meanwhile.
-    arrived.add(waiting(new Arrival(packet), HOLD_UNDECIDED, OtherLeaderAction.CARRY));
+  /** Queues a multicast frame that arrived on a port which may turn out to have a link. */
+  void routeWhenDecided(PacketIn packet) {
+    // Only this replica has the frame, so it must forward it if the master changes meanwhile.
+    undecidedArrivals.add(
+        waiting(new Arrival(packet), MAX_WAIT_FOR_DISCOVERY, OtherLeaderAction.FORWARD));
   }
 
-  /** Takes the copy of a flooded frame for a port on which discovery has not settled. */
+  /** Queues the copy of a flooded frame for a port on which discovery has not decided yet. */
   void floodWhenDecided(ConnectPoint port, byte[] frame) {
-    flooding.add(waiting(new Departure(port, frame), HOLD_UNDECIDED, OtherLeaderAction.DROP));
+    undecidedFloods.add(
+        waiting(new Departure(port, frame), MAX_WAIT_FOR_DISCOVERY, OtherLeaderAction.DROP));
   }
 
-  /** If the tree has changed meanwhile, the other end of a link may have had the frame already. */
+  /**
+   * Sends a queued copy of a flooded frame. It does not go to a link if the spanning tree has
+   * changed meanwhile, because the other switch may have the frame already.
+   */
   private void floodLate(Waiting waiting) {
-    ConnectPoint port = waiting.forwarded().place();
-    long floodedAt = waiting.deadlineNanos() - HOLD_UNDECIDED.toNanos();
-    if (dispatcher.edges.floods(port, dispatcher.floodTree.open())
-        && (dispatcher.edges.paths().isEdge(port)
-            || !dispatcher.floodTree.hasChangedSince(floodedAt))) {
-      take(waiting.forwarded(), OtherLeaderAction.DROP);
+    ConnectPoint port = waiting.forwarded().port();
+    long floodedAt = waiting.deadlineNanos() - MAX_WAIT_FOR_DISCOVERY.toNanos();
+    if (edges.floods(port, floodTree.open())
+        && (edges.paths().isEdge(port) || !floodTree.hasChangedSince(floodedAt))) {
+      route(waiting.forwarded(), OtherLeaderAction.DROP);
     }
   }
 
-  /** Tries again to deliver waiting packets; drops those that have waited too long. */
+  /** Tries again to deliver the waiting packets, and drops those that have waited too long. */
   void retry() {
-    arrived.retry(this::isUndecided, waiting -> take(waiting.forwarded(), OtherLeaderAction.CARRY));
-    leaving.retry(this::isUndecided, this::leave);
-    flooding.retry(this::isUndecided, this::floodLate);
-    packets.retry(each -> lacksLeader(each.dpid()), this::placeOrKeep);
-    broadcasts.retry(each -> lacksLeader(each.dpid()), this::placeOrKeep);
+    undecidedArrivals.retry(
+        this::isUndecided, waiting -> route(waiting.forwarded(), OtherLeaderAction.FORWARD));
+    undecidedBroadcasts.retry(this::isUndecided, this::broadcastLate);
+    undecidedFloods.retry(this::isUndecided, this::floodLate);
+    packets.retry(each -> switches.lacksLeader(each.dpid()), this::deliverOrQueue);
+    broadcasts.retry(each -> switches.lacksLeader(each.dpid()), this::deliverOrQueue);
   }
 
-  private void placeOrKeep(Waiting waiting) {
-    if (waiting.isOver(dispatcher.nanoTime.getAsLong())) {
+  private void deliverOrQueue(Waiting waiting) {
+    if (waiting.isExpired(nanoTime.getAsLong())) {
       return;
     }
     ForwardedPacket forwarded = waiting.forwarded();
-    Optional<SwitchHandle> acting = acting(forwarded.dpid());
-    if (acting.isPresent()) {
-      handOver(forwarded, acting.get());
+    Optional<SwitchHandle> local = switches.active(forwarded.dpid());
+    if (local.isPresent()) {
+      deliverLocally(forwarded, local.get());
       return;
     }
-    Optional<ReplicaId> leader = otherLeader(forwarded.dpid());
+    Optional<ReplicaId> leader = switches.otherLeader(forwarded.dpid());
     if (leader.isEmpty()) {
-      keep(waiting);
-    } else if (waiting.otherLeaderAction() == OtherLeaderAction.CARRY) {
-      carry(waiting, leader.get());
+      enqueue(waiting);
+    } else if (waiting.otherLeaderAction() == OtherLeaderAction.FORWARD) {
+      forward(waiting, leader.get());
     }
   }
 
-  private boolean lacksLeader(DatapathId dpid) {
-    return acting(dpid).isEmpty() && otherLeader(dpid).isEmpty();
-  }
-
-  private void handOver(ForwardedPacket forwarded, SwitchHandle handle) {
+  private void deliverLocally(ForwardedPacket forwarded, SwitchHandle handle) {
     if (forwarded instanceof Arrival arrival) {
-      handle.onEventLoop(() -> dispatcher.deliver(arrival.packet(), handle));
+      handle.onEventLoop(() -> handle.deliver(arrival.packet()));
     } else if (forwarded instanceof Departure departure) {
-      handle.packetOut(departure.frame(), List.of(new Action.Output(departure.place().port())));
+      handle.packetOut(departure.frame(), List.of(new Action.Output(departure.port().port())));
     } else if (forwarded instanceof Broadcast broadcast) {
       emitAtEdges(handle, broadcast);
     }
   }
 
-  private void carry(Waiting waiting, ReplicaId leader) {
-    Duration left =
-        Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - dispatcher.nanoTime.getAsLong()));
+  private void forward(Waiting waiting, ReplicaId leader) {
+    Duration left = Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - nanoTime.getAsLong()));
     request(leader, waiting.forwarded().encode(), left)
         .whenComplete(
             (answer, error) -> {
-              if (error == null ? !Arrays.equals(answer, TAKEN) : !mayHaveArrived(error)) {
-                keep(waiting);
+              if (error == null ? !Arrays.equals(answer, ACCEPTED) : !mayHaveArrived(error)) {
+                enqueue(waiting);
               }
             });
   }
@@ -196,89 +203,102 @@ final class PacketRouter {
     return Throwables.getRootCause(error) instanceof TimeoutException;
   }
 
-  /** See {@link io.vantage.northbound.AppContext#broadcast}. */
+  /**
+   * Sends a frame out of edge ports, as {@link io.vantage.northbound.AppContext#broadcast}
+   * describes.
+   */
   void broadcast(byte[] frame, ConnectPoint except) {
     Broadcast broadcast = new Broadcast(except, frame);
     emitAtEdges(broadcast);
     byte[] message = broadcast.encode();
-    dispatcher.cluster.others().forEach(other -> broadcast(other, message, except));
+    cluster.others().forEach(other -> broadcast(other, message, except));
   }
 
-  /** In a storm, Raft's messages would wait behind thousands of broadcasts. */
+  /**
+   * Sends a broadcast to another replica, unless too many are unanswered. Without this limit, a
+   * broadcast storm would delay the messages of Raft.
+   */
   private void broadcast(ReplicaId to, byte[] message, ConnectPoint from) {
-    PortShares theirs = broadcastsTo.computeIfAbsent(to, id -> new PortShares(MAX_BROADCASTS));
-    if (theirs.tryAcquire(from)) {
-      request(to, message, HOLD).whenComplete((answer, error) -> theirs.release(from));
+    PortConcurrencyLimiter limiter =
+        broadcastsTo.computeIfAbsent(to, id -> new PortConcurrencyLimiter(MAX_BROADCASTS));
+    if (limiter.tryAcquire(from)) {
+      request(to, message, MAX_WAIT).whenComplete((answer, error) -> limiter.release(from));
     }
   }
 
   private CompletableFuture<byte[]> request(ReplicaId to, byte[] message, Duration deadline) {
     return inFlight.tryAcquire()
-        ? dispatcher
-            .cluster
+        ? cluster
             .messaging()
             .request(to, SUBJECT, message, deadline)
             .whenComplete((answer, error) -> inFlight.release())
-        : CompletableFuture.failedFuture(NO_ROOM);
+        : CompletableFuture.failedFuture(OVERLOADED);
   }
 
-  private CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
-    boolean taken = ForwardedPacket.decode(message).filter(this::received).isPresent();
-    return CompletableFuture.completedFuture(taken ? TAKEN : REFUSED);
+  private CompletableFuture<byte[]> onMessage(ReplicaId from, byte[] message) {
+    boolean accepted = ForwardedPacket.decode(message).filter(this::onMessage).isPresent();
+    return CompletableFuture.completedFuture(accepted ? ACCEPTED : REFUSED);
   }
 
-  /** Returns false if another replica leads the switch. */
-  private boolean received(ForwardedPacket forwarded) {
+  /**
+   * Handles a packet from another replica. Returns false if this replica does not lead its switch.
+   */
+  private boolean onMessage(ForwardedPacket forwarded) {
     if (forwarded instanceof Broadcast broadcast) {
-      dispatcher.probes.note(broadcast.frame(), broadcast.place());
+      conflicts.inspect(broadcast.frame(), broadcast.port());
       emitAtEdges(broadcast);
       return true;
     }
-    Optional<PartitionLog> log = logOf(forwarded.dpid());
-    boolean ours = log.isPresent() && log.get().leadership().isLedBy(dispatcher.cluster.local());
+    Optional<PartitionLog> log = switches.logOf(forwarded.dpid());
+    boolean ours = log.isPresent() && log.get().leadership().isLedBy(cluster.local());
     if (ours) {
-      take(forwarded, OtherLeaderAction.DROP);
+      route(forwarded, OtherLeaderAction.DROP);
     }
     return ours;
   }
 
   private void emitAtEdges(Broadcast broadcast) {
-    for (SwitchHandle handle : switches.values()) {
-      if (handle.acts() && reaches(broadcast, handle.id())) {
+    for (SwitchHandle handle : switches.handles.values()) {
+      if (handle.isActive() && isInDomain(broadcast, handle.id())) {
         emitAtEdges(handle, broadcast);
       }
     }
-    for (DatapathId dpid : dispatcher.view.topology().connected()) {
-      if (!dpid.equals(broadcast.dpid()) && lacksLeader(dpid) && reaches(broadcast, dpid)) {
+    for (DatapathId dpid : edges.topology().get().connected()) {
+      if (!dpid.equals(broadcast.dpid())
+          && switches.lacksLeader(dpid)
+          && isInDomain(broadcast, dpid)) {
         ConnectPoint anyPort = new ConnectPoint(dpid, PortNumbers.ANY);
-        // Every replica has the broadcast.
-        take(new Broadcast(anyPort, broadcast.frame()), OtherLeaderAction.DROP);
+        // No need to forward it, because every replica has received the broadcast.
+        route(new Broadcast(anyPort, broadcast.frame()), OtherLeaderAction.DROP);
       }
     }
   }
 
-  private boolean reaches(Broadcast broadcast, DatapathId dpid) {
-    return broadcast.place().equals(ConnectPoint.NOWHERE)
-        || dispatcher.edges.paths().areJoined(broadcast.dpid(), dpid);
+  private boolean isInDomain(Broadcast broadcast, DatapathId dpid) {
+    return broadcast.port().equals(ConnectPoint.NOWHERE)
+        || edges.paths().areJoined(broadcast.dpid(), dpid);
   }
 
   private void emitAtEdges(SwitchHandle handle, Broadcast broadcast) {
-    handle.packetOut(broadcast.frame(), handle.ports.edge(broadcast.place()));
-    for (ConnectPoint port : handle.ports.undecided(broadcast.place())) {
+    handle.packetOut(broadcast.frame(), handle.ports.edge(broadcast.port()));
+    for (ConnectPoint port : handle.ports.undecided(broadcast.port())) {
       Departure later = new Departure(port, broadcast.frame());
-      leaving.add(waiting(later, HOLD_UNDECIDED, OtherLeaderAction.DROP));
+      undecidedBroadcasts.add(waiting(later, MAX_WAIT_FOR_DISCOVERY, OtherLeaderAction.DROP));
     }
   }
 
   private boolean isUndecided(ForwardedPacket forwarded) {
-    return acting(forwarded.dpid()).isPresent() && dispatcher.edges.isUndecided(forwarded.place());
+    return switches.active(forwarded.dpid()).isPresent() && edges.isUndecided(forwarded.port());
   }
 
-  /** Sends no broadcast over a link, since its other end has it anyway. */
-  private void leave(Waiting waiting) {
+  /**
+   * Sends a queued broadcast, unless its port has turned out to have a link. The switch behind the
+   * link gets the broadcast from its own leader.
+   */
+  private void broadcastLate(Waiting waiting) {
     ForwardedPacket forwarded = waiting.forwarded();
-    if (acting(forwarded.dpid()).isEmpty() || dispatcher.edges.isEdge(forwarded.place())) {
-      take(forwarded, OtherLeaderAction.DROP);
+    if (switches.active(forwarded.dpid()).isEmpty() || edges.isEdge(forwarded.port())) {
+      route(forwarded, OtherLeaderAction.DROP);
     }
   }
 }

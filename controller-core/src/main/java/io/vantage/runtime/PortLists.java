@@ -18,16 +18,19 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Output lists for multicast frames on one switch. The ports are known until the topology changes,
- * or what discovery knows of them. Thread-safe.
+ * Computes the output actions for flooding and broadcasting on one switch. The port lists are
+ * cached until the topology or the state of discovery changes. Thread-safe.
  */
 final class PortLists {
   private final DatapathId dpid;
   private final Edges edges;
   private final Supplier<SpanningTree> openTree;
 
-  /** Null until the first use: when many switches connect, the paths change with each. */
-  private volatile Ports newest;
+  /**
+   * The cached lists. They are computed on first use and null until then, because the paths change
+   * with every switch that connects.
+   */
+  private volatile Ports cached;
 
   PortLists(DatapathId dpid, Edges edges, Supplier<SpanningTree> openTree) {
     this.openTree = openTree;
@@ -52,9 +55,9 @@ final class PortLists {
   }
 
   /**
-   * Returns outputs to all edge ports of the switch but one. Frames to unmanaged switches get the
-   * controller's source address: otherwise such a switch would locate the sender here, and the
-   * other ports that it joins could not recognise the frame as a copy.
+   * Returns outputs to all edge ports of the switch except one. Frames to unmanaged switches get
+   * the controller's source address. Otherwise such a switch would learn the sender on the wrong
+   * port, and our other ports on that switch could not recognise the frame as a copy.
    */
   List<Action> edge(ConnectPoint except) {
     Map<Boolean, List<ConnectPoint>> ports = current().edgeByShared.get();
@@ -83,34 +86,35 @@ final class PortLists {
   }
 
   private Ports current() {
-    Ports known = newest;
-    // A topology is one instance until it changes.
+    Ports known = cached;
+    // Comparing references is enough, because a topology stays the same object until it changes.
     if (known == null
         || known.version != edges.discovery().version()
         || known.tree != openTree.get()
         || known.topology != edges.topology().get()) {
       known = new Ports();
-      newest = known;
+      cached = known;
     }
     return known;
   }
 
   /** Ports of the switch for one topology and one state of discovery. */
   private final class Ports {
-    // These three first: the lists may be newer, never older.
+    // These three are read first, so that the lists are never older than they are.
     private final long version = edges.discovery().version();
     private final Topology topology = edges.topology().get();
     private final SpanningTree tree = openTree.get();
-    private final List<ConnectPoint> undecided = those(edges::isUndecided);
+    private final List<ConnectPoint> undecided = portsWhere(edges::isUndecided);
     private final Supplier<Map<Boolean, List<ConnectPoint>>> edgeByShared =
         Suppliers.memoize(
             () ->
-                those(edges::isEdge).stream().collect(Collectors.partitioningBy(edges::isShared)));
+                portsWhere(edges::isEdge).stream()
+                    .collect(Collectors.partitioningBy(edges::isShared)));
     private final Supplier<List<ConnectPoint>> flooded =
-        Suppliers.memoize(() -> those(port -> edges.floods(port, tree)));
+        Suppliers.memoize(() -> portsWhere(port -> edges.floods(port, tree)));
 
-    private List<ConnectPoint> those(Predicate<ConnectPoint> which) {
-      return topology.portsOf(dpid).stream().map(Port::connectPoint).filter(which).toList();
+    private List<ConnectPoint> portsWhere(Predicate<ConnectPoint> condition) {
+      return topology.portsOf(dpid).stream().map(Port::connectPoint).filter(condition).toList();
     }
   }
 }

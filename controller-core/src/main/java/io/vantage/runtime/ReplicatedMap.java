@@ -21,42 +21,46 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** A map of an app, stored in the network's replicated state. */
+/**
+ * Implements an {@link AppMap} on top of the replicated state, where the values are stored as text.
+ */
 record ReplicatedMap<V>(
-    RuntimeContext context, StateMap texts, Function<V, String> write, Function<String, V> read)
+    RuntimeContext context, StateMap entries, Function<V, String> write, Function<String, V> read)
     implements AppMap<V> {
 
   @Override
   public Optional<V> get(String key) {
-    return texts.get(key).map(StateEntry::value).map(read);
+    return entries.get(key).map(StateEntry::value).map(read);
   }
 
   @Override
   public Optional<Versioned<V>> versioned(String key) {
-    return texts.get(key).map(entry -> new Versioned<>(read.apply(entry.value()), entry.version()));
+    return entries
+        .get(key)
+        .map(entry -> new Versioned<>(read.apply(entry.value()), entry.version()));
   }
 
   @Override
   public SortedMap<String, V> all() {
     SortedMap<String, V> all = new TreeMap<>();
-    texts.all().forEach((key, entry) -> all.put(key, read.apply(entry.value())));
+    entries.all().forEach((key, entry) -> all.put(key, read.apply(entry.value())));
     return all;
   }
 
   @Override
   public CompletableFuture<Void> put(String key, V value) {
-    return context.answer(set(key, PutState.ANY_VERSION, Optional.of(value)).thenRun(() -> {}));
+    return context.forApp(set(key, PutState.ANY_VERSION, Optional.of(value)).thenRun(() -> {}));
   }
 
   @Override
   public CompletableFuture<Boolean> putIf(String key, V value, long version) {
     checkArgument(version >= 0, "version %s of an entry", version);
-    return context.answer(set(key, version, Optional.of(value)));
+    return context.forApp(set(key, version, Optional.of(value)));
   }
 
   @Override
   public CompletableFuture<Void> remove(String key) {
-    return context.answer(set(key, PutState.ANY_VERSION, Optional.empty()).thenRun(() -> {}));
+    return context.forApp(set(key, PutState.ANY_VERSION, Optional.empty()).thenRun(() -> {}));
   }
 
   @Override
@@ -68,12 +72,12 @@ record ReplicatedMap<V>(
           latest.set(change.apply(now.map(Versioned::value)));
           return set(key, now.map(Versioned::version).orElse(PutState.ABSENT), latest.get());
         };
-    return context.answer(
-        context.updates.run(texts.key(key), attempt).thenApply(done -> latest.get()));
+    return context.forApp(
+        context.updates.run(entries.key(key), attempt).thenApply(done -> latest.get()));
   }
 
   private CompletableFuture<Boolean> set(String key, long expected, Optional<V> value) {
-    return context.unlessStopped(() -> texts.compareAndSet(key, expected, value.map(write)));
+    return context.unlessStopped(() -> entries.compareAndSet(key, expected, value.map(write)));
   }
 
   @Override
@@ -83,24 +87,27 @@ record ReplicatedMap<V>(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.StateChanged changed) {
             StateKey key = changed.entry().key();
-            if (texts.owns(key)) {
-              tell(key.key(), known, listener);
+            if (entries.owns(key)) {
+              notifyListener(key.key(), known, listener);
             }
           } else if (event instanceof NetworkEvent.PartitionRestored) {
-            tellAll(known, listener);
+            notifyOfAllKeys(known, listener);
           }
         });
-    tellAll(known, listener);
+    notifyOfAllKeys(known, listener);
   }
 
-  private void tellAll(Set<String> known, BiConsumer<String, Optional<V>> listener) {
+  private void notifyOfAllKeys(Set<String> known, BiConsumer<String, Optional<V>> listener) {
     Set<String> keys = new TreeSet<>(known);
-    keys.addAll(texts.all().keySet());
-    keys.forEach(key -> tell(key, known, listener));
+    keys.addAll(entries.all().keySet());
+    keys.forEach(key -> notifyListener(key, known, listener));
   }
 
-  /** Synchronized so that the last call reports the current value. */
-  private void tell(String key, Set<String> known, BiConsumer<String, Optional<V>> listener) {
+  /**
+   * Reports the value of a key. It holds a lock, so that the last call reports the current value.
+   */
+  private void notifyListener(
+      String key, Set<String> known, BiConsumer<String, Optional<V>> listener) {
     synchronized (known) {
       Optional<V> now = get(key);
       boolean wasKnown = now.isPresent() ? !known.add(key) : known.remove(key);

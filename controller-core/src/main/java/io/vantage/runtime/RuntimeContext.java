@@ -2,6 +2,7 @@ package io.vantage.runtime;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
@@ -15,6 +16,7 @@ import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.Meter;
 import io.vantage.model.PortCounters;
+import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkListener;
@@ -30,6 +32,7 @@ import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Paths;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.WarningLimiter;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -43,17 +46,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
- * An app's access to its replica, with everything that the app has registered. Reads go to the
- * local view, changes to the cluster.
+ * Implements the {@link AppContext} of one app instance, and holds everything that the app has
+ * registered. Reads go to the local view, and changes go to the cluster.
  */
 final class RuntimeContext implements AppContext, AutoCloseable {
   final List<PacketHandler> handlers = new CopyOnWriteArrayList<>();
-  final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
+  private final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
   final MapUpdates updates;
   private final AppRuntime app;
-  private final Dispatcher dispatcher;
+  private final Cluster cluster;
+  private final Network network;
+  private final Edges edges;
+  private final MasteredSwitches switches;
+  private final PacketRouter router;
+  private final PacketInterceptors interceptors;
+  private final HostLearning hosts;
+  private final HostProbes probes;
+  private final AppSettingsReader settingsReader;
+  private final WarningLimiter log =
+      new WarningLimiter(LoggerFactory.getLogger(RuntimeContext.class), 1, Duration.ofMinutes(1));
   private final NetworkView view;
 
   /** The settings of the app, if it has any. */
@@ -62,14 +76,35 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   private final Set<NetworkView.Subscription> subscriptions = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  RuntimeContext(AppRuntime app, Dispatcher dispatcher) {
+  RuntimeContext(
+      AppRuntime app,
+      Cluster cluster,
+      Network network,
+      Edges edges,
+      MasteredSwitches switches,
+      PacketRouter router,
+      PacketInterceptors interceptors,
+      HostLearning hosts,
+      HostProbes probes,
+      AppSettingsReader settingsReader) {
     this.app = app;
-    this.dispatcher = dispatcher;
-    this.view = dispatcher.view;
-    this.updates = new MapUpdates(app.name, dispatcher.time);
+    this.cluster = cluster;
+    this.network = network;
+    this.view = network.view();
+    this.edges = edges;
+    this.switches = switches;
+    this.router = router;
+    this.interceptors = interceptors;
+    this.hosts = hosts;
+    this.probes = probes;
+    this.settingsReader = settingsReader;
+    this.updates = new MapUpdates(app.name, app.time);
   }
 
-  /** Ends handlers and subscriptions; a subscription that comes later ends at once. */
+  /**
+   * Removes the handlers and closes the subscriptions. A subscription that is added later is closed
+   * at once.
+   */
   @Override
   public void close() {
     closed = true;
@@ -79,42 +114,49 @@ final class RuntimeContext implements AppContext, AutoCloseable {
     subscriptions.clear();
   }
 
-  private NetworkView.Subscription keep(NetworkView.Subscription subscription) {
-    NetworkView.Subscription kept =
+  /** Runs the tasks that the app has registered with {@link #onStop}, and then forgets them. */
+  void runStopTasks() {
+    List<Runnable> tasks = List.copyOf(stopTasks);
+    stopTasks.clear();
+    tasks.forEach(Runnable::run);
+  }
+
+  private NetworkView.Subscription track(NetworkView.Subscription subscription) {
+    NetworkView.Subscription tracked =
         () -> {
           subscription.close();
           subscriptions.remove(subscription);
         };
     subscriptions.add(subscription);
-    if (closed) { // asked last, so that either this or close() ends it
-      kept.close();
+    if (closed) { // checked last, so that either this method or close() closes the subscription
+      tracked.close();
     }
-    return kept;
+    return tracked;
   }
 
   @Override
   public ReplicaId replica() {
-    return dispatcher.cluster.local();
+    return cluster.local();
   }
 
   @Override
   public Clock clock() {
-    return dispatcher.time.clock();
+    return app.time.clock();
   }
 
   @Override
   public long nanoTime() {
-    return dispatcher.nanoTime.getAsLong();
+    return app.time.nanoTime().getAsLong();
   }
 
   @Override
   public NetworkView network() {
-    return app.isolated ? view.subscribingBy(this::follow) : view;
+    return app.isolated ? view.subscribingBy(this::subscribe) : view;
   }
 
   @Override
   public Paths paths() {
-    return dispatcher.edges.paths();
+    return edges.paths();
   }
 
   @Override
@@ -124,85 +166,84 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void intercept(PacketInterceptor interceptor) {
-    checkState(!app.isolated, "an installed app cannot guard what others send");
-    keep(dispatcher.interceptors.add(interceptor));
+    checkState(!app.isolated, "an installed app cannot intercept the packets of other apps");
+    track(interceptors.add(interceptor));
   }
 
   @Override
   public void onEvent(NetworkListener listener) {
-    follow(listener);
+    subscribe(listener);
   }
 
-  private NetworkView.Subscription follow(NetworkListener listener) {
+  private NetworkView.Subscription subscribe(NetworkListener listener) {
     NetworkListener counted =
         (partition, index, event) -> {
           app.events.increment();
-          app.guarded("an event", () -> listener.onEvent(partition, index, event));
+          app.callSafely("an event", () -> listener.onEvent(partition, index, event));
         };
-    return keep(app.isolated ? app.thread.follow(view, counted) : view.subscribe(counted));
+    return track(app.isolated ? app.thread.subscribe(view, counted) : view.subscribe(counted));
   }
 
   @Override
   public <C extends Record> void configure(C defaults, Consumer<C> onChange) {
-    AppSettings<C> mine = new AppSettings<>(app, defaults, onChange);
-    settings = Optional.of(mine);
-    keep(view.subscribe(mine));
-    mine.apply();
+    AppSettings<C> registered = new AppSettings<>(app, view, settingsReader, defaults, onChange);
+    settings = Optional.of(registered);
+    track(view.subscribe(registered));
+    registered.apply();
   }
 
   @Override
   public boolean isShared(ConnectPoint port) {
-    return dispatcher.edges.isShared(port);
+    return edges.isShared(port);
   }
 
   @Override
-  public boolean isEdge(ConnectPoint place) {
-    return dispatcher.edges.isEdge(place);
+  public boolean isEdge(ConnectPoint port) {
+    return edges.isEdge(port);
   }
 
   @Override
   public boolean leads(DatapathId dpid) {
-    return isUpToDate()
-        && dispatcher.router.logOf(dpid).filter(PartitionLog::isSettledLeader).isPresent();
+    return isUpToDate() && switches.logOf(dpid).filter(PartitionLog::isSettledLeader).isPresent();
   }
 
   @Override
   public boolean leadsCluster() {
-    return dispatcher.cluster.partition(PartitionId.SYSTEM).isSettledLeader()
+    return cluster.partition(PartitionId.SYSTEM).isSettledLeader()
         && isUpToDate()
         && settings.map(now -> now.readable).orElse(true)
-        && dispatcher.apps.wanted.test(app.name);
+        && app.isEnabled();
   }
 
   @Override
   public boolean isUpToDate() {
-    return dispatcher.cluster.isUpToDate();
+    return cluster.isUpToDate();
   }
 
   @Override
   public Optional<Switch> switchOf(DatapathId dpid) {
-    return dispatcher.router.acting(dpid).map(Function.identity());
+    return switches.active(dpid).map(Function.identity());
   }
 
   @Override
   public CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid) {
-    return ask(dpid, SwitchChannel::portStatistics);
+    return querySwitch(dpid, SwitchChannel::portStatistics);
   }
 
   @Override
   public CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid) {
-    return ask(dpid, SwitchChannel::flowStatistics)
+    return querySwitch(dpid, SwitchChannel::flowStatistics)
         .thenApply(all -> all.stream().filter(FlowCounters::isComplete).toList());
   }
 
-  private <T> CompletableFuture<T> ask(
-      DatapathId dpid, Function<SwitchChannel, CompletableFuture<T>> question) {
-    Optional<SwitchHandle> near = dispatcher.router.acting(dpid);
-    if (near.isEmpty()) {
+  private <T> CompletableFuture<T> querySwitch(
+      DatapathId dpid, Function<SwitchChannel, CompletableFuture<T>> query) {
+    Optional<SwitchHandle> sw = switches.active(dpid);
+    if (sw.isEmpty()) {
       String reason = "switch " + dpid + " is not led by this replica";
-      return answer(CompletableFuture.failedFuture(new IllegalStateException(reason)));
+      return forApp(CompletableFuture.failedFuture(new IllegalStateException(reason)));
     }
-    return answer(question.apply(near.get().channel));
+    return forApp(query.apply(sw.get().channel));
   }
 
   @Override
@@ -237,7 +278,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
-    return new ReplicatedMap<>(this, new StateMap(dispatcher.network, app.name, name), write, read);
+    return new ReplicatedMap<>(this, new StateMap(network, app.name, name), write, read);
   }
 
   @Override
@@ -252,7 +293,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
       @Override
       public CompletableFuture<Long> add(long summand) {
         PartitionId partition = view.partitionOf(key);
-        return answer(
+        return forApp(
             commit(new NetworkCommand.AddToCounter(partition, key, summand))
                 .thenApply(Receipt::value));
       }
@@ -261,12 +302,18 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void learn(Host host) {
-    dispatcher.probes.learn(host);
+    if (!edges.isShared(host.location())) {
+      hosts.learn(host);
+    } else if (!HostProbes.isKnown(host, view.topology())) {
+      // A port to an unmanaged switch also gets the frames of hosts that are elsewhere. So a host
+      // is recorded there only if it answers a probe.
+      host.addresses().forEach(address -> probes.confirm(host, address));
+    }
   }
 
   @Override
   public CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
-    return answer(dispatcher.probes.confirm(host, address));
+    return forApp(probes.confirm(host, address));
   }
 
   @Override
@@ -276,23 +323,22 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void send(ConnectPoint port, byte[] frame) {
-    dispatcher.router.take(
-        new ForwardedPacket.Departure(port, frame), Backlog.OtherLeaderAction.CARRY);
+    router.route(new ForwardedPacket.Departure(port, frame), Backlog.OtherLeaderAction.FORWARD);
   }
 
   @Override
   public void broadcast(byte[] frame, ConnectPoint except) {
-    dispatcher.router.broadcast(frame, except);
+    router.broadcast(frame, except);
   }
 
   @Override
   public void schedule(Duration delay, Runnable task) {
-    app.thread.schedule(delay, () -> app.guarded("a task", task));
+    app.thread.schedule(delay, () -> app.callSafely("a task", task));
   }
 
   @Override
   public void every(Duration period, Runnable task) {
-    app.thread.every(period, () -> app.guarded("a task", task));
+    app.thread.every(period, () -> app.callSafely("a task", task));
   }
 
   @Override
@@ -301,16 +347,16 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   private CompletableFuture<Receipt> submit(NetworkCommand command) {
-    return warned(commit(command));
+    return logFailure(commit(command));
   }
 
   private CompletableFuture<Receipt> commit(NetworkCommand command) {
-    return unlessStopped(() -> dispatcher.network.submit(command));
+    return unlessStopped(() -> network.submit(command));
   }
 
   /**
-   * A change may follow on an answer that comes after the app's end, when its rules and state are
-   * gone.
+   * Makes a change unless the app has been stopped. A callback may run after that, and must not
+   * recreate rules or state that have been deleted.
    */
   <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> change) {
     return app.thread.isClosed()
@@ -318,24 +364,24 @@ final class RuntimeContext implements AppContext, AutoCloseable {
         : change.get();
   }
 
-  /** Wraps an answer for the app. */
-  <T> CompletableFuture<T> answer(CompletableFuture<T> answer) {
-    return app.isolated ? new AppAnswer<>(answer, app.thread) : answer;
+  /** Wraps a future so that the callbacks of an isolated app run on the app's thread. */
+  <T> CompletableFuture<T> forApp(CompletableFuture<T> future) {
+    return app.isolated ? new AppFuture<>(future, app.thread) : future;
   }
 
   private CompletableFuture<Collection<Receipt>> submit(List<? extends NetworkCommand> commands) {
     List<CompletableFuture<Receipt>> commits = commands.stream().map(this::commit).toList();
-    return warned(
+    return logFailure(
         Async.allOf(commits)
             .thenApply(done -> commits.stream().map(CompletableFuture::join).toList()));
   }
 
-  private <T> CompletableFuture<T> warned(CompletableFuture<T> commit) {
-    return answer(
+  private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
+    return forApp(
         commit.whenComplete(
             (done, error) -> {
               if (error != null) {
-                dispatcher.log.warn("app {} could not have its change committed", app.name, error);
+                log.warn("could not commit a change of app {}", app.name, error);
               }
             }));
   }

@@ -2,17 +2,16 @@ package io.vantage.runtime;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
-import io.vantage.cluster.Leadership;
-import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Egress;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -27,46 +26,81 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
- * A switch during one mastership (one term) on one connection. Sends nothing once this replica no
- * longer leads: with OpenFlow 1.0, nothing else would prevent it.
+ * Represents a switch during one mastership, that is, one term on one connection. It sends nothing
+ * once this replica has stopped leading. This check matters for OpenFlow 1.0, which has no roles
+ * that would reject a former master.
  */
 final class SwitchHandle implements Switch {
-  static final Duration HAND_OVER = Duration.ofSeconds(2);
+  static final Duration HANDOVER_PERIOD = Duration.ofSeconds(2);
 
-  private static final byte[] IN_BUFFER = {};
+  private static final byte[] NO_DATA = {};
 
   /**
-   * Ephemeral rules on their way. Some hardware installs 50 a second, and answers nothing else
-   * meanwhile: a switch that is silent for 15 s is disconnected.
+   * Maximum number of ephemeral rules that the switch has not confirmed. Some hardware installs
+   * only 50 rules a second and answers nothing meanwhile, and a switch that is silent for 15 s is
+   * disconnected.
    */
-  static final int MOST_UNCONFIRMED = 500;
+  static final int MAX_UNCONFIRMED = 500;
 
-  private static final int CONFIRMED_TOGETHER = 50;
+  private static final int RULES_PER_BARRIER = 50;
 
-  /** In one message. Open vSwitch drops a frame after 4,096 tables, and an egress takes up to 4. */
-  private static final int MOST_ACTIONS = 500;
+  /**
+   * Maximum number of actions in one message. Open vSwitch drops a frame after 4,096 table lookups,
+   * and each output through the egress table takes up to 4.
+   */
+  private static final int MAX_ACTIONS = 500;
 
   final SwitchChannel channel;
   final PortLists ports;
-  final Senders senders;
-  private final PartitionLog log;
-  private final Dispatcher dispatcher;
-  private final long term;
+  private final BooleanSupplier isLeader;
+  private final NetworkView view;
+  private final SenderFilter senders;
+  private final Flooder flooder;
+  private final PacketInterceptors interceptors;
+  private final LongSupplier nanoTime;
   private final AtomicReference<Long> retiredAt = new AtomicReference<>();
   private final AtomicInteger unconfirmed = new AtomicInteger();
   private final AtomicBoolean clearing = new AtomicBoolean();
   private final AtomicBoolean egressChanged = new AtomicBoolean();
   private volatile Egress egress = Egress.NONE;
 
-  SwitchHandle(Dispatcher dispatcher, SwitchChannel channel, Leadership confirmed) {
-    this.dispatcher = dispatcher;
+  /**
+   * Creates the handle for a new mastership.
+   *
+   * @param isLeader whether this replica still leads the switch's partition in the term of this
+   *     mastership
+   */
+  SwitchHandle(
+      SwitchChannel channel,
+      BooleanSupplier isLeader,
+      NetworkView view,
+      PortLists ports,
+      SenderFilter senders,
+      Flooder flooder,
+      PacketInterceptors interceptors,
+      LongSupplier nanoTime) {
     this.channel = channel;
-    this.log = dispatcher.cluster.partition(confirmed.partition());
-    this.ports = new PortLists(channel.dpid(), dispatcher.edges, dispatcher.floodTree::open);
-    this.senders = new Senders(dispatcher, packet -> dispatcher.offer(packet, this));
-    this.term = confirmed.term();
+    this.isLeader = isLeader;
+    this.view = view;
+    this.ports = ports;
+    this.senders = senders;
+    this.flooder = flooder;
+    this.interceptors = interceptors;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Passes a packet-in of this switch on to the apps. Must be called on the event loop of the
+   * switch.
+   */
+  void deliver(PacketIn packet) {
+    if (EthernetHeader.isComplete(packet.data()) && !EthernetHeader.isDiscovery(packet.data())) {
+      senders.filter(packet, this);
+    }
   }
 
   /** Runs code on the event loop of the switch. */
@@ -76,26 +110,30 @@ final class SwitchHandle implements Switch {
 
   /**
    * Returns whether this replica leads the switch's partition and is master of the switch, both in
-   * the term of this handle: a leader that was away for a while must become master again.
+   * the term of this handle. A replica that regains the leadership must become master again, and
+   * gets a new handle.
    */
-  boolean acts() {
-    return retiredAt.get() == null && log.leadsIn(term);
+  boolean isActive() {
+    return retiredAt.get() == null && isLeader.getAsBoolean();
   }
 
-  /** Takes note that the egress of the switch may have changed; thread-safe. */
+  /** Records that the switch's {@link Egress} may have changed. May be called on any thread. */
   void egressChanged() {
     if (!egressChanged.getAndSet(true)) {
       onEventLoop(this::egress);
     }
   }
 
-  /** Ephemeral rules cannot be rewritten for another egress, so they go. */
+  /**
+   * Returns the current egress. If it has changed, the ephemeral rules are deleted, because they
+   * cannot be rewritten.
+   */
   private Egress egress() {
     if (egressChanged.get()) {
       synchronized (egressChanged) {
         Egress before = egress;
         egressChanged.set(false);
-        egress = Egress.of(dispatcher.view, id());
+        egress = Egress.of(view, id());
         if (!egress.equals(before)) {
           removeEphemeral(0, 0);
         }
@@ -106,16 +144,16 @@ final class SwitchHandle implements Switch {
 
   /** Ends this handle permanently. */
   void retire() {
-    retiredAt.compareAndSet(null, dispatcher.nanoTime.getAsLong());
+    retiredAt.compareAndSet(null, nanoTime.getAsLong());
   }
 
   /**
-   * Returns true until {@link #HAND_OVER} after this handle has ended: until then the switch may be
-   * sending its packets to this replica alone.
+   * Returns true until {@link #HANDOVER_PERIOD} after this handle was retired. Until then, the
+   * switch may still send its packets to this replica only.
    */
   boolean isOrWasJustMaster() {
     Long at = retiredAt.get();
-    return at == null || dispatcher.nanoTime.getAsLong() - at < HAND_OVER.toNanos();
+    return at == null || nanoTime.getAsLong() - at < HANDOVER_PERIOD.toNanos();
   }
 
   @Override
@@ -139,26 +177,29 @@ final class SwitchHandle implements Switch {
   }
 
   private boolean packetOut(int buffer, int inPort, byte[] frame, List<Action> actions) {
-    Optional<List<Action>> checked =
-        dispatcher.interceptors.onPacketOut(id(), frame, egress().apply(actions));
+    Optional<List<Action>> checked = interceptors.onPacketOut(id(), frame, egress().apply(actions));
     List<Action> allowed = checked.orElse(List.of());
-    if (!acts()) {
+    if (!isActive()) {
       return false;
     }
-    if (buffer != PacketIn.NO_BUFFER) { // where the switch drops the packet if the list is empty
-      return channel.send(new PacketOut(buffer, inPort, allowed, IN_BUFFER)) && checked.isPresent();
+    if (buffer != PacketIn.NO_BUFFER) { // an empty list makes the switch drop the buffered packet
+      return channel.send(new PacketOut(buffer, inPort, allowed, NO_DATA)) && checked.isPresent();
     }
     return allowed.isEmpty() ? checked.isPresent() : send(inPort, allowed, frame);
   }
 
-  /** A message has at most 64 kB, and a switch may have 10,000 ports. */
+  /**
+   * Sends a packet-out, split into several messages if necessary. A message has at most 64 kB, and
+   * a switch may have 10,000 ports.
+   */
   private boolean send(int inPort, List<Action> actions, byte[] frame) {
-    if (actions.size() <= MOST_ACTIONS) {
+    if (actions.size() <= MAX_ACTIONS) {
       return channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, actions, frame));
     }
-    List<Action> changes = new ArrayList<>(); // they hold for all outputs that follow
+    List<Action> changes =
+        new ArrayList<>(); // header changes also apply to the outputs in later messages
     boolean sent = true;
-    for (List<Action> part : Lists.partition(actions, MOST_ACTIONS)) {
+    for (List<Action> part : Lists.partition(actions, MAX_ACTIONS)) {
       List<Action> all = ImmutableList.<Action>builder().addAll(changes).addAll(part).build();
       sent &= channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, all, frame));
       part.stream()
@@ -170,93 +211,66 @@ final class SwitchHandle implements Switch {
 
   @Override
   public boolean flood(PacketIn packet) {
-    if (ports.blocks(packet.inPort())) {
-      return packetOut(packet, List.of()); // frees the switch's buffer
-    }
-    boolean sent = packetOut(packet, ports.flood(packet.inPort()));
-    if (sent) {
-      ports
-          .undecided(packet.receivedAt())
-          .forEach(port -> dispatcher.router.floodWhenDecided(port, packet.data()));
-    }
-    return sent;
+    return flooder.flood(packet, this);
   }
 
   @Override
   public void floodMulticast(PacketIn packet) {
-    if (floodOrHandOver(packet)) {
-      dispatcher.floodRules.note(packet, this);
-    }
+    flooder.floodMulticast(packet, this);
   }
 
   @Override
   public void floodUnicast(PacketIn packet) {
-    dispatcher.unicastFloods.announce(packet, () -> floodOrHandOver(packet));
+    flooder.floodUnicast(packet, this);
   }
 
   @Override
   public boolean continueFlood(PacketIn packet) {
-    ConnectPoint ingress = packet.receivedAt();
-    boolean getsCopies =
-        !dispatcher.edges.paths().isEdge(ingress)
-            && (!ports.blocks(packet.inPort()) || dispatcher.edges.isShared(ingress));
-    boolean isCopy = getsCopies && dispatcher.unicastFloods.takeCopy(packet);
-    if (isCopy) {
-      floodOrHandOver(packet);
-    }
-    return isCopy;
+    return flooder.continueFlood(packet, this);
   }
 
-  /** Gives the packet to the switch's next master if the leadership has just moved. */
-  private boolean floodOrHandOver(PacketIn packet) {
-    boolean flooded = flood(packet);
-    if (!flooded && !acts()) {
-      dispatcher.redeliver(packet);
-    }
-    return flooded;
-  }
-
-  /** Returns whether a rule may apply these actions: they are few, and no interceptor objects. */
+  /**
+   * Returns whether these actions may be put into a rule: there are not too many, and no
+   * interceptor would change them.
+   */
   boolean fitsInRule(byte[] frame, List<Action> actions) {
-    List<Action> wanted = egress().apply(actions);
-    return actions.size() <= MOST_ACTIONS
-        && dispatcher
-            .interceptors
-            .onPacketOut(id(), frame, wanted)
-            .filter(wanted::equals)
-            .isPresent();
+    List<Action> applied = egress().apply(actions);
+    return actions.size() <= MAX_ACTIONS
+        && interceptors.onPacketOut(id(), frame, applied).filter(applied::equals).isPresent();
   }
 
   @Override
   public boolean installEphemeral(FlowRule rule) {
-    if (!acts() || unconfirmed.get() >= MOST_UNCONFIRMED) {
+    if (!isActive() || unconfirmed.get() >= MAX_UNCONFIRMED) {
       return false;
     }
     FlowMod add = new FlowMod(FlowMod.Command.ADD, Cookies.ephemeral(egress().apply(rule)), false);
-    if (unconfirmed.incrementAndGet() % CONFIRMED_TOGETHER > 0) {
+    if (unconfirmed.incrementAndGet() % RULES_PER_BARRIER > 0) {
       return channel.send(add);
     }
     CompletableFuture<?> confirmed = channel.sendAndConfirm(List.of(add));
-    confirmed.whenComplete((done, error) -> unconfirmed.addAndGet(-CONFIRMED_TOGETHER));
+    confirmed.whenComplete((done, error) -> unconfirmed.addAndGet(-RULES_PER_BARRIER));
     return !confirmed.isCompletedExceptionally();
   }
 
   @Override
   public boolean removeEphemeral(FlowRule rule) {
-    return acts()
+    return isActive()
         && channel.send(new FlowMod(FlowMod.Command.DELETE, Cookies.ephemeral(rule), false));
   }
 
   @Override
   public boolean removeEphemeral(long cookie, long mask) {
-    ClearCookies which = Cookies.clearEphemeral(cookie, mask);
-    if (version() == OpenFlowVersion.OF_1_3 || !acts()) {
-      return acts() && channel.send(which);
+    ClearCookies clear = Cookies.clearEphemeral(cookie, mask);
+    if (version() == OpenFlowVersion.OF_1_3 || !isActive()) {
+      return isActive() && channel.send(clear);
     }
-    boolean begin = clearing.compareAndSet(false, true);
-    if (begin) {
-      channel.clearOneByOne(which, this::acts).whenComplete((done, error) -> clearing.set(false));
+    boolean starts = clearing.compareAndSet(false, true);
+    if (starts) {
+      channel
+          .clearOneByOne(clear, this::isActive)
+          .whenComplete((done, error) -> clearing.set(false));
     }
-    return begin;
+    return starts;
   }
 }

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The clocks of a dispatcher and its apps, and the threads that run their tasks: those of the
- * machine, or those of a test.
+ * Provides the clocks and threads for a dispatcher and its apps. Tests replace them to run in
+ * simulated time.
  *
  * @param clock the time of day
  * @param nanoTime returns nanoseconds since an arbitrary origin, and never jumps

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
+import io.vantage.cluster.Cluster;
 import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.PacketIn;
@@ -12,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * Remembers which unicast frames are being flooded, because their destination was unknown at their
@@ -23,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class UnicastFloods {
   private static final String SUBJECT = "floods";
-  private static final byte[] NOTED = {};
+  private static final byte[] ACK = {};
   private static final int MAX_FLOODS = 65_536;
   private static final int MAX_ANNOUNCING = 1_024;
 
@@ -33,32 +35,34 @@ final class UnicastFloods {
   /** The longest time that a frame may take to cross the network. */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
 
-  private final Dispatcher dispatcher;
-  private final PortShares announcing = new PortShares(MAX_ANNOUNCING);
+  private final Cluster cluster;
+  private final LongSupplier nanoTime;
+  private final PortConcurrencyLimiter announcing = new PortConcurrencyLimiter(MAX_ANNOUNCING);
 
   /** The floods by the hash of their frame, the oldest first. */
   private final Map<Long, Flood> floods = new LinkedHashMap<>();
 
   /**
-   * A host may send equal frames, of which only some are flooded, so this counts them.
+   * The floods of frames with one hash. A host may send identical frames of which only some are
+   * flooded, so they are counted.
    *
    * @param arrivals the ports at which copies have arrived
    */
-  private record Flood(int frames, Multiset<ConnectPoint> arrivals, long endNanos) {}
+  private record Flood(int frames, Multiset<ConnectPoint> arrivals, long expiryNanos) {}
 
-  UnicastFloods(Dispatcher dispatcher) {
-    this.dispatcher = dispatcher;
+  UnicastFloods(Cluster cluster, LongSupplier nanoTime) {
+    this.cluster = cluster;
+    this.nanoTime = nanoTime;
   }
 
   void start() {
-    dispatcher
-        .cluster
+    cluster
         .messaging()
         .handle(
             SUBJECT,
             (from, hash) -> {
               add(Longs.fromByteArray(hash));
-              return CompletableFuture.completedFuture(NOTED);
+              return CompletableFuture.completedFuture(ACK);
             });
   }
 
@@ -71,45 +75,42 @@ final class UnicastFloods {
     add(hash);
     byte[] message = Longs.toByteArray(hash);
     Async.allOf(
-            dispatcher.cluster.others().stream()
+            cluster.others().stream()
                 .map(
-                    other ->
-                        dispatcher
-                            .cluster
-                            .messaging()
-                            .request(other, SUBJECT, message, ANNOUNCE_TIMEOUT))
+                    other -> cluster.messaging().request(other, SUBJECT, message, ANNOUNCE_TIMEOUT))
                 .toList())
         .whenComplete(
-            (noted, unreachable) -> {
+            (done, error) -> {
               announcing.release(packet.receivedAt());
               flood.run();
             });
   }
 
   private synchronized void add(long hash) {
-    removeOld();
+    removeExpired();
     Flood before = floods.remove(hash);
-    long end = dispatcher.nanoTime.getAsLong() + LIFETIME.toNanos();
+    long expiry = nanoTime.getAsLong() + LIFETIME.toNanos();
     floods.put(
         hash,
         before == null
-            ? new Flood(1, HashMultiset.create(), end)
-            : new Flood(before.frames + 1, before.arrivals, end));
+            ? new Flood(1, HashMultiset.create(), expiry)
+            : new Flood(before.frames + 1, before.arrivals, expiry));
   }
 
   /** Returns whether a packet is a copy of an announced frame, and counts its arrival if so. */
   synchronized boolean takeCopy(PacketIn packet) {
-    removeOld();
+    removeExpired();
     Flood flood = floods.isEmpty() ? null : floods.get(hash(packet));
     return flood != null
         && flood.arrivals.count(packet.receivedAt()) < flood.frames
         && flood.arrivals.add(packet.receivedAt());
   }
 
-  private void removeOld() {
-    long now = dispatcher.nanoTime.getAsLong();
+  private void removeExpired() {
+    long now = nanoTime.getAsLong();
     Iterator<Flood> oldest = floods.values().iterator();
-    while (oldest.hasNext() && (oldest.next().endNanos - now <= 0 || floods.size() > MAX_FLOODS)) {
+    while (oldest.hasNext()
+        && (oldest.next().expiryNanos - now <= 0 || floods.size() > MAX_FLOODS)) {
       oldest.remove();
     }
   }

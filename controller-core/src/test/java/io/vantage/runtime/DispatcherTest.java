@@ -222,7 +222,7 @@ class DispatcherTest {
 
     assertThat(atR2)
         .map(message -> ForwardedPacket.decode(message).orElseThrow())
-        .map(packet -> packet.getClass().getSimpleName() + " at " + packet.place().port())
+        .map(packet -> packet.getClass().getSimpleName() + " at " + packet.port().port())
         .containsExactly("Arrival at 1", "Departure at 3", "Departure at 4");
   }
 
@@ -240,7 +240,7 @@ class DispatcherTest {
     actions.add(new Action.PopVlan());
     actions.add(new Action.Output(5_000));
 
-    assertThat(dispatcher.router.acting(dpid).orElseThrow().packetOut(new byte[60], actions))
+    assertThat(dispatcher.switches.active(dpid).orElseThrow().packetOut(new byte[60], actions))
         .isTrue();
 
     List<PacketOut> sent =
@@ -266,8 +266,8 @@ class DispatcherTest {
             .filter(recorder.last::installEphemeral)
             .count();
 
-    assertThat(taken).isEqualTo(SwitchHandle.MOST_UNCONFIRMED);
-    assertThat(channel.sent()).hasSize(SwitchHandle.MOST_UNCONFIRMED);
+    assertThat(taken).isEqualTo(SwitchHandle.MAX_UNCONFIRMED);
+    assertThat(channel.sent()).hasSize(SwitchHandle.MAX_UNCONFIRMED);
   }
 
   @Test
@@ -278,7 +278,7 @@ class DispatcherTest {
     network.cluster().lead(P1, Optional.of(R2));
     dispatcher.unmastered(channel.channel());
 
-    nanos.addAndGet(SwitchHandle.HAND_OVER.toNanos() - 1);
+    nanos.addAndGet(SwitchHandle.HANDOVER_PERIOD.toNanos() - 1);
     dispatcher.unmastered(channel.channel());
     dispatcher.packetIn(channel.channel(), packet(1, 5));
     assertThat(atR2).hasSize(1);
@@ -366,7 +366,7 @@ class DispatcherTest {
 
     network.cluster().lead(P1, Optional.empty());
     dispatcher.packetIn(channel.channel(), packet(1, 7));
-    nanos.addAndGet(PacketRouter.HOLD.toNanos());
+    nanos.addAndGet(PacketRouter.MAX_WAIT.toNanos());
     network.cluster().lead(P1, Optional.of(R1));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
     assertThat(recorder.seen).hasSize(1);
@@ -403,7 +403,11 @@ class DispatcherTest {
   }
 
   private byte[] request(byte[] message) {
-    return network.cluster().messaging().request(R1, "dispatch", message, PacketRouter.HOLD).join();
+    return network
+        .cluster()
+        .messaging()
+        .request(R1, "dispatch", message, PacketRouter.MAX_WAIT)
+        .join();
   }
 
   @Test
@@ -428,7 +432,7 @@ class DispatcherTest {
           .containsExactly(new Action.Output(4));
       ForwardedPacket.Broadcast told =
           (ForwardedPacket.Broadcast) ForwardedPacket.decode(atR2.get(0)).orElseThrow();
-      assertThat(told.place()).isEqualTo(new ConnectPoint(dpid, 3));
+      assertThat(told.port()).isEqualTo(new ConnectPoint(dpid, 3));
       assertThat(told.frame()).isEqualTo(frame);
     }
   }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 class IsolationTest {
   private static final PartitionId P1 = PartitionId.data(1);
 
-  private static final long LATE = AppThread.BUDGET_NANOS + 1;
+  private static final long LATE = AppThread.LATE_AFTER_NANOS + 1;
 
   private final TestNetwork network = TestNetwork.withPartitions(1);
 
@@ -380,13 +380,13 @@ class IsolationTest {
                       byte[] much = new byte[50 << 20];
                       return much[number(packet)] != 0;
                     })));
-    dispatcher.apps().watchAllocation();
+    dispatcher.apps().sampleAllocation();
     packet(1);
     await().until(() -> last.size() == 1);
-    dispatcher.apps().watchAllocation();
+    dispatcher.apps().sampleAllocation();
     List<String> told = new CopyOnWriteArrayList<>();
     dispatcher.apps().onSuspended((name, reason) -> told.add(name + ": " + reason));
-    dispatcher.apps().suspendGreediest("memory is short");
+    dispatcher.apps().suspendTopAllocator("memory is short");
     packet(2);
     await().until(() -> last.size() == 2);
     assertThat(told).containsExactly("b-greedy: memory is short");
@@ -401,18 +401,18 @@ class IsolationTest {
     for (String name : List.of("greedy", "innocent")) {
       install(app(name, context -> context.onPacketIn((packet, from) -> false)));
     }
-    assertThat(dispatcher.apps().watchAllocation()).isTrue();
+    assertThat(dispatcher.apps().sampleAllocation()).isTrue();
     dispatcher.apps().stop("greedy");
-    assertThat(dispatcher.apps().watchAllocation()).isFalse();
-    assertThat(dispatcher.apps().watchAllocation()).isTrue();
+    assertThat(dispatcher.apps().sampleAllocation()).isFalse();
+    assertThat(dispatcher.apps().sampleAllocation()).isTrue();
 
     long[] millis = {0};
     MemoryGuard guard = new MemoryGuard(() -> 0.9, () -> {}, () -> millis[0] * 1_000_000);
     guard.awaitFreed();
     millis[0] += 1_900;
-    assertThat(guard.isShort()).isFalse();
+    assertThat(guard.isMemoryLow()).isFalse();
     millis[0] += 100;
-    assertThat(guard.isShort()).isTrue();
+    assertThat(guard.isMemoryLow()).isTrue();
   }
 
   @Test
@@ -429,17 +429,17 @@ class IsolationTest {
               share[0] = withoutGarbage[0];
             },
             () -> seconds[0] * 1_000_000_000L);
-    assertThat(guard.isShort()).isFalse();
-    assertThat(guard.isShort()).isFalse();
+    assertThat(guard.isMemoryLow()).isFalse();
+    assertThat(guard.isMemoryLow()).isFalse();
     assertThat(collected[0]).as("a moment may pass").isZero();
-    assertThat(guard.isShort()).as("all of it garbage").isFalse();
+    assertThat(guard.isMemoryLow()).as("all of it garbage").isFalse();
     assertThat(collected[0]).isEqualTo(1);
 
     share[0] = 0.9;
     withoutGarbage[0] = 0.8;
-    assertThat(guard.isShort()).as("too soon for another collection").isFalse();
+    assertThat(guard.isMemoryLow()).as("too soon for another collection").isFalse();
     seconds[0] += 11;
-    assertThat(guard.isShort()).as("at once when it is all but full").isTrue();
+    assertThat(guard.isMemoryLow()).as("at once when it is all but full").isTrue();
     assertThat(collected[0]).isEqualTo(2);
   }
 }

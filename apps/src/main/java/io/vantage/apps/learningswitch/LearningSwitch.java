@@ -195,7 +195,7 @@ public final class LearningSwitch implements App {
     if (begin || learned.age != period || learned.table.isEmpty()) {
       MacTable ports = begin ? new MacTable(CAPACITY) : learned.ports;
       if (!begin && learned.age != period) {
-        ports.startOver();
+        ports.startGeneration();
       }
       learned = new Learned(from, now, period, ports, tableOn(from.id()));
       tables.put(from.id(), learned);

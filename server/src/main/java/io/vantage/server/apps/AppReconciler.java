@@ -78,12 +78,12 @@ final class AppReconciler implements AutoCloseable {
     for (String name : Sets.intersection(configured, apps.statistics().keySet())) {
       actual.put(name, new Actual(DesiredApp.builtIn(true), State.RUNNING, ""));
     }
-    apps.setWanted(this::isWanted);
+    apps.setEnabledCheck(this::isEnabled);
     jars.start();
     var unused = caughtUp.thenRun(this::begin);
   }
 
-  private boolean isWanted(String name) {
+  private boolean isEnabled(String name) {
     return Optional.ofNullable(view.configuration().get(DesiredApp.key(name)))
         .flatMap(DesiredApp::parse)
         .map(DesiredApp::run)

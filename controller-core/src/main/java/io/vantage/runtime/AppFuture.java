@@ -6,14 +6,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The cluster's answer to a request of an isolated app. Dependent stages run on the app's thread,
- * not on the thread that applies commits; they are ordinary futures. The app's thread may also wait
- * for the answer itself, and then continues as soon as there is one.
+ * Wraps a future that is returned to an isolated app. Dependent stages run on the app's thread, and
+ * not on the thread that applies commits. The app's thread may also block on this future, because
+ * {@code join} and {@code get} wait for the original one.
  */
-final class AppAnswer<T> extends CompletableFuture<T> {
+final class AppFuture<T> extends CompletableFuture<T> {
   private final CompletableFuture<T> source;
 
-  AppAnswer(CompletableFuture<T> source, AppThread thread) {
+  AppFuture(CompletableFuture<T> source, AppThread thread) {
     this.source = source;
     source.whenCompleteAsync(
         (value, error) -> {

@@ -5,18 +5,19 @@ import com.google.common.collect.Multiset;
 import io.vantage.model.ConnectPoint;
 
 /**
- * Room that ports share, such as the places of a queue. No port gets more of it than is still free,
- * so one port takes half at most, and several leave some, too. Thread-safe.
+ * Shares a limited number of permits, such as the slots of a queue, fairly among ports. A port gets
+ * a permit only while it holds fewer than are still free. So one port can take at most half of
+ * them, and several ports together always leave some. Thread-safe.
  */
-final class PortShares {
+final class PortConcurrencyLimiter {
   private final int capacity;
   private final Multiset<ConnectPoint> held = HashMultiset.create();
 
-  PortShares(int capacity) {
+  PortConcurrencyLimiter(int capacity) {
     this.capacity = capacity;
   }
 
-  /** Takes a place for a port; returns false if it has its share. */
+  /** Acquires a permit for a port. Returns false if the port already has its share. */
   synchronized boolean tryAcquire(ConnectPoint port) {
     return held.count(port) < capacity - held.size() && held.add(port);
   }
