@@ -295,7 +295,7 @@ public enum Field {
       case "priority" -> MatchField.PRIORITY_TAGGED;
       case "0" ->
           throw new IllegalArgumentException(
-              "0 is no VLAN id; write none for untagged, priority for tags that have only that");
+              "0 is no VLAN id; write none for untagged frames, or priority for priority-tagged frames");
       default -> is(number(text, 4094));
     };
   }

@@ -20,10 +20,11 @@ public final class Spelling {
     if (word.length() > MAX_LENGTH) {
       return Optional.empty();
     }
-    int most = Math.max(1, word.length() / 3);
+    int maxDistance = Math.max(1, word.length() / 3);
     return candidates.stream()
-        .filter(candidate -> Math.abs(word.length() - candidate.length()) <= most) // is cheaper
-        .filter(candidate -> TYPOS.apply(word, candidate) <= most)
+        .filter(
+            candidate -> Math.abs(word.length() - candidate.length()) <= maxDistance) // is cheaper
+        .filter(candidate -> TYPOS.apply(word, candidate) <= maxDistance)
         .sorted() // so that it is the first of equally similar ones
         .min(Comparator.comparingInt(candidate -> TYPOS.apply(word, candidate)));
   }

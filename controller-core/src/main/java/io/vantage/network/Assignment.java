@@ -40,18 +40,18 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
    * around. Among equally near replicas, as in one room, the datapath ID decides, which spreads
    * switches evenly.
    *
-   * @param members all replicas, in the order of the configuration
+   * @param replicas all replicas, in the order of the configuration
    * @param partitions all data partitions, in order; not empty
    * @param roundTrips round-trip times from replicas to the switch, where known
    */
   public PartitionId choose(
       DatapathId dpid,
-      List<ReplicaId> members,
+      List<ReplicaId> replicas,
       List<PartitionId> partitions,
       Map<ReplicaId, Duration> roundTrips) {
-    int homes = Math.min(members.size(), partitions.size());
+    int owners = Math.min(replicas.size(), partitions.size());
     Optional<Duration> nearest =
-        members.subList(0, homes).stream()
+        replicas.subList(0, owners).stream()
             .filter(roundTrips::containsKey)
             .map(roundTrips::get)
             .min(Duration::compareTo);
@@ -63,7 +63,7 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
     return spread(
         dpid,
         IntStream.range(0, partitions.size())
-            .filter(i -> isWithin(limit, roundTrips.get(members.get(i % homes))))
+            .filter(i -> isWithin(limit, roundTrips.get(replicas.get(i % owners))))
             .mapToObj(partitions::get)
             .toList());
   }

@@ -33,15 +33,15 @@ public final class Drain {
   /** A replica that has just started may have to catch up before it can lead. */
   private static final int TRIES = 20;
 
-  private static final int LOOKS_PER_TRY = 10;
+  private static final int CHECKS_PER_TRY = 10;
 
   /** A stale state usually recovers sooner. */
-  private static final int FIRST_STALE_LOOKS = 50;
+  private static final int FIRST_STALE_CHECKS = 50;
 
   private final Cluster cluster;
   private final Network network;
   private final Duration transferTimeout;
-  private final Set<PartitionId> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<PartitionId> transferring = ConcurrentHashMap.newKeySet();
 
   /** Partitions whose preferred successor did not take over. */
   private final Set<PartitionId> declined = ConcurrentHashMap.newKeySet();
@@ -49,13 +49,13 @@ public final class Drain {
   private int attempts;
 
   /** Number of looks since this replica has led {@code system} with a stale state. */
-  private int staleLooks;
+  private int staleChecks;
 
   /** Doubles with each handover, in case all replicas are stale. */
-  private int mostStaleLooks = FIRST_STALE_LOOKS;
+  private int maxStaleChecks = FIRST_STALE_CHECKS;
 
   /** Number of looks since this replica began to take partitions back. */
-  private int returningLooks;
+  private int takeBackChecks;
 
   /**
    * @param transferTimeout how long a leadership transfer may hold commands
@@ -74,7 +74,7 @@ public final class Drain {
   public void reconcile(boolean joined) {
     leaveSystemIfStale();
     if (joined) {
-      followRecord();
+      followDrainState();
     }
   }
 
@@ -119,24 +119,24 @@ public final class Drain {
   private void leaveSystemIfStale() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     boolean stale = !cluster.isUpToDate();
-    staleLooks = stale && system.isSettledLeader() ? staleLooks + 1 : 0;
-    mostStaleLooks = stale ? mostStaleLooks : FIRST_STALE_LOOKS;
-    if (staleLooks > mostStaleLooks) {
-      staleLooks = 0;
-      mostStaleLooks *= 2;
+    staleChecks = stale && system.isSettledLeader() ? staleChecks + 1 : 0;
+    maxStaleChecks = stale ? maxStaleChecks : FIRST_STALE_CHECKS;
+    if (staleChecks > maxStaleChecks) {
+      staleChecks = 0;
+      maxStaleChecks *= 2;
       handOver(system);
     }
   }
 
-  private void followRecord() {
+  private void followDrainState() {
     DrainState state = network.view().drainState();
     List<PartitionId> formerlyLed = state.formerlyLedBy(cluster.local());
     if (state.drained().contains(cluster.local())) {
       cluster.partitions().values().forEach(this::handOver);
     } else if (formerlyLed.isEmpty()) {
-      returningLooks = 0;
-    } else if (returningLooks++ % LOOKS_PER_TRY == 0) {
-      boolean last = returningLooks > TRIES * LOOKS_PER_TRY;
+      takeBackChecks = 0;
+    } else if (takeBackChecks++ % CHECKS_PER_TRY == 0) {
+      boolean last = takeBackChecks > TRIES * CHECKS_PER_TRY;
       formerlyLed.forEach(partition -> takeBack(partition, last));
     }
   }
@@ -146,7 +146,7 @@ public final class Drain {
         mayLead(cluster, network.view()).stream()
             .filter(id -> !id.equals(cluster.local()))
             .toList();
-    if (!others.isEmpty() && log.isSettledLeader() && underWay.add(log.id())) {
+    if (!others.isEmpty() && log.isSettledLeader() && transferring.add(log.id())) {
       ReplicaId target =
           log.preferredSuccessors().stream()
               .filter(id -> others.contains(id) && !declined.contains(log.id()))
@@ -163,14 +163,14 @@ public final class Drain {
     } else {
       declined.add(partition);
     }
-    underWay.remove(partition);
+    transferring.remove(partition);
   }
 
   /**
    * @param last whether not to try again
    */
   private void takeBack(PartitionId partition, boolean last) {
-    if (underWay.add(partition)) {
+    if (transferring.add(partition)) {
       cluster
           .partition(partition)
           .transfer(cluster.local(), transferTimeout)
@@ -187,7 +187,7 @@ public final class Drain {
                 // later.
                 return network.change(() -> new ForgetFormerLeader(partition, true));
               })
-          .whenComplete((done, error) -> underWay.remove(partition));
+          .whenComplete((done, error) -> transferring.remove(partition));
     }
   }
 }

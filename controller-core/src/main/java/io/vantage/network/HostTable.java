@@ -30,7 +30,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
 
   final TreePMap<HostKey, Host> byKey;
   private final TreePMap<InetAddress, TreePSet<HostKey>> byAddress;
-  private final TreePMap<ConnectPoint, TreePSet<HostKey>> byPlace;
+  private final TreePMap<ConnectPoint, TreePSet<HostKey>> byLocation;
 
   // Built on first use.
   private final Supplier<List<Host>> sorted = Suppliers.memoize(this::sort);
@@ -38,10 +38,10 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   private HostTable(
       TreePMap<HostKey, Host> byKey,
       TreePMap<InetAddress, TreePSet<HostKey>> byAddress,
-      TreePMap<ConnectPoint, TreePSet<HostKey>> byPlace) {
+      TreePMap<ConnectPoint, TreePSet<HostKey>> byLocation) {
     this.byKey = byKey;
     this.byAddress = byAddress;
-    this.byPlace = byPlace;
+    this.byLocation = byLocation;
   }
 
   /** Returns a table with the newest sighting of each host. */
@@ -63,7 +63,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     return new HostTable(
         byKey.plus(key, host),
         plus(others.byAddress, host.addresses(), key),
-        plus(others.byPlace, Set.of(host.location()), key));
+        plus(others.byLocation, Set.of(host.location()), key));
   }
 
   HostTable without(HostKey key) {
@@ -74,7 +74,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     return new HostTable(
         byKey.minus(key),
         minus(byAddress, old.addresses(), key),
-        minus(byPlace, Set.of(old.location()), key));
+        minus(byLocation, Set.of(old.location()), key));
   }
 
   private static <T> TreePMap<T, TreePSet<HostKey>> plus(
@@ -104,7 +104,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   }
 
   List<Host> at(ConnectPoint port) {
-    return byPlace.getOrDefault(port, TreePSet.empty()).stream().map(byKey::get).toList();
+    return byLocation.getOrDefault(port, TreePSet.empty()).stream().map(byKey::get).toList();
   }
 
   private List<Host> sort() {

@@ -16,7 +16,7 @@ final class Listeners {
     return () -> all.remove(listener);
   }
 
-  void tell(PartitionId partition, long index, NetworkEvent event) {
+  void publish(PartitionId partition, long index, NetworkEvent event) {
     for (NetworkListener listener : all) {
       try {
         listener.onEvent(partition, index, event);

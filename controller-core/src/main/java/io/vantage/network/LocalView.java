@@ -41,7 +41,7 @@ public final class LocalView implements NetworkView {
   final SwitchCopies copies;
   private final Listeners listeners;
   private final SortedMap<PartitionId, NetworkStateMachine> machines;
-  private final AtomicReference<Shown> shown;
+  private final AtomicReference<Partitions> partitionInfo;
   private final NetworkStateMachine system;
   private final Function<NetworkListener, Subscription> subscriber;
 
@@ -49,10 +49,10 @@ public final class LocalView implements NetworkView {
    * The data partitions that this replica has opened.
    *
    * @param first how many of them hold the state of apps
-   * @param guessed the same, as the settings have it
+   * @param configured the same, as the settings have it
    * @param known whether the cluster has told {@code first}
    */
-  private record Shown(List<PartitionId> data, int first, int guessed, boolean known) {}
+  private record Partitions(List<PartitionId> data, int first, int configured, boolean known) {}
 
   /**
    * @param partitions those of a new cluster, including {@link PartitionId#SYSTEM}
@@ -63,7 +63,7 @@ public final class LocalView implements NetworkView {
     machines = new ConcurrentSkipListMap<>();
     partitions.forEach(this::open);
     List<PartitionId> data = machines.keySet().stream().filter(id -> !id.isSystem()).toList();
-    shown = new AtomicReference<>(new Shown(data, data.size(), data.size(), false));
+    partitionInfo = new AtomicReference<>(new Partitions(data, data.size(), data.size(), false));
     system = stateMachine(PartitionId.SYSTEM);
     subscriber = listeners::add;
   }
@@ -71,7 +71,7 @@ public final class LocalView implements NetworkView {
   private LocalView(LocalView same, Function<NetworkListener, Subscription> subscriber) {
     this.listeners = same.listeners;
     this.machines = same.machines;
-    this.shown = same.shown;
+    this.partitionInfo = same.partitionInfo;
     this.system = same.system;
     this.copies = same.copies;
     this.subscriber = subscriber;
@@ -84,14 +84,18 @@ public final class LocalView implements NetworkView {
   }
 
   /** Shows the partitions of the cluster, which has opened them all. */
-  void show(PartitionCount count) {
-    shown.set(new Shown(count.ids(), count.first(), shown.get().guessed, true));
+  void setPartitions(PartitionCount count) {
+    partitionInfo.set(
+        new Partitions(count.ids(), count.first(), partitionInfo.get().configured, true));
   }
 
-  /** Returns whether a command may have been addressed by wrong settings, before {@link #show}. */
+  /**
+   * Returns whether a command may have been addressed by wrong settings, before {@link
+   * #setPartitions}.
+   */
   boolean isMisaddressed(NetworkCommand.ForKey command) {
-    Shown now = shown.get();
-    return now.first != now.guessed && !partitionOf(command.key()).equals(command.partition());
+    Partitions now = partitionInfo.get();
+    return now.first != now.configured && !partitionOf(command.key()).equals(command.partition());
   }
 
   /**
@@ -127,12 +131,12 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> wanted) {
+  public List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> filter) {
     return read(
         dpid,
         List.of(),
         state ->
-            state.flows.of(dpid).values().stream().filter(wanted).sorted(TABLE_ORDER).toList());
+            state.flows.of(dpid).values().stream().filter(filter).sorted(TABLE_ORDER).toList());
   }
 
   @Override
@@ -220,7 +224,7 @@ public final class LocalView implements NetworkView {
 
   @Override
   public Optional<StateEntry> state(StateKey key) {
-    return shown.get().known
+    return partitionInfo.get().known
         ? stateMachine(partitionOf(key)).state().states.get(key)
         : machines.values().stream()
             .flatMap(machine -> machine.state().states.get(key).stream())
@@ -229,7 +233,7 @@ public final class LocalView implements NetworkView {
 
   @Override
   public PartitionId partitionOf(StateKey key) {
-    return key.partitionAmong(shown.get().first);
+    return key.partitionAmong(partitionInfo.get().first);
   }
 
   @Override
@@ -247,7 +251,7 @@ public final class LocalView implements NetworkView {
 
   @Override
   public List<PartitionId> dataPartitions() {
-    return shown.get().data;
+    return partitionInfo.get().data;
   }
 
   @Override
@@ -256,8 +260,8 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public NetworkView subscribingBy(Function<NetworkListener, Subscription> way) {
-    return new LocalView(this, way);
+  public NetworkView subscribingBy(Function<NetworkListener, Subscription> newSubscriber) {
+    return new LocalView(this, newSubscriber);
   }
 
   /**

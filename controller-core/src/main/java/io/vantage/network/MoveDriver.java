@@ -65,7 +65,7 @@ public final class MoveDriver implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final PartitionLog system;
   private final NetworkView.Subscription subscription;
-  private final ScheduledFuture<?> looks;
+  private final ScheduledFuture<?> periodicCheck;
   private final AtomicLong attempts = new AtomicLong();
   private final Set<DatapathId> busy = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> seen = new ConcurrentHashMap<>();
@@ -85,9 +85,9 @@ public final class MoveDriver implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.system = cluster.partition(PartitionId.SYSTEM);
     this.subscription = view.subscribe(this::onEvent);
-    this.looks =
+    this.periodicCheck =
         timers.scheduleWithFixedDelay(
-            this::look, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            this::resumeMoves, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Stops; the next leader resumes ongoing moves. */
@@ -95,16 +95,16 @@ public final class MoveDriver implements AutoCloseable {
   public void close() {
     closed = true;
     subscription.close();
-    looks.cancel(false);
+    periodicCheck.cancel(false);
   }
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
     if (event instanceof NetworkEvent.MoveChanged) {
-      look();
+      resumeMoves();
     }
   }
 
-  private void look() {
+  private void resumeMoves() {
     if (closed || !system.isSettledLeader()) {
       return;
     }
@@ -122,7 +122,7 @@ public final class MoveDriver implements AutoCloseable {
           switch (move.phase()) {
             case PREPARING -> prepare(move);
             case COMMITTED -> complete(move);
-            case ABORTED -> takeBack(move);
+            case ABORTED -> rollBack(move);
           };
     } catch (RuntimeException e) {
       phase = CompletableFuture.failedFuture(e);
@@ -131,7 +131,7 @@ public final class MoveDriver implements AutoCloseable {
         (done, error) -> {
           busy.remove(move.dpid());
           if (error == null) {
-            look();
+            resumeMoves();
           } else {
             LOG.info(
                 "Move of {}: {} failed: {}", move.dpid(), move.phase(), unwrap(error).toString());
@@ -147,12 +147,12 @@ public final class MoveDriver implements AutoCloseable {
           move, false, "it could not be prepared within " + PREPARE_TIMEOUT.toSeconds() + " s");
     }
     CompletableFuture<?> prepared = stage(move).thenCompose(staged -> decide(move, true, ""));
-    ScheduledFuture<?> alarm =
+    ScheduledFuture<?> timeout =
         timers.schedule(
             () -> prepared.completeExceptionally(new TimeoutException("no answer in time")),
             left.toNanos(),
             TimeUnit.NANOSECONDS);
-    return prepared.whenComplete((done, error) -> alarm.cancel(false));
+    return prepared.whenComplete((done, error) -> timeout.cancel(false));
   }
 
   /** Freezes the switch and copies its state. */
@@ -227,7 +227,7 @@ public final class MoveDriver implements AutoCloseable {
     return since == null ? 0 : nanoTime.getAsLong() - since;
   }
 
-  private CompletableFuture<?> takeBack(SwitchMove move) {
+  private CompletableFuture<?> rollBack(SwitchMove move) {
     return CompletableFuture.allOf(
             propose(move.to(), new NetworkCommand.UnstageSwitch(move.dpid(), move.id())),
             propose(move.from(), new NetworkCommand.UnfreezeSwitch(move.dpid(), move.id())))

@@ -57,7 +57,7 @@ public final class MoveRequest implements NetworkListener {
               if (error != null) {
                 end.completeExceptionally(MoveDriver.unwrap(error));
               } else if (changed < begun) { // it has changed nothing, or too early
-                look();
+                completeFromView();
               }
             });
     return end.orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS)
@@ -74,7 +74,7 @@ public final class MoveRequest implements NetworkListener {
     } else if (event instanceof NetworkEvent.PartitionRestored && partition.isSystem()) {
       changed = -1;
       if (index >= begun) {
-        look();
+        completeFromView();
       }
     }
   }
@@ -87,7 +87,7 @@ public final class MoveRequest implements NetworkListener {
   }
 
   /** Completes with what the view shows, unless the move is ongoing. */
-  private void look() {
+  private void completeFromView() {
     if (!network.view().moves().containsKey(dpid)) {
       PartitionId at = network.view().assignments().get(dpid);
       boolean arrived = at.equals(to);

@@ -75,7 +75,7 @@ public final class NetworkStateMachine implements StateMachine {
       // No release can read the command at this level, so every replica skips it.
       throw new IllegalArgumentException(e.getMessage(), e);
     } finally {
-      pending.forEach(event -> listeners.tell(partition, index, event));
+      pending.forEach(event -> listeners.publish(partition, index, event));
       pending.clear();
     }
     return result instanceof CommandResult.Done ? DONE : NetworkTypes.CODEC.encode(result);
@@ -114,6 +114,6 @@ public final class NetworkStateMachine implements StateMachine {
     state = restored;
     restored.migration.bySwitch.values().forEach(now -> copies.offer(partition, now));
     copies.changedHolders();
-    listeners.tell(partition, index, new NetworkEvent.PartitionRestored(partition));
+    listeners.publish(partition, index, new NetworkEvent.PartitionRestored(partition));
   }
 }

@@ -27,7 +27,7 @@ public interface NetworkView {
   }
 
   /** Returns some of the rules, in the same order; much faster than sorting all of them first. */
-  List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> wanted);
+  List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> filter);
 
   /** Returns the number of {@link #flows}, in constant time. */
   int flowCount(DatapathId dpid);
@@ -84,7 +84,7 @@ public interface NetworkView {
   Subscription subscribe(NetworkListener listener);
 
   /** Returns this view with another way to subscribe, such as one with a thread of its own. */
-  NetworkView subscribingBy(Function<NetworkListener, Subscription> way);
+  NetworkView subscribingBy(Function<NetworkListener, Subscription> subscriber);
 
   /** The handle of a subscription. */
   @FunctionalInterface

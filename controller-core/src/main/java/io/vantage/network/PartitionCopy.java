@@ -83,9 +83,9 @@ record PartitionCopy(
     return Optional.of(
         new DesiredState(
             switches.stream().map(Contents::known).toList(),
-            wanted(switches, Contents::meters).map(MeterEntry::meter).toList(),
-            wanted(switches, Contents::groups).map(GroupEntry::group).toList(),
-            wanted(switches, Contents::flows)
+            desired(switches, Contents::meters).map(MeterEntry::meter).toList(),
+            desired(switches, Contents::groups).map(GroupEntry::group).toList(),
+            desired(switches, Contents::flows)
                 .map(FlowEntry::rule)
                 .filter(rule -> !rule.hasTimeout())
                 .toList(),
@@ -113,7 +113,7 @@ record PartitionCopy(
         .findFirst();
   }
 
-  private static <E extends DesiredEntry> Stream<E> wanted(
+  private static <E extends DesiredEntry> Stream<E> desired(
       List<Contents> switches, Function<Contents, List<E>> kind) {
     return switches.stream()
         .flatMap(each -> kind.apply(each).stream().sorted(Comparator.comparingLong(E::revision)))

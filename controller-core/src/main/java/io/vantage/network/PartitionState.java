@@ -344,8 +344,8 @@ final class PartitionState {
     /** Cancels a step, even one that has not arrived yet: it is then refused as too late. */
     void cancel(MigrationState next) {
       MigrationState now = of(next.dpid());
-      boolean atWork = now instanceof Frozen || now instanceof Staged;
-      if (now.move() < next.move() || now.move() == next.move() && atWork) {
+      boolean inProgress = now instanceof Frozen || now instanceof Staged;
+      if (now.move() < next.move() || now.move() == next.move() && inProgress) {
         put(next);
       }
     }

@@ -24,14 +24,14 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ReplicatedNetwork implements Network {
   /** The same limit as for a commit. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Maximum number of commands that wait for the end of the move of one switch. */
   private static final int MAX_WAITING = 10_000;
 
   private final Cluster cluster;
   private final LocalView view;
-  private final Duration patience;
+  private final Duration waitTimeout;
   private final StartGate gate;
   private final Map<DatapathId, SwitchCommandQueue> queues = new ConcurrentHashMap<>();
 
@@ -39,21 +39,21 @@ public final class ReplicatedNetwork implements Network {
    * @param view whose state machines apply the cluster's logs
    */
   public ReplicatedNetwork(Cluster cluster, LocalView view) {
-    this(cluster, view, PATIENCE);
+    this(cluster, view, WAIT_TIMEOUT);
   }
 
   /**
-   * @param patience how long a command for a switch may wait for the end of a move
+   * @param waitTimeout how long a command for a switch may wait for the end of a move
    */
-  ReplicatedNetwork(Cluster cluster, LocalView view, Duration patience) {
+  ReplicatedNetwork(Cluster cluster, LocalView view, Duration waitTimeout) {
     this.cluster = cluster;
     this.view = view;
-    this.patience = patience;
-    this.gate = new StartGate(patience);
+    this.waitTimeout = waitTimeout;
+    this.gate = new StartGate(waitTimeout);
     view.subscribe(this::onEvent);
     cluster.onPartitionCount(
         count -> {
-          view.show(count);
+          view.setPartitions(count);
           gate.open();
         });
   }
@@ -83,18 +83,18 @@ public final class ReplicatedNetwork implements Network {
             "%s has %d bytes; at most %d fit into one command"
                 .formatted(command.getClass().getSimpleName(), update.length, MAX_BYTES));
       }
-      CompletableFuture<Receipt> answer = new CompletableFuture<>();
+      CompletableFuture<Receipt> result = new CompletableFuture<>();
       gate.pass(() -> propose(command, update))
           .thenApply(ReplicatedNetwork::receipt)
           .whenComplete(
               (receipt, error) -> {
                 if (error == null) {
-                  answer.complete(receipt);
+                  result.complete(receipt);
                 } else {
-                  answer.completeExceptionally(MoveDriver.unwrap(error));
+                  result.completeExceptionally(MoveDriver.unwrap(error));
                 }
               });
-      return answer;
+      return result;
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -116,7 +116,7 @@ public final class ReplicatedNetwork implements Network {
       return cluster.partition(forPartition.partition()).propose(update);
     } else if (command instanceof NetworkCommand.ForMove) {
       throw new IllegalArgumentException(
-          command.getClass().getSimpleName() + " is for the one who carries out the move");
+          command.getClass().getSimpleName() + " may only be proposed by the move driver");
     }
     return cluster.partition(PartitionId.SYSTEM).propose(update);
   }
@@ -174,12 +174,12 @@ public final class ReplicatedNetwork implements Network {
     private long submitted;
 
     /** Number of commands sent; a refused one counts until this replica's view explains why. */
-    private int underWay;
+    private int inFlight;
 
     private boolean resending;
 
     private record Waiting(
-        long number, NetworkCommand.ForSwitch command, CompletableFuture<Committed> answer) {}
+        long number, NetworkCommand.ForSwitch command, CompletableFuture<Committed> result) {}
 
     /** The destination of a command, and the migration state that it relies on. */
     private record Address(PartitionId partition, long move) {}
@@ -198,20 +198,20 @@ public final class ReplicatedNetwork implements Network {
         own = new Waiting(submitted++, command, new CompletableFuture<>());
         Optional<Address> address = address();
         if (address.isEmpty() || mustWait(address.get())) {
-          keep(own);
-          return own.answer;
+          hold(own);
+          return own.result;
         }
         follow = send(own, address.get(), plain);
       }
       follow.run();
-      return own.answer;
+      return own.result;
     }
 
     /** Resends the waiting commands if the switch can take them by now. */
     void wake() {
       List<Runnable> sent = new ArrayList<>();
       synchronized (this) {
-        if (underWay > 0 || waiting.isEmpty()) {
+        if (inFlight > 0 || waiting.isEmpty()) {
           return;
         }
         Optional<Address> address = address();
@@ -232,7 +232,7 @@ public final class ReplicatedNetwork implements Network {
      * resent by another thread, or commands in flight to an outdated address.
      */
     private boolean mustWait(Address address) {
-      return !waiting.isEmpty() || underWay > 0 && (resending || !address.equals(last));
+      return !waiting.isEmpty() || inFlight > 0 && (resending || !address.equals(last));
     }
 
     /** Returns where this replica believes commands are accepted; empty while they are not. */
@@ -249,15 +249,15 @@ public final class ReplicatedNetwork implements Network {
       return takes ? Optional.of(new Address(owner, 0)) : Optional.empty();
     }
 
-    private void keep(Waiting command) {
+    private void hold(Waiting command) {
       if (waiting.size() >= MAX_WAITING) {
-        command.answer.completeExceptionally(
+        command.result.completeExceptionally(
             new OverloadedException(MAX_WAITING + " commands wait for the move of switch " + dpid));
         return;
       }
       waiting.put(command.number, command);
-      command.answer.orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
-      command.answer.whenComplete((committed, error) -> forget(command));
+      command.result.orTimeout(waitTimeout.toNanos(), TimeUnit.NANOSECONDS);
+      command.result.whenComplete((committed, error) -> forget(command));
     }
 
     private synchronized void forget(Waiting command) {
@@ -266,10 +266,10 @@ public final class ReplicatedNetwork implements Network {
 
     /** Returns what handles the outcome; must be run outside the queue's lock. */
     private Runnable send(Waiting command, Address address, byte[] plain) {
-      if (underWay == 0) {
+      if (inFlight == 0) {
         last = address;
       }
-      underWay++;
+      inFlight++;
       byte[] update =
           address.move == 0
               ? plain
@@ -282,11 +282,11 @@ public final class ReplicatedNetwork implements Network {
     private void answered(Waiting command, Committed committed, Throwable error) {
       if (error == null && NetworkStateMachine.decodeResult(committed.result()) instanceof Moving) {
         synchronized (this) {
-          keep(command);
+          hold(command);
         }
         cluster
             .partition(committed.partition())
-            .awaitApplied(committed.index(), patience)
+            .awaitApplied(committed.index(), waitTimeout)
             .whenComplete(
                 (applied, late) -> {
                   settle();
@@ -296,16 +296,16 @@ public final class ReplicatedNetwork implements Network {
       }
       settle(); // before the answer: what its receiver submits next need not wait
       if (error == null) {
-        command.answer.complete(committed);
+        command.result.complete(committed);
       } else {
-        command.answer.completeExceptionally(error);
+        command.result.completeExceptionally(error);
       }
       wake();
     }
 
     private synchronized void settle() {
-      underWay--;
-      resending = resending && underWay > 0;
+      inFlight--;
+      resending = resending && inFlight > 0;
     }
   }
 }

@@ -194,7 +194,7 @@ final class Snapshots {
     final List<Type> types = new ArrayList<>();
 
     private final PartitionState state;
-    private final Map<Class<?>, Consumer<Object>> places = new HashMap<>();
+    private final Map<Class<?>, Consumer<Object>> loaders = new HashMap<>();
     private final Map<DatapathId, PartitionId> assignments = new HashMap<>();
     private final Map<String, String> configuration = new TreeMap<>();
     private final Map<DatapathId, SwitchMove> moves = new HashMap<>();
@@ -225,13 +225,13 @@ final class Snapshots {
       on(95, StateEntry.class, state.states::restore);
     }
 
-    private <T> void on(int id, Class<T> type, Consumer<T> place) {
+    private <T> void on(int id, Class<T> type, Consumer<T> loader) {
       types.add(new Type(id, type));
-      places.put(type, item -> place.accept(type.cast(item)));
+      loaders.put(type, item -> loader.accept(type.cast(item)));
     }
 
     void add(Object item) {
-      places.getOrDefault(item.getClass(), Loader::refuse).accept(item);
+      loaders.getOrDefault(item.getClass(), Loader::refuse).accept(item);
     }
 
     private static void refuse(Object item) {

@@ -17,30 +17,30 @@ import java.util.function.Supplier;
 final class StartGate {
   private static final int MAX_WAITING = 10_000;
 
-  private final Duration patience;
+  private final Duration waitTimeout;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private volatile boolean open;
 
   private record Waiting(
-      Supplier<CompletableFuture<Committed>> proposal, CompletableFuture<Committed> answer) {
+      Supplier<CompletableFuture<Committed>> proposal, CompletableFuture<Committed> result) {
     void send() {
-      if (!answer.isDone()) {
+      if (!result.isDone()) {
         CompletableFuture.completedFuture(proposal)
             .thenCompose(Supplier::get)
             .whenComplete(
                 (committed, error) -> {
                   if (error == null) {
-                    answer.complete(committed);
+                    result.complete(committed);
                   } else {
-                    answer.completeExceptionally(error);
+                    result.completeExceptionally(error);
                   }
                 });
       }
     }
   }
 
-  StartGate(Duration patience) {
-    this.patience = patience;
+  StartGate(Duration waitTimeout) {
+    this.waitTimeout = waitTimeout;
   }
 
   /** Makes a proposal once the gate is open; fails by the deadline. */
@@ -48,23 +48,23 @@ final class StartGate {
     if (!open) {
       synchronized (this) {
         if (!open) {
-          return keep(proposal);
+          return hold(proposal);
         }
       }
     }
     return proposal.get();
   }
 
-  private CompletableFuture<Committed> keep(Supplier<CompletableFuture<Committed>> proposal) {
-    while (!waiting.isEmpty() && waiting.element().answer.isDone()) {
+  private CompletableFuture<Committed> hold(Supplier<CompletableFuture<Committed>> proposal) {
+    while (!waiting.isEmpty() && waiting.element().result.isDone()) {
       waiting.remove();
     }
     if (waiting.size() >= MAX_WAITING) {
       throw new OverloadedException(MAX_WAITING + " commands wait until this replica has joined");
     }
-    CompletableFuture<Committed> answer = new CompletableFuture<>();
-    waiting.add(new Waiting(proposal, answer));
-    return answer.orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
+    CompletableFuture<Committed> result = new CompletableFuture<>();
+    waiting.add(new Waiting(proposal, result));
+    return result.orTimeout(waitTimeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   synchronized void open() {

@@ -53,15 +53,15 @@ public record StateMap(Network network, String app, String name) {
             : new RemoveState(partition, where, expected);
     return network
         .submit(command)
-        .thenCompose(receipt -> shown(receipt, true))
+        .thenCompose(receipt -> awaitVisible(receipt, true))
         .exceptionallyCompose(
             failure ->
                 Throwables.getRootCause(failure) instanceof StaleVersionException stale
-                    ? shown(stale.refusal(), false)
+                    ? awaitVisible(stale.refusal(), false)
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<Boolean> shown(Receipt receipt, boolean outcome) {
+  private CompletableFuture<Boolean> awaitVisible(Receipt receipt, boolean outcome) {
     return network.await(receipt, Network.VIEW_TIMEOUT).thenApply(done -> outcome);
   }
 }

@@ -121,7 +121,7 @@ final class StateStore {
     try {
       put(key, Long.toString(Math.addExact(count(key), delta)), PutState.ANY_VERSION);
     } catch (NumberFormatException e) {
-      throw new CommandRejectedException("entry " + key.key() + " is no counter");
+      throw new CommandRejectedException("entry " + key.key() + " is not a counter");
     } catch (ArithmeticException e) {
       throw new CommandRejectedException("counter " + key.key() + " would overflow");
     }

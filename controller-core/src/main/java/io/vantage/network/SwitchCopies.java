@@ -36,7 +36,7 @@ final class SwitchCopies {
 
   // Guarded by this.
   private final TopologyDraft draft = new TopologyDraft();
-  private long holderChangesShown;
+  private long holderChangesApplied;
   private Map<DatapathId, Holder> moved = Map.of();
   private List<PartitionState> kept = List.of();
 
@@ -64,18 +64,18 @@ final class SwitchCopies {
    * @param machines those of all partitions
    */
   Topology topology(Collection<NetworkStateMachine> machines) {
-    long wanted = changes.get();
+    long minVersion = changes.get();
     Topology known = newest;
-    return known.version() >= wanted ? known : update(machines, wanted);
+    return known.version() >= minVersion ? known : update(machines, minVersion);
   }
 
-  private synchronized Topology update(Collection<NetworkStateMachine> machines, long wanted) {
-    if (newest.version() < wanted) {
+  private synchronized Topology update(Collection<NetworkStateMachine> machines, long minVersion) {
+    if (newest.version() < minVersion) {
       // Counted before the state is read: a change in between is shown now and looked at again.
       long version = changes.get();
       do {
         update(machines);
-      } while (holderChanges.get() != holderChangesShown); // a switch may be missing
+      } while (holderChanges.get() != holderChangesApplied); // a switch may be missing
       newest = draft.build(version);
     }
     return newest;
@@ -85,25 +85,25 @@ final class SwitchCopies {
     Set<HostKey> hosts = drain(changedHosts);
     Set<DatapathId> switches = drain(changedSwitches);
     long moves = holderChanges.get();
-    if (moves != holderChangesShown) {
-      holderChangesShown = moves;
+    if (moves != holderChangesApplied) {
+      holderChangesApplied = moves;
       moved = Map.copyOf(holders);
       kept = moved.values().stream().flatMap(holder -> holder.kept().stream()).toList();
       hosts.addAll(draft.hosts());
-      shown(machines, TopologyStore::hosts, SwitchCopies::switchOf)
+      visible(machines, TopologyStore::hosts, SwitchCopies::switchOf)
           .forEach(host -> hosts.add(HostKey.of(host)));
       switches.addAll(draft.switches());
-      shown(machines, store -> store.switches.keySet(), id -> id).forEach(switches::add);
+      visible(machines, store -> store.switches.keySet(), id -> id).forEach(switches::add);
     }
     for (HostKey key : hosts) {
       draft.set(
           key,
-          shown(machines, store -> store.host(key), SwitchCopies::switchOf)
+          visible(machines, store -> store.host(key), SwitchCopies::switchOf)
               .max(HostKey.BY_SIGHTING));
     }
     for (DatapathId id : switches) {
       draft.set(
-          id, shown(machines, store -> store.switchStates(id), state -> id).reduce((a, b) -> b));
+          id, visible(machines, store -> store.switchStates(id), state -> id).reduce((a, b) -> b));
     }
   }
 
@@ -119,21 +119,21 @@ final class SwitchCopies {
   }
 
   /** Returns the records of all partitions; of two copies of a moved switch, only one. */
-  private <T> Stream<T> shown(
+  private <T> Stream<T> visible(
       Collection<NetworkStateMachine> machines,
       Function<TopologyStore, Collection<T>> records,
       Function<T, DatapathId> dpid) {
-    Stream.Builder<T> shown = Stream.builder();
+    Stream.Builder<T> visible = Stream.builder();
     for (NetworkStateMachine machine : machines) {
       for (T record : records.apply(machine.state().topology)) {
         Holder holder = moved.get(dpid.apply(record));
         if (holder == null || holder.isAt(machine.partition)) {
-          shown.add(record);
+          visible.add(record);
         }
       }
     }
-    kept.forEach(copy -> records.apply(copy.topology).forEach(shown));
-    return shown.build();
+    kept.forEach(copy -> records.apply(copy.topology).forEach(visible));
+    return visible.build();
   }
 
   // ---- copies of moved switches

@@ -87,7 +87,7 @@ final class SystemStore {
   private SwitchMove ongoing(DatapathId dpid, long id) {
     SwitchMove move = moves.get(dpid);
     boolean ongoing = move != null && move.id() == id;
-    rejectUnless(ongoing, "move %s of switch %s is not under way", id, dpid);
+    rejectUnless(ongoing, "move %s of switch %s is not in progress", id, dpid);
     return move;
   }
 

@@ -82,8 +82,8 @@ public record Topology(
   }
 
   /** Returns whether the port is known and up. */
-  public boolean isUp(ConnectPoint place) {
-    Port port = ports.get(place);
+  public boolean isUp(ConnectPoint location) {
+    Port port = ports.get(location);
     return port != null && port.up();
   }
 

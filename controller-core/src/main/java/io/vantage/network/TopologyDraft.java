@@ -63,24 +63,25 @@ final class TopologyDraft {
     Set<Link> after = now.map(SwitchState::links).orElse(ImmutableSortedSet.of());
     for (Link gone : Sets.difference(before, after)) {
       ending.remove(gone.to().dpid(), gone);
-      show(gone, false);
+      setVisible(gone, false);
     }
     after.forEach(link -> ending.put(link.to().dpid(), link));
     for (Link link : Iterables.concat(after, ending.get(id))) {
-      show(link, carries(link.from()) && carries(link.to()));
+      setVisible(link, isUp(link.from()) && isUp(link.to()));
     }
   }
 
   private void setPorts(Map<ConnectPoint, Port> before, Map<ConnectPoint, Port> after) {
     ports = ports.minusAll(Sets.difference(before.keySet(), after.keySet()));
     after.forEach(
-        (place, port) -> ports = port.equals(before.get(place)) ? ports : ports.plus(place, port));
+        (location, port) ->
+            ports = port.equals(before.get(location)) ? ports : ports.plus(location, port));
   }
 
-  private void show(Link link, boolean shown) {
-    if (shown != links.contains(link)) {
-      links = shown ? links.plus(link) : links.minus(link);
-      reversed = shown ? reversed.plus(link.reversed()) : reversed.minus(link.reversed());
+  private void setVisible(Link link, boolean visible) {
+    if (visible != links.contains(link)) {
+      links = visible ? links.plus(link) : links.minus(link);
+      reversed = visible ? reversed.plus(link.reversed()) : reversed.minus(link.reversed());
       linkTable = new LinkTable(links, Suppliers.ofInstance(reversed));
     }
   }
@@ -89,9 +90,9 @@ final class TopologyDraft {
    * Returns whether the link's end is up. An unknown switch counts as up: its partition lags behind
    * here, and if the port towards it passed for an edge port, floods would loop.
    */
-  private boolean carries(ConnectPoint place) {
-    SwitchState state = states.get(place.dpid());
-    return state == null || state.hasUp(place);
+  private boolean isUp(ConnectPoint location) {
+    SwitchState state = states.get(location.dpid());
+    return state == null || state.hasUp(location);
   }
 
   Set<DatapathId> switches() {

@@ -72,10 +72,10 @@ final class TopologyStore {
   void connect(SwitchInfo described, Collection<Port> reported) {
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>();
     for (Port port : reported) {
-      ConnectPoint place = port.connectPoint();
+      ConnectPoint location = port.connectPoint();
       boolean own = port.dpid().equals(described.id());
-      rejectUnless(own, "port %s is not of switch %s", place, described.id());
-      ports.put(place, port);
+      rejectUnless(own, "port %s does not belong to switch %s", location, described.id());
+      ports.put(location, port);
     }
     SwitchState nothing =
         new SwitchState(
@@ -84,8 +84,8 @@ final class TopologyStore {
     if (reported.isEmpty()) {
       ports.putAll(old.ports());
     }
-    Set<ConnectPoint> places = union(old.ports().keySet(), ports.keySet());
-    replace(old, described.withConnected(true), ports, old.links(), places);
+    Set<ConnectPoint> locations = union(old.ports().keySet(), ports.keySet());
+    replace(old, described.withConnected(true), ports, old.links(), locations);
   }
 
   void declare(SwitchInfo described) {
@@ -127,16 +127,16 @@ final class TopologyStore {
     DatapathId id = update.dpid();
     SwitchState old = known(id, "ports of unknown switch %s", id);
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
-    Set<ConnectPoint> places = new TreeSet<>();
-    update.removed().forEach(number -> places.add(new ConnectPoint(id, number)));
-    places.forEach(ports::remove);
+    Set<ConnectPoint> locations = new TreeSet<>();
+    update.removed().forEach(number -> locations.add(new ConnectPoint(id, number)));
+    locations.forEach(ports::remove);
     for (Port port : update.changed()) {
-      ConnectPoint place = port.connectPoint();
-      rejectUnless(port.dpid().equals(id), "port %s is not of switch %s", place, id);
-      ports.put(place, port);
-      places.add(place);
+      ConnectPoint location = port.connectPoint();
+      rejectUnless(port.dpid().equals(id), "port %s does not belong to switch %s", location, id);
+      ports.put(location, port);
+      locations.add(location);
     }
-    replace(old, old.sw(), ports, old.links(), places);
+    replace(old, old.sw(), ports, old.links(), locations);
   }
 
   void updateLink(Link link) {
@@ -160,17 +160,17 @@ final class TopologyStore {
    * Of two locations, the later one counts. Addresses add up, since replicas may have seen
    * different ones.
    */
-  void updateHost(Host told) {
-    ConnectPoint place = told.location();
-    DatapathId id = place.dpid();
-    SwitchState at = known(id, "host %s at unknown switch %s", told.mac(), id);
-    Host old = hosts.get(HostKey.of(told));
-    boolean known = old != null && old.location().equals(place);
-    boolean isPlace = known || at.ports().containsKey(place);
-    rejectUnless(isPlace, "host %s at unknown port %s", told.mac(), place);
-    Host host = old == null ? told : told.and(old.addresses());
+  void updateHost(Host reported) {
+    ConnectPoint location = reported.location();
+    DatapathId id = location.dpid();
+    SwitchState at = known(id, "host %s at unknown switch %s", reported.mac(), id);
+    Host old = hosts.get(HostKey.of(reported));
+    boolean known = old != null && old.location().equals(location);
+    boolean portExists = known || at.ports().containsKey(location);
+    rejectUnless(portExists, "host %s at unknown port %s", reported.mac(), location);
+    Host host = old == null ? reported : reported.and(old.addresses());
     if (known) {
-      host = host.since(Math.max(old.sinceMillis(), told.sinceMillis()));
+      host = host.since(Math.max(old.sinceMillis(), reported.sinceMillis()));
     }
     if (old == null || HostKey.BY_SIGHTING.compare(host, old) >= 0) {
       put(host);
@@ -239,14 +239,14 @@ final class TopologyStore {
    * Replaces the state of a switch, dropping links that have lost their port. Hosts are kept: their
    * port may be back in a moment, and hosts that are not seen for long are removed separately.
    *
-   * @param places ports that may have changed; a switch may have 10,000 that have not
+   * @param locations ports that may have changed; a switch may have 10,000 that have not
    */
   private void replace(
       SwitchState old,
       SwitchInfo sw,
       Map<ConnectPoint, Port> ports,
       Set<Link> links,
-      Set<ConnectPoint> places) {
+      Set<ConnectPoint> locations) {
     SwitchState now =
         new SwitchState(
             sw,
@@ -264,7 +264,7 @@ final class TopologyStore {
     }
     difference(old.links(), now.links())
         .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
-    tellPorts(old.ports(), now.ports(), places);
+    publishPortChanges(old.ports(), now.ports(), locations);
     difference(now.links(), old.links())
         .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.PUT, link)));
   }
@@ -274,11 +274,11 @@ final class TopologyStore {
     return now != null && now.up() && (before == null || before.mac().equals(now.mac()));
   }
 
-  private void tellPorts(
-      Map<ConnectPoint, Port> old, Map<ConnectPoint, Port> now, Set<ConnectPoint> places) {
-    for (ConnectPoint place : places) {
-      Port before = old.get(place);
-      Port port = now.get(place);
+  private void publishPortChanges(
+      Map<ConnectPoint, Port> old, Map<ConnectPoint, Port> now, Set<ConnectPoint> locations) {
+    for (ConnectPoint location : locations) {
+      Port before = old.get(location);
+      Port port = now.get(location);
       if (port == null && before != null) {
         events.accept(new PortChanged(Change.REMOVED, before));
       } else if (port != null && !port.equals(before)) {

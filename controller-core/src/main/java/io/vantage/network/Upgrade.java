@@ -38,7 +38,7 @@ public final class Upgrade {
   private final NetworkView view;
 
   /** Looks in a row at which all members supported a higher level. */
-  private final AtomicLong looks = new AtomicLong();
+  private final AtomicLong readyChecks = new AtomicLong();
 
   public Upgrade(Cluster cluster, NetworkView view) {
     this.cluster = cluster;
@@ -48,7 +48,7 @@ public final class Upgrade {
   /** Finishes the upgrade if it is due; must be called periodically. Never blocks. */
   public void check() {
     if (!cluster.level().isBelow(Level.SUPPORTED) || isHeld(cluster, view)) {
-      looks.set(0);
+      readyChecks.set(0);
       return;
     }
     var unused =
@@ -64,10 +64,10 @@ public final class Upgrade {
 
   private boolean isDue(Map<ReplicaId, Level> levels) {
     if (obstacle(cluster, levels, false).isPresent()) {
-      looks.set(0);
+      readyChecks.set(0);
       return false;
     }
-    return looks.incrementAndGet() > GRACE.dividedBy(INTERVAL)
+    return readyChecks.incrementAndGet() > GRACE.dividedBy(INTERVAL)
         && cluster.partition(PartitionId.SYSTEM).isSettledLeader();
   }
 
@@ -109,12 +109,12 @@ public final class Upgrade {
   public static Optional<String> obstacle(
       Cluster cluster, Map<ReplicaId, Level> levels, boolean force) {
     List<String> obstacles = new ArrayList<>();
-    for (ReplicaId member : cluster.ids()) {
-      Level level = levels.get(member);
+    for (ReplicaId replica : cluster.ids()) {
+      Level level = levels.get(replica);
       if (level == null && !force) {
-        obstacles.add(member + " does not answer");
+        obstacles.add(replica + " does not answer");
       } else if (level != null && level.isBelow(Level.SUPPORTED)) {
-        obstacles.add(member + " still runs an older release");
+        obstacles.add(replica + " still runs an older release");
       }
     }
     return obstacles.stream().reduce((a, b) -> a + "; " + b);

@@ -59,13 +59,13 @@ public final class ConstrainedPaths {
    * @param length returns the number of links of a candidate's longest path
    * @param none the reason if links do not lead there at all
    */
-  private record Question<T>(
-      Set<ConnectPoint> ends,
+  private record Query<T>(
+      Set<ConnectPoint> endpoints,
       Constraints constraints,
       Function<Mesh, Stream<T>> search,
       ToIntFunction<T> length,
       String none) {
-    boolean hasAnswerIn(Mesh mesh) {
+    boolean hasResultIn(Mesh mesh) {
       return search.apply(mesh).findAny().isPresent();
     }
   }
@@ -76,7 +76,7 @@ public final class ConstrainedPaths {
    * @throws NoPathException if there is none, here and in the following methods
    */
   public Path shortest(ConnectPoint from, ConnectPoint to, Constraints constraints) {
-    return shortest(from, to, ends(from, to), constraints);
+    return shortest(from, to, endpoints(from, to), constraints);
   }
 
   /**
@@ -87,9 +87,9 @@ public final class ConstrainedPaths {
    */
   public PathPair disjoint(ConnectPoint from, ConnectPoint to, Constraints constraints) {
     try {
-      return answer(
-          new Question<>(
-              ends(from, to),
+      return solve(
+          new Query<>(
+              endpoints(from, to),
               constraints,
               mesh -> pairs(mesh, from, to),
               pair -> pair.backup().links().size(),
@@ -114,27 +114,27 @@ public final class ConstrainedPaths {
       throw new IllegalArgumentException(
           "a tree of paths has one port on one side, not " + from.size() + " and " + to.size());
     }
-    Set<ConnectPoint> ends = new TreeSet<>(from);
-    ends.addAll(to);
+    Set<ConnectPoint> endpoints = new TreeSet<>(from);
+    endpoints.addAll(to);
     return Sets.cartesianProduct(new TreeSet<>(from), new TreeSet<>(to)).stream()
-        .map(pair -> shortest(pair.get(0), pair.get(1), ends, constraints))
+        .map(pair -> shortest(pair.get(0), pair.get(1), endpoints, constraints))
         .toList();
   }
 
   /** Returns whether all links of a path exist and it meets the constraints. */
   public boolean allows(Path path, Constraints constraints) {
-    Set<ConnectPoint> ends = ends(path.from(), path.to());
-    Mesh mesh = mesh(ends, constraints, kbps(constraints));
-    return ends.stream().allMatch(end -> isUsable(end) && mesh.has(end.dpid()))
+    Set<ConnectPoint> endpoints = endpoints(path.from(), path.to());
+    Mesh mesh = mesh(endpoints, constraints, kbps(constraints));
+    return endpoints.stream().allMatch(end -> isUsable(end) && mesh.has(end.dpid()))
         && mesh.graph.edgeSet().containsAll(path.links())
-        && keepsTo(constraints, path.links().size());
+        && meetsLatency(constraints, path.links().size());
   }
 
   private Path shortest(
-      ConnectPoint from, ConnectPoint to, Set<ConnectPoint> ends, Constraints constraints) {
-    return answer(
-        new Question<>(
-            ends,
+      ConnectPoint from, ConnectPoint to, Set<ConnectPoint> endpoints, Constraints constraints) {
+    return solve(
+        new Query<>(
+            endpoints,
             constraints,
             mesh -> mesh.shortest(from, to).stream(),
             path -> path.links().size(),
@@ -149,47 +149,48 @@ public final class ConstrainedPaths {
     return Stream.of(true, false).flatMap(apart -> mesh.disjoint(from, to, apart).stream());
   }
 
-  private <T> T answer(Question<T> question) {
-    for (ConnectPoint end : question.ends()) {
+  private <T> T solve(Query<T> query) {
+    for (ConnectPoint end : query.endpoints()) {
       if (!isUsable(end)) {
         throw new NoPathException(
             "port " + end + " is unknown or down, or its switch is not connected");
       }
     }
-    Constraints asked = question.constraints();
-    Mesh mesh = mesh(question.ends(), asked, kbps(asked));
-    return question
+    Constraints requested = query.constraints();
+    Mesh mesh = mesh(query.endpoints(), requested, kbps(requested));
+    return query
         .search()
         .apply(mesh)
-        .filter(candidate -> keepsTo(asked, question.length().applyAsInt(candidate)))
+        .filter(candidate -> meetsLatency(requested, query.length().applyAsInt(candidate)))
         .findFirst()
-        .orElseThrow(() -> new NoPathException(refusal(question, mesh)));
+        .orElseThrow(() -> new NoPathException(explainFailure(query, mesh)));
   }
 
-  private <T> String refusal(Question<T> question, Mesh mesh) {
-    Constraints asked = question.constraints();
-    OptionalInt best = question.search().apply(mesh).mapToInt(question.length()).min();
+  private <T> String explainFailure(Query<T> query, Mesh mesh) {
+    Constraints requested = query.constraints();
+    OptionalInt best = query.search().apply(mesh).mapToInt(query.length()).min();
     if (best.isPresent()) {
-      return "a latency of at most %s ms is asked for, the best way has %s ms"
-          .formatted(asked.maxLatency().orElseThrow().toNanos() / 1e6, (double) best.getAsInt());
-    } else if (!question.hasAnswerIn(mesh(question.ends(), Constraints.NONE, 0))) {
-      return question.none();
-    } else if (!question.hasAnswerIn(mesh(question.ends(), asked, 0))) {
-      return "every way takes a switch or link that is to be avoided";
+      return "a latency of at most %s ms was requested, but the best path has %s ms"
+          .formatted(
+              requested.maxLatency().orElseThrow().toNanos() / 1e6, (double) best.getAsInt());
+    } else if (!query.hasResultIn(mesh(query.endpoints(), Constraints.NONE, 0))) {
+      return query.none();
+    } else if (!query.hasResultIn(mesh(query.endpoints(), requested, 0))) {
+      return "every path uses a switch or link that must be avoided";
     }
-    return "%d Mbit/s are asked for, at most %d are left"
-        .formatted(asked.bandwidthMbps(), widestMbps(question));
+    return "%d Mbit/s were requested, but at most %d are left"
+        .formatted(requested.bandwidthMbps(), widestMbps(query));
   }
 
   /** Returns the greatest capacity for which there is an answer. */
-  private long widestMbps(Question<?> question) {
-    Constraints asked = question.constraints();
+  private long widestMbps(Query<?> query) {
+    Constraints requested = query.constraints();
     long[] levels = links.stream().mapToLong(this::leftKbps).distinct().sorted().toArray();
     int possible = 0; // the lowest level admits all links
     int impossible = levels.length;
     while (impossible - possible > 1) {
       int middle = (possible + impossible) >>> 1;
-      if (question.hasAnswerIn(mesh(question.ends(), asked, levels[middle]))) {
+      if (query.hasResultIn(mesh(query.endpoints(), requested, levels[middle]))) {
         possible = middle;
       } else {
         impossible = middle;
@@ -198,11 +199,11 @@ public final class ConstrainedPaths {
     return levels[possible] / KBPS_OF_MBPS;
   }
 
-  private Mesh mesh(Set<ConnectPoint> ends, Constraints constraints, long kbps) {
+  private Mesh mesh(Set<ConnectPoint> endpoints, Constraints constraints, long kbps) {
     return new Mesh(
         Sets.filter(topology.connected(), constraints::admits),
         links.stream()
-            .filter(link -> !ends.contains(link.from()) && !ends.contains(link.to()))
+            .filter(link -> !endpoints.contains(link.from()) && !endpoints.contains(link.to()))
             .filter(link -> constraints.admits(link) && leftKbps(link) >= kbps)
             .toList());
   }
@@ -237,21 +238,21 @@ public final class ConstrainedPaths {
         : Math.max(0, capacity - reserved.of(link) * KBPS_OF_MBPS);
   }
 
-  private long speedKbps(ConnectPoint place) {
-    Port port = topology.ports().get(place);
+  private long speedKbps(ConnectPoint location) {
+    Port port = topology.ports().get(location);
     return port == null || port.speedKbps() == 0 ? Long.MAX_VALUE : port.speedKbps();
   }
 
-  private static boolean keepsTo(Constraints constraints, int links) {
+  private static boolean meetsLatency(Constraints constraints, int links) {
     Duration latency = Duration.ofMillis(links);
-    return constraints.maxLatency().map(most -> latency.compareTo(most) <= 0).orElse(true);
+    return constraints.maxLatency().map(max -> latency.compareTo(max) <= 0).orElse(true);
   }
 
   private static long kbps(Constraints constraints) {
     return constraints.bandwidthMbps() * KBPS_OF_MBPS;
   }
 
-  private static Set<ConnectPoint> ends(ConnectPoint from, ConnectPoint to) {
+  private static Set<ConnectPoint> endpoints(ConnectPoint from, ConnectPoint to) {
     return new TreeSet<>(List.of(from, to));
   }
 }

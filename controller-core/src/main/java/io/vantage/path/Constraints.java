@@ -30,7 +30,7 @@ public record Constraints(
           "bandwidth " + bandwidthMbps + " Mbit/s not in 0.." + MAX_BANDWIDTH_MBPS);
     }
     if (maxLatency.filter(Duration::isNegative).isPresent()) {
-      throw new IllegalArgumentException("greatest latency " + maxLatency.get() + " is negative");
+      throw new IllegalArgumentException("maximum latency " + maxLatency.get() + " is negative");
     }
     avoidSwitches = ImmutableSortedSet.copyOf(avoidSwitches);
     avoidLinks = ImmutableSortedSet.copyOf(avoidLinks);

@@ -87,7 +87,7 @@ final class Mesh {
   }
 
   /** Where a path enters a switch or, if no other path may cross the switch, leaves it. */
-  private record Stop(DatapathId dpid, boolean leaving) {}
+  private record Vertex(DatapathId dpid, boolean leaving) {}
 
   /**
    * Finds two paths with the fewest links in total between two different switches, without a common
@@ -95,19 +95,19 @@ final class Mesh {
    * the first. The paths never use the two directions of one cable, since both would be shorter
    * without it.
    *
-   * @param apart whether they may have no switch in common except the first and the last
+   * @param nodeDisjoint whether they may have no switch in common except the first and the last
    */
-  Optional<PathPair> disjoint(ConnectPoint from, ConnectPoint to, boolean apart) {
+  Optional<PathPair> disjoint(ConnectPoint from, ConnectPoint to, boolean nodeDisjoint) {
     if (!has(from.dpid()) || !has(to.dpid())) {
       return Optional.empty();
     }
     Map<DefaultWeightedEdge, Link> links = new HashMap<>();
-    Graph<Stop, DefaultWeightedEdge> steps = steps(apart, links);
+    Graph<Vertex, DefaultWeightedEdge> steps = steps(nodeDisjoint, links);
     Set<Link> taken = new TreeSet<>();
     for (int search = 0; search < 2; search++) {
-      GraphPath<Stop, DefaultWeightedEdge> path =
+      GraphPath<Vertex, DefaultWeightedEdge> path =
           BellmanFordShortestPath.findPathBetween(
-              steps, new Stop(from.dpid(), apart), new Stop(to.dpid(), false));
+              steps, new Vertex(from.dpid(), nodeDisjoint), new Vertex(to.dpid(), false));
       if (path == null) {
         return Optional.empty();
       }
@@ -116,8 +116,8 @@ final class Mesh {
         if (link != null && !taken.remove(link)) { // null for a step within a switch
           taken.add(link);
         }
-        Stop start = steps.getEdgeSource(step);
-        Stop end = steps.getEdgeTarget(step);
+        Vertex start = steps.getEdgeSource(step);
+        Vertex end = steps.getEdgeTarget(step);
         links.put(connect(steps, end, start, -steps.getEdgeWeight(step)), link);
         steps.removeEdge(step);
       }
@@ -126,26 +126,26 @@ final class Mesh {
   }
 
   /** Returns the possible steps of a path, each to be used once, and adds the link of each. */
-  private Graph<Stop, DefaultWeightedEdge> steps(
-      boolean apart, Map<DefaultWeightedEdge, Link> links) {
-    Graph<Stop, DefaultWeightedEdge> steps =
+  private Graph<Vertex, DefaultWeightedEdge> steps(
+      boolean nodeDisjoint, Map<DefaultWeightedEdge, Link> links) {
+    Graph<Vertex, DefaultWeightedEdge> steps =
         new DirectedWeightedPseudograph<>(DefaultWeightedEdge.class);
     for (DatapathId dpid : graph.vertexSet()) {
-      steps.addVertex(new Stop(dpid, false));
-      if (apart) {
-        steps.addVertex(new Stop(dpid, true));
-        connect(steps, new Stop(dpid, false), new Stop(dpid, true), 0);
+      steps.addVertex(new Vertex(dpid, false));
+      if (nodeDisjoint) {
+        steps.addVertex(new Vertex(dpid, true));
+        connect(steps, new Vertex(dpid, false), new Vertex(dpid, true), 0);
       }
     }
     for (Link link : graph.edgeSet()) {
-      Stop start = new Stop(link.from().dpid(), apart);
-      links.put(connect(steps, start, new Stop(link.to().dpid(), false), 1), link);
+      Vertex start = new Vertex(link.from().dpid(), nodeDisjoint);
+      links.put(connect(steps, start, new Vertex(link.to().dpid(), false), 1), link);
     }
     return steps;
   }
 
   private static DefaultWeightedEdge connect(
-      Graph<Stop, DefaultWeightedEdge> steps, Stop from, Stop to, double cost) {
+      Graph<Vertex, DefaultWeightedEdge> steps, Vertex from, Vertex to, double cost) {
     DefaultWeightedEdge step = steps.addEdge(from, to);
     steps.setEdgeWeight(step, cost);
     return step;

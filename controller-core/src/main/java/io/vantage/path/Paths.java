@@ -64,16 +64,16 @@ public final class Paths {
   }
 
   /** Returns a shortest path from a port to a host; it may end at any port of the host's medium. */
-  public Optional<Path> toHost(ConnectPoint from, ConnectPoint place) {
+  public Optional<Path> toHost(ConnectPoint from, ConnectPoint location) {
     Routes routes = routes();
-    return routes.medium(place).stream()
+    return routes.medium(location).stream()
         .flatMap(to -> routes.mesh.shortest(from, to).stream())
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
   /** Returns a shortest path between two hosts; it may begin at any port of the first's medium. */
-  public Optional<Path> betweenHosts(ConnectPoint place, ConnectPoint other) {
-    return medium(place).stream()
+  public Optional<Path> betweenHosts(ConnectPoint location, ConnectPoint other) {
+    return medium(location).stream()
         .flatMap(from -> toHost(from, other).stream())
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
@@ -83,14 +83,14 @@ public final class Paths {
    * the host there. If another port were nearer to the host, packets for it would come in by this
    * port, too, and the switch would drop them.
    */
-  public boolean mayEnter(ConnectPoint place, ConnectPoint port) {
+  public boolean mayEnter(ConnectPoint location, ConnectPoint port) {
     return medium(port).size() <= 2
-        || medium(place).stream()
+        || medium(location).stream()
                 .flatMap(from -> shortest(from, port).stream())
                 .mapToInt(path -> path.links().size())
                 .min()
                 .orElse(0)
-            <= betweenHosts(place, port).map(path -> path.links().size()).orElse(0);
+            <= betweenHosts(location, port).map(path -> path.links().size()).orElse(0);
   }
 
   /** Returns the path that a flooded frame takes between two ports, if it gets there. */

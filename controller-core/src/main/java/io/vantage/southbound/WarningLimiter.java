@@ -29,7 +29,7 @@ public final class WarningLimiter {
     if (now - start >= periodNanos && periodStart.compareAndSet(start, now)) {
       int left = lines.getAndSet(0) - linesPerPeriod;
       if (left > 0) {
-        log.warn("{} more such warnings were left out", left);
+        log.warn("{} similar warnings were suppressed", left);
       }
     }
     if (lines.getAndIncrement() < linesPerPeriod) {

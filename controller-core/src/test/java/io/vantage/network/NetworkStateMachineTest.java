@@ -116,9 +116,7 @@ class NetworkStateMachineTest {
 
     assertRejected(P1, new NetworkCommand.DisconnectSwitch(stranger), "disconnection of " + text);
     assertRejected(
-        P1,
-        TestNetwork.updatePort(TestNetwork.port(stranger, 1, true)),
-        "port 0000000000000099/1 of " + text);
+        P1, TestNetwork.updatePort(TestNetwork.port(stranger, 1, true)), "ports of " + text);
     assertRejected(
         P1,
         new NetworkCommand.AddFlows(stranger, List.of(FlowRule.on(stranger).build())),

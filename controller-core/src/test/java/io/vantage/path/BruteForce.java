@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /** Answers of {@link ConstrainedPaths} found by looking at every path there is. */
 final class BruteForce {
-  static final String AVOIDED = "every way takes a switch or link that is to be avoided";
+  static final String AVOIDED = "every path uses a switch or link that must be avoided";
 
   private final Topology topology;
   private final Reservations reserved;
@@ -54,14 +54,17 @@ final class BruteForce {
     Optional<Duration> most = constraints.maxLatency();
     if (most.isPresent() && latency(best).compareTo(most.get()) > 0) {
       throw new NoPathException(
-          "a latency of at most %s ms is asked for, the best way has %s ms"
+          "a latency of at most %s ms was requested, but the best path has %s ms"
               .formatted((double) most.get().toMillis(), (double) best.size()));
     }
     return new Path(from, to, best);
   }
 
   static String tooNarrow(Constraints constraints, long bestMbps) {
-    return constraints.bandwidthMbps() + " Mbit/s are asked for, at most " + bestMbps + " are left";
+    return constraints.bandwidthMbps()
+        + " Mbit/s were requested, but at most "
+        + bestMbps
+        + " are left";
   }
 
   /** The number of links of the best pair, unless there is none. */

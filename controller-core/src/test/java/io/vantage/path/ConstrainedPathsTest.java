@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ConstrainedPathsTest {
-  private static final String AVOIDED = "every way takes a switch or link that is to be avoided";
+  private static final String AVOIDED = "every path uses a switch or link that must be avoided";
 
   private static ConstrainedPaths paths(TopologyBuilder builder) {
     return new ConstrainedPaths(builder.build(), Reservations.NONE);
@@ -104,7 +104,7 @@ class ConstrainedPathsTest {
 
     assertNoPath(
         () -> paths.shortest(host(1), host(3), withBandwidthMbps(Constraints.NONE, 800)),
-        "800 Mbit/s are asked for, at most 750 are left");
+        "800 Mbit/s were requested, but at most 750 are left");
   }
 
   @Test
@@ -126,7 +126,7 @@ class ConstrainedPathsTest {
 
     assertNoPath(
         () -> paths(builder).shortest(host(1), host(3), oneLink),
-        "a latency of at most 1.0 ms is asked for, the best way has 2.0 ms");
+        "a latency of at most 1.0 ms was requested, but the best path has 2.0 ms");
   }
 
   @Test
@@ -281,7 +281,7 @@ class ConstrainedPathsTest {
 
     assertNoPath(
         () -> paths.disjoint(host(1), host(2), withBandwidthMbps(Constraints.NONE, 200)),
-        "200 Mbit/s are asked for, at most 100 are left");
+        "200 Mbit/s were requested, but at most 100 are left");
     Constraints notFirst = avoiding(Constraints.NONE, first);
     assertNoPath(() -> paths.disjoint(host(1), host(2), notFirst), AVOIDED);
   }

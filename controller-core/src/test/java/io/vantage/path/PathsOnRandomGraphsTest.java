@@ -239,8 +239,8 @@ class PathsOnRandomGraphsTest {
             "no links lead from switch N to switch N",
             "no two link-disjoint paths lead from switch N to switch N",
             BruteForce.AVOIDED,
-            "N Mbit/s are asked for, at most N are left",
-            "a latency of at most N ms is asked for, the best way has N ms",
+            "N Mbit/s were requested, but at most N are left",
+            "a latency of at most N ms was requested, but the best path has N ms",
             Disjoint.SWITCHES,
             Disjoint.LINKS);
   }

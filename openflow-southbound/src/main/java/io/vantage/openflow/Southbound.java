@@ -126,7 +126,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             timers,
             environment.clock(),
             this::describe,
-            id -> relays.lentAddress(id));
+            id -> relays.relayedAddress(id));
     this.connections =
         new ConnectionKeeper(network, mastership, this::channel, () -> relays, timers);
     this.services =
@@ -136,31 +136,31 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             duplicates,
             discovery,
             probes,
-            this::isServed,
+            this::hasMaster,
             MemoryLimit.quarterOfHeap());
     this.network = network;
     this.clock = environment.clock();
     this.subscription = view.subscribe(this::onEvent);
     cluster.onLeadership(now -> leadershipChanged(now.partition()));
     timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
-    timers.every(Reachability.INTERVAL, reachability::tell);
+    timers.every(Reachability.INTERVAL, reachability::broadcast);
     timers.every(CHECK_INTERVAL, this::check);
   }
 
   private void check() {
-    boolean allServed =
+    boolean allHaveMasters =
         cluster.partitions().values().stream()
                 .allMatch(log -> log.leadership().leader().isPresent())
-            && sessions.keySet().stream().allMatch(this::isServed);
+            && sessions.keySet().stream().allMatch(this::hasMaster);
     long rules =
         sessions.values().stream()
             .mapToLong(session -> session.reconciler.found().map(List::size).orElse(0))
             .sum();
-    sessions.forEach((id, session) -> session.check(isServed(id), allServed, rules));
+    sessions.forEach((id, session) -> session.check(hasMaster(id), allHaveMasters, rules));
   }
 
   /** Returns whether a switch has a master, as far as is known here. */
-  private boolean isServed(DatapathId dpid) {
+  private boolean hasMaster(DatapathId dpid) {
     return view.topology().connected().contains(dpid) && leaderOf(dpid).isPresent();
   }
 
@@ -218,8 +218,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   @Override
   public void packetIn(SwitchChannel channel, PacketIn packet) {
     if (EthernetHeader.isDiscovery(packet.data())) {
-      with(channel, session -> session.discovery.packetIn(packet));
-    } else if (isOurs(channel)) {
+      withSession(channel, session -> session.discovery.packetIn(packet));
+    } else if (shouldPassOn(channel)) {
       packetInCounter.accept(channel.dpid());
       listener.packetIn(channel, packet);
     }
@@ -231,13 +231,13 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    */
   @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut packet) {
-    with(
+    withSession(
         channel,
         session -> session.whenUnmastered(() -> listener.packetOutRefused(channel, packet)));
   }
 
   /** Returns whether to pass on packets from the switch. */
-  private boolean isOurs(SwitchChannel channel) {
+  private boolean shouldPassOn(SwitchChannel channel) {
     DatapathId dpid = channel.dpid();
     SwitchSession session = sessions.get(dpid);
     if (session != null && session.role.isSoleReceiver()) {
@@ -253,17 +253,17 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   @Override
   public void portChanged(SwitchChannel channel, Port port) {
-    with(channel, session -> session.portChanged(port));
+    withSession(channel, session -> session.portChanged(port));
   }
 
   @Override
   public void portRemoved(SwitchChannel channel, int number) {
-    with(channel, session -> session.portRemoved(number));
+    withSession(channel, session -> session.portRemoved(number));
   }
 
   @Override
   public void flowRemoved(SwitchChannel channel, FlowRemoved removed) {
-    with(channel, session -> session.reconciler.flowRemoved(removed));
+    withSession(channel, session -> session.reconciler.flowRemoved(removed));
   }
 
   @Override
@@ -276,13 +276,13 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   private CompletableFuture<DuplicateDpids.ServedSwitch> describe(DatapathId dpid) {
     return session(dpid)
-        .flatMap(SwitchSession::look)
+        .flatMap(SwitchSession::describe)
         .orElseGet(() -> CompletableFuture.failedFuture(new SwitchGoneException("not its master")));
   }
 
   @Override
   public void disconnected(SwitchChannel channel, String reason) {
-    with(
+    withSession(
         channel,
         session -> {
           LOG.info("Switch {} disconnected: {}", channel.dpid(), reason);
@@ -302,7 +302,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Skips outdated connections: the switch may have connected again. */
-  private void with(SwitchChannel channel, Consumer<SwitchSession> action) {
+  private void withSession(SwitchChannel channel, Consumer<SwitchSession> action) {
     session(channel.dpid()).filter(now -> now.channel == channel).ifPresent(action);
   }
 
@@ -314,7 +314,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private void reconsider(DatapathId dpid) {
     session(dpid)
         .ifPresentOrElse(
-            SwitchSession::reconsiderRole, () -> timers.run(() -> connections.seek(dpid)));
+            SwitchSession::reconsiderRole,
+            () -> timers.run(() -> connections.ensureConnected(dpid)));
   }
 
   private void connectedElsewhere(DatapathId dpid) {
@@ -324,11 +325,11 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
     discovery.onEvent(event);
     if (event instanceof NetworkEvent.FlowChanged flow) {
-      tell(flow.entry().rule().dpid(), event);
+      notifyProgrammer(flow.entry().rule().dpid(), event);
     } else if (event instanceof NetworkEvent.GroupChanged group) {
-      tell(group.entry().group().dpid(), event);
+      notifyProgrammer(group.entry().group().dpid(), event);
     } else if (event instanceof NetworkEvent.MeterChanged meter) {
-      tell(meter.entry().meter().dpid(), event);
+      notifyProgrammer(meter.entry().meter().dpid(), event);
     } else if (event instanceof NetworkEvent.SwitchAssigned assigned) {
       reconsider(assigned.dpid());
     } else if (event instanceof NetworkEvent.PartitionRestored) {
@@ -339,7 +340,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     }
   }
 
-  private void tell(DatapathId dpid, NetworkEvent event) {
+  private void notifyProgrammer(DatapathId dpid, NetworkEvent event) {
     session(dpid).ifPresent(session -> session.programmer.onEvent(event));
   }
 }

@@ -49,7 +49,7 @@ final class SwitchSession {
   private final List<FlowRule> baseRules;
   private final SwitchContext context;
   private final SwitchReporter reporter;
-  private final DuplicateDpidCheck twinCheck;
+  private final DuplicateDpidCheck duplicateCheck;
   private final SouthboundListener listener;
   private final Set<Runnable> afterMastership = new LinkedHashSet<>();
 
@@ -77,7 +77,7 @@ final class SwitchSession {
     this.reporter = new SwitchReporter(context, sw, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::challenge);
     this.reconciler = new FlowReconciler(context, programmer, services.ruleMemory());
-    this.twinCheck =
+    this.duplicateCheck =
         new DuplicateDpidCheck(
             context,
             services.mastership(),
@@ -95,12 +95,17 @@ final class SwitchSession {
       }
     }
     role.reconsider();
-    twinCheck.start();
+    duplicateCheck.start();
   }
 
-  /** See {@link DuplicateDpidCheck#show}; empty unless this replica is the master. Thread-safe. */
-  Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> look() {
-    return context.isMaster() ? Optional.of(twinCheck.show(reconciler.found())) : Optional.empty();
+  /**
+   * See {@link DuplicateDpidCheck#describeConnection}; empty unless this replica is the master.
+   * Thread-safe.
+   */
+  Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> describe() {
+    return context.isMaster()
+        ? Optional.of(duplicateCheck.describeConnection(reconciler.found()))
+        : Optional.empty();
   }
 
   /**
@@ -128,12 +133,12 @@ final class SwitchSession {
   /** Must be called when the switch has connected to another replica; thread-safe. */
   void connectedElsewhere() {
     context.run(channel::expectAnswer); // perhaps because it has lost this one
-    context.run(twinCheck::start);
+    context.run(duplicateCheck::start);
   }
 
   void end() {
     role.end();
-    twinCheck.end();
+    duplicateCheck.end();
     context.end();
   }
 
@@ -176,7 +181,11 @@ final class SwitchSession {
       context.whenDone(
           channel.clearOneByOne(all, context::isMaster),
           done -> {},
-          error -> LOG.warn("Ephemeral rules of switch {}: {}", channel.dpid(), error.toString()));
+          error ->
+              LOG.warn(
+                  "Could not clear the ephemeral rules of switch {}: {}",
+                  channel.dpid(),
+                  error.toString()));
     }
   }
 

@@ -21,12 +21,12 @@ class DuplicateDpidTest {
   private SimulatedChannel twinAtSecondReplica(int ports) {
     first.connect(scenario.replica(1)).comeFrom("10.0.0.1:1000");
     scenario.until(() -> scenario.allFlowsAdded(first, BASE_RULES));
-    SimulatedChannel twin =
+    SimulatedChannel duplicate =
         new SimulatedSwitch(scenario.time(), 1, OpenFlowVersion.OF_1_3, ports)
             .connect(scenario.replica(2));
-    twin.comeFrom("10.0.0.1:2000");
+    duplicate.comeFrom("10.0.0.1:2000");
     scenario.pass(Duration.ofSeconds(12));
-    return twin;
+    return duplicate;
   }
 
   private List<String> alarms() {
@@ -45,20 +45,20 @@ class DuplicateDpidTest {
 
   @Test
   void shouldRefuseTheSecondAndNameBothAtEveryReplica() {
-    SimulatedChannel twin = twinAtSecondReplica(6);
+    SimulatedChannel duplicate = twinAtSecondReplica(6);
 
-    assertThat(twin.isOpen()).isFalse();
+    assertThat(duplicate.isOpen()).isFalse();
     requireAlarmEverywhere();
   }
 
   @Test
   void shouldWarnOfOneThatDiffersOnlyInItsRulesForAsLongAsItStays() {
-    SimulatedChannel twin = twinAtSecondReplica(4);
+    SimulatedChannel duplicate = twinAtSecondReplica(4);
     scenario.pass(Duration.ofSeconds(30));
-    assertThat(twin.isOpen()).isTrue();
+    assertThat(duplicate.isOpen()).isTrue();
     requireAlarmEverywhere();
 
-    twin.close("switched off");
+    duplicate.close("switched off");
     scenario.pass(Duration.ofSeconds(20));
 
     assertThat(alarms()).isEmpty();

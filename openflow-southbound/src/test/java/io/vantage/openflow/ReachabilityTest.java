@@ -59,7 +59,7 @@ class ReachabilityTest {
   }
 
   @Test
-  void shouldNotBeBorrowedForAWhileIfItMayBeInItsHandshakeWithTheLeader() {
+  void shouldNotBeRelayedForAWhileIfItMayBeInItsHandshakeWithTheLeader() {
     List<DatapathId> asked = new ArrayList<>();
     scenario
         .replica(1)
@@ -71,7 +71,7 @@ class ReachabilityTest {
               }
 
               @Override
-              public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId relay) {
+              public CompletableFuture<Void> open(DatapathId dpid, ReplicaId relay) {
                 asked.add(dpid);
                 return new CompletableFuture<>();
               }

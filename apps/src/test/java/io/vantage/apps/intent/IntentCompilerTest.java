@@ -228,7 +228,7 @@ class IntentCompilerTest {
 
     assertThat(found.reservations()).isEqualTo(Reservations.on(List.of(first, second), 600));
     assertThat(compile(pointToPoint(1, 2, some), topology, found.reservations()))
-        .isEqualTo(new Failed("600 Mbit/s are asked for, at most 400 are left"));
+        .isEqualTo(new Failed("600 Mbit/s were requested, but at most 400 are left"));
   }
 
   @Test
@@ -253,7 +253,7 @@ class IntentCompilerTest {
         (Failed)
             compile(pointToPoint(1, 2, withMaxLatency(Constraints.NONE, Duration.ZERO)), topology);
     assertThat(slow.reason())
-        .isEqualTo("a latency of at most 0.0 ms is asked for, the best way has 1.0 ms");
+        .isEqualTo("a latency of at most 0.0 ms was requested, but the best path has 1.0 ms");
   }
 
   @Test

@@ -163,9 +163,9 @@ public record DhcpMessage(
 
   /** Returns the message type, or {@link Kind#NONE} if it is absent or unknown. */
   public Kind kind() {
-    byte[] told = options.get(MESSAGE_TYPE);
+    byte[] option = options.get(MESSAGE_TYPE);
     return Arrays.stream(Kind.values())
-        .filter(kind -> told != null && told.length == 1 && told[0] == kind.code())
+        .filter(kind -> option != null && option.length == 1 && option[0] == kind.code())
         .findFirst()
         .orElse(Kind.NONE);
   }

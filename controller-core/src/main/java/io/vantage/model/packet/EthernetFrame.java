@@ -62,9 +62,9 @@ public record EthernetFrame(
     } else if (payload instanceof Payload.Ip ip) {
       if (ip.transport() instanceof NeighbourSolicitation) {
         claimed = Optional.of(ip.src());
-      } else if (ip.transport() instanceof NeighbourAdvertisement told
-          && told.address().map(src::equals).orElse(true)) {
-        claimed = Optional.of(told.target());
+      } else if (ip.transport() instanceof NeighbourAdvertisement advertisement
+          && advertisement.address().map(src::equals).orElse(true)) {
+        claimed = Optional.of(advertisement.target());
       }
     }
     return claimed.filter(address -> !address.isAnyLocalAddress());

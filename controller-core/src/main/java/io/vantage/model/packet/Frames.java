@@ -35,7 +35,7 @@ public final class Frames {
 
   private static final int SOLICITED_OVERRIDE = OVERRIDE | 0x4000_0000;
   private static final byte SOURCE_ADDRESS = 1;
-  private static final InetAddress NOBODY = InetAddresses.forString("0.0.0.0");
+  private static final InetAddress UNSPECIFIED = InetAddresses.forString("0.0.0.0");
   private static final InetAddress ALL_NODES = InetAddresses.forString("ff02::1");
 
   private Frames() {}
@@ -75,8 +75,12 @@ public final class Frames {
 
   /** Returns an ARP reply that tells {@code asker} that {@code owner} has {@code address}. */
   public static byte[] arpReply(
-      MacAddress owner, InetAddress address, MacAddress asker, InetAddress askerAddress, int vlan) {
-    return arp(asker, vlan, Payload.Arp.REPLY, owner, address, askerAddress);
+      MacAddress owner,
+      InetAddress address,
+      MacAddress requester,
+      InetAddress requesterAddress,
+      int vlan) {
+    return arp(requester, vlan, Payload.Arp.REPLY, owner, address, requesterAddress);
   }
 
   /**
@@ -87,12 +91,12 @@ public final class Frames {
    */
   public static byte[] whoHas(MacAddress host, InetAddress address, int vlan) {
     if (address instanceof Inet4Address) {
-      return arp(host, vlan, Payload.Arp.REQUEST, CONTROLLER, NOBODY, address);
+      return arp(host, vlan, Payload.Arp.REQUEST, CONTROLLER, UNSPECIFIED, address);
     }
-    InetAddress asker = linkLocal(CONTROLLER);
+    InetAddress requester = linkLocal(CONTROLLER);
     return host.isBroadcast()
-        ? request(CONTROLLER, asker, address, vlan)
-        : discovery(host, CONTROLLER, vlan, asker, address, SOLICITATION, 0, address);
+        ? request(CONTROLLER, requester, address, vlan)
+        : discovery(host, CONTROLLER, vlan, requester, address, SOLICITATION, 0, address);
   }
 
   /** Returns an unsolicited announcement to all hosts that {@code owner} now has this address. */
@@ -108,9 +112,14 @@ public final class Frames {
    * {@code owner} has the IPv6 address (RFC 4861, section 4.4).
    */
   public static byte[] neighbourAdvertisement(
-      MacAddress owner, InetAddress address, MacAddress asker, InetAddress askerAddress, int vlan) {
+      MacAddress owner,
+      InetAddress address,
+      MacAddress requester,
+      InetAddress requesterAddress,
+      int vlan) {
     int flags = SOLICITED_OVERRIDE;
-    return discovery(asker, owner, vlan, address, askerAddress, ADVERTISEMENT, flags, address);
+    return discovery(
+        requester, owner, vlan, address, requesterAddress, ADVERTISEMENT, flags, address);
   }
 
   /** Returns a UDP datagram over IPv4 without a UDP checksum, which IPv4 does not require. */

@@ -133,10 +133,11 @@ final class HeaderReader {
    *
    * @param header the result of {@link EthernetFrame#parse} for {@code bytes}
    */
-  static Optional<ByteBuffer> segment(EthernetFrame header, byte[] bytes, int protocol, int least) {
+  static Optional<ByteBuffer> segment(
+      EthernetFrame header, byte[] bytes, int protocol, int minLength) {
     return IpHeader.of(bytes, header.payloadOffset(), header.ethType())
         .filter(ip -> ip.isV4() && !ip.isLater() && bytes[ip.protocolAt()] == protocol)
-        .filter(ip -> bytes.length >= ip.end() + least)
+        .filter(ip -> bytes.length >= ip.end() + minLength)
         .map(ip -> ByteBuffer.wrap(bytes, ip.end(), bytes.length - ip.end()).slice());
   }
 

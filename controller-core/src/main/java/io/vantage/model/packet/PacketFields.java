@@ -36,7 +36,7 @@ public final class PacketFields {
   private static final int ABSENT = -1;
 
   /** Position of a field that is not in the frame, or reads as 0 whatever the frame contains. */
-  private static final int NOWHERE = -2;
+  private static final int NOT_IN_FRAME = -2;
 
   private static final Map<Protocol, List<Field>> HEADERS =
       Stream.of(Field.values())
@@ -52,7 +52,7 @@ public final class PacketFields {
   private final byte[] frame;
 
   /** Bit offsets of the fields in the frame, by position in {@link Field}. */
-  private final int[] places = new int[FIELDS.size()];
+  private final int[] offsets = new int[FIELDS.size()];
 
   /** Offset of the network header; 0 if the frame is too short for an Ethernet header. */
   private int network;
@@ -61,7 +61,7 @@ public final class PacketFields {
   private int checksum = ABSENT;
 
   /** Offset from which on that checksum covers the frame. */
-  private int summed;
+  private int checksumStart;
 
   /** Offset of the time to live (IPv6: hop limit). */
   private int timeToLive = ABSENT;
@@ -74,16 +74,16 @@ public final class PacketFields {
     this.port = Integer.toUnsignedLong(port);
     this.metadata = metadata;
     this.frame = frame;
-    Arrays.fill(places, ABSENT);
-    put(Field.IN_PORT, NOWHERE);
-    put(Field.METADATA, NOWHERE);
+    Arrays.fill(offsets, ABSENT);
+    put(Field.IN_PORT, NOT_IN_FRAME);
+    put(Field.METADATA, NOT_IN_FRAME);
     if (EthernetHeader.isComplete(frame)) {
       findEthernet();
     }
   }
 
-  private void put(Field field, int place) {
-    places[field.ordinal()] = place;
+  private void put(Field field, int offset) {
+    offsets[field.ordinal()] = offset;
   }
 
   private void put(Protocol header, int at) {
@@ -92,7 +92,7 @@ public final class PacketFields {
 
   private void findEthernet() {
     put(Protocol.ETHERNET, 0);
-    put(Field.VLAN_VID, NOWHERE);
+    put(Field.VLAN_VID, NOT_IN_FRAME);
     network = EthernetHeader.LENGTH;
     int type = EthernetHeader.type(frame);
     if (EthernetHeader.isTag(type) && frame.length >= network + TAG_LENGTH) {
@@ -126,7 +126,7 @@ public final class PacketFields {
   private void findTransport(Protocol protocol, IpHeader ip) {
     int at = ip.end();
     if (ip.offsetAndMore() != 0) {
-      HEADERS.get(protocol).forEach(field -> put(field, NOWHERE));
+      HEADERS.get(protocol).forEach(field -> put(field, NOT_IN_FRAME));
     } else if (frame.length >= at + 4) {
       put(protocol, at);
     }
@@ -136,7 +136,7 @@ public final class PacketFields {
     if (summing && !(protocol == Protocol.UDP && word(frame, sum) == 0)) {
       checksum = sum;
       int addresses = network + (isIpv4() ? 12 : 8);
-      summed = protocol == Protocol.ICMP ? at : addresses;
+      checksumStart = protocol == Protocol.ICMP ? at : addresses;
     }
   }
 
@@ -145,12 +145,12 @@ public final class PacketFields {
   }
 
   private boolean isTagged() {
-    return place(Field.VLAN_VID) >= 0;
+    return offset(Field.VLAN_VID) >= 0;
   }
 
-  /** Returns the bit offset of a field, or {@link #ABSENT} or {@link #NOWHERE}. */
-  private int place(Field field) {
-    return places[field.ordinal()];
+  /** Returns the bit offset of a field, or {@link #ABSENT} or {@link #NOT_IN_FRAME}. */
+  private int offset(Field field) {
+    return offsets[field.ordinal()];
   }
 
   /** Returns the width in the frame: a VLAN ID has 12 bits there, an IPv6 address 128. */
@@ -164,12 +164,12 @@ public final class PacketFields {
   }
 
   public boolean has(Field field) {
-    return place(field) != ABSENT;
+    return offset(field) != ABSENT;
   }
 
   /** Returns the low 64 bits of a field that the packet has. */
   public long low(Field field) {
-    int at = place(field);
+    int at = offset(field);
     if (at < 0) {
       return field == Field.IN_PORT ? port : field == Field.METADATA ? metadata : 0;
     }
@@ -180,14 +180,14 @@ public final class PacketFields {
 
   /** Returns the high 64 bits of an IPv6 address that the packet has; 0 for other fields. */
   public long high(Field field) {
-    return width(field) > 64 && has(field) ? bits(place(field), 64) : 0;
+    return width(field) > 64 && has(field) ? bits(offset(field), 64) : 0;
   }
 
   /** Returns whether the packet has the field and meets the condition on it. */
-  public boolean meets(MatchField wanted) {
-    return has(wanted.field())
-        && (low(wanted.field()) & wanted.mask()) == wanted.value()
-        && (high(wanted.field()) & wanted.highMask()) == wanted.high();
+  public boolean meets(MatchField condition) {
+    return has(condition.field())
+        && (low(condition.field()) & condition.mask()) == condition.value()
+        && (high(condition.field()) & condition.highMask()) == condition.high();
   }
 
   /** Returns whether the packet meets all conditions. */
@@ -236,7 +236,7 @@ public final class PacketFields {
    */
   public byte[] with(MatchField set) {
     Field field = set.field();
-    int at = place(field);
+    int at = offset(field);
     if (at >= 0) {
       int width = width(field);
       return set.isIpv6() == width > 64 ? with(at, width, set.high(), set.value()) : frame;
@@ -258,7 +258,7 @@ public final class PacketFields {
     if (isIpv4() && from >= network && from < network + HeaderReader.IPV4_LENGTH) {
       adjust(changed, network + 10, from, to);
     }
-    if (from >= summed && checksum >= 0) {
+    if (from >= checksumStart && checksum >= 0) {
       adjust(changed, checksum, from, to);
     }
     return changed;

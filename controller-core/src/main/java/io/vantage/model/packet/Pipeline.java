@@ -116,7 +116,9 @@ public final class Pipeline {
     } else if (action instanceof Action.PopVlan) {
       frame = packet().withoutTag();
     } else if (action instanceof Action.DecrementTtl) {
-      packet().withDecrementedTtl().ifPresentOrElse(older -> frame = older, () -> dropped = true);
+      packet()
+          .withDecrementedTtl()
+          .ifPresentOrElse(decremented -> frame = decremented, () -> dropped = true);
     }
   }
 

@@ -28,7 +28,7 @@ public record TcpSegment(int srcPort, int dstPort, int sequence, int acknowledge
   }
 
   /** Returns whether, of these three flags, exactly the wanted ones are set. */
-  public boolean is(int wanted) {
-    return (flags & (SYN | RST | ACK)) == wanted;
+  public boolean is(int expected) {
+    return (flags & (SYN | RST | ACK)) == expected;
   }
 }

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
  * later each time.
  */
 final class ConnectedSwitches {
-  private static final long ANSWER_SECONDS = 2;
-  private static final long TWIN_CHECK_MILLIS = 100;
+  private static final long REPLY_TIMEOUT_SECONDS = 2;
+  private static final long POLL_MILLIS = 100;
 
   private final ConcurrentMap<DatapathId, Connection> bySwitch = new ConcurrentHashMap<>();
 
@@ -41,8 +41,8 @@ final class ConnectedSwitches {
       activate.run();
     } else if (next.isRelayed() && !present.isRelayed()) {
       next.close("the switch is connected to this replica itself");
-    } else if (present.isRelayed() && !present.traits.contradict(next.traits)) {
-      haveOtherRules(present, next)
+    } else if (present.isRelayed() && !present.fingerprint.contradict(next.fingerprint)) {
+      differInRules(present, next)
           .thenAcceptAsync(
               other -> {
                 if (other) {
@@ -55,13 +55,13 @@ final class ConnectedSwitches {
     } else {
       present
           .echo()
-          .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+          .orTimeout(REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .whenCompleteAsync(
-              (roundTrip, silence) -> {
+              (roundTrip, timeout) -> {
                 if (!next.channel.isActive()) {
                   return;
                 }
-                if (silence == null) {
+                if (timeout == null) {
                   refuse(next, present, activate);
                 } else {
                   replace(present, next, activate);
@@ -72,8 +72,8 @@ final class ConnectedSwitches {
   }
 
   /** Returns whether a switch that has been served for a while has rules, and the next has none. */
-  private static CompletableFuture<Boolean> haveOtherRules(Connection present, Connection next) {
-    if (System.nanoTime() - present.openedNanos < TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)) {
+  private static CompletableFuture<Boolean> differInRules(Connection present, Connection next) {
+    if (System.nanoTime() - present.openedNanos < TimeUnit.SECONDS.toNanos(REPLY_TIMEOUT_SECONDS)) {
       return CompletableFuture.completedFuture(false);
     }
     return present
@@ -83,44 +83,45 @@ final class ConnectedSwitches {
                 SwitchFingerprint.hasRules(served)
                     ? next.flowStatistics().thenApply(listed -> !SwitchFingerprint.hasRules(listed))
                     : CompletableFuture.completedFuture(false))
-        .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+        .orTimeout(REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .exceptionally(unknown -> false);
   }
 
   private void replace(Connection present, Connection next, Runnable activate) {
     if (bySwitch.get(next.dpid()) == present) {
-      present.complain("closing {}: replaced by {}", next);
+      present.warn("closing {}: replaced by {}", next);
       present.close("replaced by a newer connection");
     }
     present.gone.thenRunAsync(() -> claim(next, activate), next.eventLoop());
   }
 
-  private void refuse(Connection twin, Connection present, Runnable activate) {
+  private void refuse(Connection duplicate, Connection present, Runnable activate) {
     Duration hold;
-    synchronized (present.duplicates) {
-      hold = present.duplicates.next();
+    synchronized (present.duplicateBackoff) {
+      hold = present.duplicateBackoff.next();
     }
-    twin.server.listener.duplicateRefused(present, twin.address(), twin.closed());
-    await(twin, present, activate, hold.toMillis() / TWIN_CHECK_MILLIS);
+    duplicate.server.listener.duplicateRefused(present, duplicate.address(), duplicate.closed());
+    await(duplicate, present, activate, hold.toMillis() / POLL_MILLIS);
   }
 
   /** Polls: a callback would keep every connection of the twin in memory while the other lasts. */
-  private void await(Connection twin, Connection present, Runnable activate, long checksLeft) {
-    twin.eventLoop()
+  private void await(Connection duplicate, Connection present, Runnable activate, long checksLeft) {
+    duplicate
+        .eventLoop()
         .schedule(
             () -> {
-              if (!twin.channel.isActive()) {
+              if (!duplicate.channel.isActive()) {
                 return;
               }
-              if (bySwitch.get(twin.dpid()) != present) {
-                claim(twin, activate);
+              if (bySwitch.get(duplicate.dpid()) != present) {
+                claim(duplicate, activate);
               } else if (checksLeft == 0) {
-                twin.close("another switch has its datapath id");
+                duplicate.close("another switch has its datapath id");
               } else {
-                await(twin, present, activate, checksLeft - 1);
+                await(duplicate, present, activate, checksLeft - 1);
               }
             },
-            TWIN_CHECK_MILLIS,
+            POLL_MILLIS,
             TimeUnit.MILLISECONDS);
   }
 

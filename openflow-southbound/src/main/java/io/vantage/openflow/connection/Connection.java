@@ -80,10 +80,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private Optional<DatapathId> dpid = Optional.empty();
 
   /** As far as they still hold since the handshake. */
-  volatile SwitchFingerprint traits = SwitchFingerprint.of(SwitchDescription.UNKNOWN, List.of());
+  volatile SwitchFingerprint fingerprint =
+      SwitchFingerprint.of(SwitchDescription.UNKNOWN, List.of());
 
   /** Paces other switches that come with the same datapath ID. Synchronize on it. */
-  final Backoff duplicates = DuplicateDpids.backoff();
+  final Backoff duplicateBackoff = DuplicateDpids.backoff();
 
   private boolean announced;
 
@@ -98,27 +99,27 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   /** Returns a share of the memory whose loss ends the connection. */
   MemoryLimit.Share share(String fault) {
-    return server.memory.share(() -> reject(fault + ", and memory is short"));
+    return server.memory.share(() -> reject(fault + ", and memory is low"));
   }
 
-  void negotiated(OpenFlowVersion spoken) {
-    version = spoken;
-    channel.pipeline().get(FrameDecoder.class).expect(spoken);
+  void negotiated(OpenFlowVersion negotiatedVersion) {
+    version = negotiatedVersion;
+    channel.pipeline().get(FrameDecoder.class).expect(negotiatedVersion);
   }
 
-  void ownedBy(DatapathId owner, SwitchFingerprint shown) {
-    traits = shown;
+  void ownedBy(DatapathId owner, SwitchFingerprint reported) {
+    fingerprint = reported;
     dpid = Optional.of(owner);
   }
 
   void announce(SwitchDescription description, int tables, List<Port> ports) {
     announced = true;
     LOG.info("{} connected, OpenFlow {}, {} ports", this, version, ports.size());
-    tell(listener -> listener.connected(this, description, tables, ports));
+    notifyListener(listener -> listener.connected(this, description, tables, ports));
   }
 
   /** Calls the listener; its exceptions do not affect the connection. */
-  private void tell(Consumer<SwitchListener> call) {
+  private void notifyListener(Consumer<SwitchListener> call) {
     try {
       call.accept(server.listener);
     } catch (RuntimeException e) {
@@ -131,17 +132,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
    *
    * @param format with a first placeholder for the peer
    */
-  void complain(String format, Object... arguments) {
+  void warn(String format, Object... arguments) {
     server.warnings.warn(format, ObjectArrays.concat(this, arguments));
   }
 
-  void complainOf(ByteBuf malformed, RuntimeException e) {
-    complain("{} sent a malformed message of type {}: {}", MessageType.of(malformed), e.toString());
+  void warnMalformed(ByteBuf malformed, RuntimeException e) {
+    warn("{} sent a malformed message of type {}: {}", MessageType.of(malformed), e.toString());
   }
 
   /** Closes the connection of a misbehaving peer, with a warning. */
   void reject(String reason) {
-    complain("closing {}: it {}", reason);
+    warn("closing {}: it {}", reason);
     close("the switch " + reason);
   }
 
@@ -171,19 +172,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   /** Ends this connection because another replica now has the channel. */
-  void lentTo(ReplicaId replica) {
-    ended(replica + " controls it, and this replica passes the messages on");
+  void relayedTo(ReplicaId replica) {
+    ended(replica + " controls it, and this replica relays the messages");
   }
 
-  private void ended(String otherwise) {
-    endReason.complete(otherwise);
+  private void ended(String defaultReason) {
+    endReason.complete(defaultReason);
     String reason = endReason.join();
     liveness.end();
     queue.close();
     transactions.close(reason);
     if (announced) {
       LOG.info("{} disconnected: {}", this, reason);
-      tell(listener -> listener.disconnected(this, reason));
+      notifyListener(listener -> listener.disconnected(this, reason));
     }
     dpid.ifPresent(id -> server.switches.release(id, this));
     gone.complete(null);
@@ -222,7 +223,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
         transactions.reply(frame);
       }
     } catch (RuntimeException e) {
-      complainOf(frame, e);
+      warnMalformed(frame, e);
     } finally {
       frame.release();
     }
@@ -232,7 +233,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     try {
       server.listener.packetIn(this, packet);
     } catch (RuntimeException e) {
-      complain("listener failed on a packet-in of {}: {}", e.toString());
+      warn("listener failed on a packet-in of {}: {}", e.toString());
     }
   }
 
@@ -246,9 +247,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
             ? Errors.quotedPacketOut(frame, dpid())
             : Optional.empty();
     if (refused.isPresent()) {
-      tell(listener -> listener.packetOutRefused(this, refused.get()));
+      notifyListener(listener -> listener.packetOutRefused(this, refused.get()));
     } else {
-      complain("{} refused message {}: {}", MessageType.xid(frame), error.text());
+      warn("{} refused message {}: {}", MessageType.xid(frame), error.text());
     }
   }
 
@@ -259,7 +260,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     } catch (InexpressibleException | IllegalArgumentException e) {
       return; // another controller's rule
     }
-    tell(listener -> listener.flowRemoved(this, removed));
+    notifyListener(listener -> listener.flowRemoved(this, removed));
   }
 
   /** The LOCAL port counts only while it is up, because on most switches it never is. */
@@ -271,10 +272,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private void portStatus(Setup.PortStatus status) {
     int number = status.port().number();
     if (PortNumbers.isOrdinary(number)) {
-      traits = traits.after(status.port());
+      fingerprint = fingerprint.after(status.port());
     }
     if (PortNumbers.mayHaveHost(number)) {
-      tell(
+      notifyListener(
           status.removed() || !isInUse(status.port())
               ? listener -> listener.portRemoved(this, number)
               : listener -> listener.portChanged(this, status.port()));
@@ -290,7 +291,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   public void channelInactive(ChannelHandlerContext context) {
     ended(
         isRelayed()
-            ? "no other replica passes its messages on any more"
+            ? "no other replica relays its messages any more"
             : "the switch closed the connection");
   }
 
@@ -360,7 +361,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
    */
   @Override
   public boolean send(SwitchMessage message) {
-    return !queue.isShut()
+    return !queue.isFullOrClosed()
         && transactions.send((xid, out) -> Commands.write(version, message, xid, out));
   }
 
@@ -375,10 +376,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       return CompletableFuture.failedFuture(
           new UnsupportedOperationException("OpenFlow 1.0 has no roles"));
     }
-    RoleReply wanted = new RoleReply(role, generation);
+    RoleReply request = new RoleReply(role, generation);
     return transactions.request(
         MessageType.ROLE_REPLY,
-        (xid, out) -> Setup.write(MessageType.ROLE_REQUEST, wanted, xid, out),
+        (xid, out) -> Setup.write(MessageType.ROLE_REQUEST, request, xid, out),
         Setup::role);
   }
 
@@ -422,12 +423,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public void expectAnswer() {
-    liveness.ask();
+    liveness.sendEcho();
   }
 
   @Override
   public void distrustBarriers() {
-    complain("{} is late with a barrier reply; also asking in another way");
+    warn("{} is late with a barrier reply, so changes are also confirmed by get-config requests");
     transactions.distrustBarriers();
   }
 

@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionRelays implements SwitchRelays {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelays.class);
 
-  private static final String BORROW = "switch-borrow";
+  private static final String OPEN = "switch-relay-open";
   private static final String TO_SWITCH = "switch-to";
   private static final String FROM_SWITCH = "switch-from";
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final OpenFlowServer server;
   private final ReplicaId local;
@@ -44,8 +44,8 @@ public final class ConnectionRelays implements SwitchRelays {
   private final BiPredicate<ReplicaId, DatapathId> leads;
   private final Reachability reachability;
   private final AtomicLong lastNumber = new AtomicLong(System.currentTimeMillis() << 16);
-  private final Map<Relay, RelayedChannel> borrowed = new ConcurrentHashMap<>();
-  private final Map<DatapathId, RelayHandler> lent = new ConcurrentHashMap<>();
+  private final Map<Relay, RelayedChannel> incoming = new ConcurrentHashMap<>();
+  private final Map<DatapathId, RelayHandler> outgoing = new ConcurrentHashMap<>();
 
   /**
    * Starts to answer others immediately.
@@ -64,7 +64,7 @@ public final class ConnectionRelays implements SwitchRelays {
     this.messaging = messaging;
     this.leads = leads;
     this.reachability = reachability;
-    messaging.handle(BORROW, this::lend);
+    messaging.handle(OPEN, this::startRelaying);
     messaging.handle(TO_SWITCH, this::toSwitch);
     messaging.handle(FROM_SWITCH, this::fromSwitch);
   }
@@ -75,62 +75,66 @@ public final class ConnectionRelays implements SwitchRelays {
   }
 
   @Override
-  public CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId relay) {
-    if (relay.equals(local)) {
-      Optional.ofNullable(lent.get(dpid)).ifPresent(RelayHandler::endSoon);
+  public CompletableFuture<Void> open(DatapathId dpid, ReplicaId via) {
+    if (via.equals(local)) {
+      Optional.ofNullable(outgoing.get(dpid)).ifPresent(RelayHandler::endSoon);
       return CompletableFuture.completedFuture(null);
     }
-    Relay loan = new Relay(messaging, TO_SWITCH, relay, dpid, lastNumber.incrementAndGet());
-    RelayedChannel channel = new RelayedChannel(loan);
-    borrowed.put(loan, channel);
-    CompletableFuture<Void> over = new CompletableFuture<>();
+    Relay relay = new Relay(messaging, TO_SWITCH, via, dpid, lastNumber.incrementAndGet());
+    RelayedChannel channel = new RelayedChannel(relay);
+    incoming.put(relay, channel);
+    CompletableFuture<Void> finished = new CompletableFuture<>();
     channel
         .closeFuture()
         .addListener(
             closed -> {
-              borrowed.remove(loan);
-              over.complete(null);
+              incoming.remove(relay);
+              finished.complete(null);
             });
-    loan.request(BORROW, new byte[0], DEADLINE)
-        .thenAccept(answer -> server.serveBorrowed(channel, version(answer)))
+    relay
+        .request(OPEN, new byte[0], TIMEOUT)
+        .thenAccept(answer -> server.serveRelayed(channel, version(answer)))
         .whenComplete(
             (done, error) -> {
               if (error != null) {
-                borrowed.remove(loan);
-                over.completeExceptionally(error);
+                incoming.remove(relay);
+                finished.completeExceptionally(error);
                 channel.unsafe().closeForcibly();
               }
             });
-    return over;
+    return finished;
   }
 
   @Override
-  public Optional<String> lentAddress(DatapathId dpid) {
-    return Optional.ofNullable(lent.get(dpid)).map(loan -> Connection.address(loan.channel));
+  public Optional<String> relayedAddress(DatapathId dpid) {
+    return Optional.ofNullable(outgoing.get(dpid)).map(relay -> Connection.address(relay.channel));
   }
 
   private static OpenFlowVersion version(byte[] answer) {
     return Arrays.stream(OpenFlowVersion.values())
         .filter(version -> answer.length == 1 && version.wire() == answer[0])
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("lends an unknown version of OpenFlow"));
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException("the relayed switch has an unknown OpenFlow version"));
   }
 
-  private CompletableFuture<byte[]> lend(ReplicaId to, byte[] message) {
-    Relay loan = loan(FROM_SWITCH, to, message);
-    DatapathId dpid = loan.dpid();
+  private CompletableFuture<byte[]> startRelaying(ReplicaId to, byte[] message) {
+    Relay relay = relay(FROM_SWITCH, to, message);
+    DatapathId dpid = relay.dpid();
     if (!leads.test(to, dpid)) {
       return refused(to + " does not lead the partition of switch " + dpid);
     }
-    RelayHandler already = lent.get(dpid);
-    if (already != null) {
-      return already.passTo(loan);
+    RelayHandler existing = outgoing.get(dpid);
+    if (existing != null) {
+      return existing.redirectTo(relay);
     }
     Optional<Connection> own = server.ownConnection(dpid);
     if (own.isEmpty()) {
       return refused("switch " + dpid + " is not connected to " + local);
     }
-    return CompletableFuture.supplyAsync(() -> lend(own.get(), loan), own.get().eventLoop());
+    return CompletableFuture.supplyAsync(
+        () -> startRelaying(own.get(), relay), own.get().eventLoop());
   }
 
   /**
@@ -138,30 +142,30 @@ public final class ConnectionRelays implements SwitchRelays {
    *
    * @throws CompletionException if it is busy; to the text of any other, the future adds its class
    */
-  private byte[] lend(Connection connection, Relay loan) {
-    DatapathId dpid = loan.dpid();
+  private byte[] startRelaying(Connection connection, Relay relay) {
+    DatapathId dpid = relay.dpid();
     RelayHandler handler =
         new RelayHandler(
             connection.channel,
             connection.version(),
-            loan,
+            relay,
             () -> server.ownConnection(dpid).isPresent(),
             rtt -> reachability.measured(dpid, rtt),
             this::ended);
-    reachability.lent(dpid, true);
+    reachability.relayed(dpid, true);
     if (!server.handOver(connection, handler)) {
-      reachability.lent(dpid, lent.containsKey(dpid)); // another request may have come first
+      reachability.relayed(dpid, outgoing.containsKey(dpid)); // another request may have come first
       throw new CompletionException("switch " + dpid + " is busy", null);
     }
-    LOG.info("Switch {} lent to {}, which leads its partition", dpid, loan.peer());
-    lent.put(dpid, handler);
-    return handler.spoken();
+    LOG.info("Relaying switch {} to {}, which leads its partition", dpid, relay.peer());
+    outgoing.put(dpid, handler);
+    return handler.encodedVersion();
   }
 
   private void ended(RelayHandler handler, boolean connected) {
-    DatapathId dpid = handler.loan().dpid();
-    lent.remove(dpid, handler);
-    reachability.lent(dpid, false);
+    DatapathId dpid = handler.relay().dpid();
+    outgoing.remove(dpid, handler);
+    reachability.relayed(dpid, false);
     if (server.ownConnection(dpid).isEmpty()) { // else the switch has connected again
       reachability.gone(dpid);
     }
@@ -171,18 +175,18 @@ public final class ConnectionRelays implements SwitchRelays {
   }
 
   private CompletableFuture<byte[]> toSwitch(ReplicaId from, byte[] message) {
-    Relay loan = loan(FROM_SWITCH, from, message);
-    RelayHandler handler = lent.get(loan.dpid());
-    return handler == null ? refused("the loan is over") : handler.write(loan, bytes(message));
+    Relay relay = relay(FROM_SWITCH, from, message);
+    RelayHandler handler = outgoing.get(relay.dpid());
+    return handler == null ? refused("the relay has ended") : handler.write(relay, bytes(message));
   }
 
   private CompletableFuture<byte[]> fromSwitch(ReplicaId from, byte[] message) {
-    RelayedChannel channel = borrowed.get(loan(TO_SWITCH, from, message));
-    return channel == null ? refused("the loan is over") : channel.receive(bytes(message));
+    RelayedChannel channel = incoming.get(relay(TO_SWITCH, from, message));
+    return channel == null ? refused("the relay has ended") : channel.receive(bytes(message));
   }
 
   /** Returns the loan that a message of the other end is about. */
-  private Relay loan(String subject, ReplicaId peer, byte[] message) {
+  private Relay relay(String subject, ReplicaId peer, byte[] message) {
     ByteBuffer in = ByteBuffer.wrap(message);
     return new Relay(messaging, subject, peer, new DatapathId(in.getLong()), in.getLong());
   }

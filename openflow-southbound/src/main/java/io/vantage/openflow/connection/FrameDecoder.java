@@ -33,16 +33,16 @@ final class FrameDecoder extends ByteToMessageDecoder {
     int start = in.readerIndex();
     if (in.readableBytes() < MessageType.HEADER_BYTES) {
       if (in.getUnsignedByte(start) - 1 >= NEWEST_VERSION || in.getByte(start) == 0) {
-        breakOff(in, "no OpenFlow: it starts with byte " + in.getUnsignedByte(start));
+        fail(in, "no OpenFlow: it starts with byte " + in.getUnsignedByte(start));
       }
       return;
     }
     int found = in.getUnsignedByte(start);
     int length = in.getUnsignedShort(start + 2);
     if (found != version && !isAcceptable(found, in.getUnsignedByte(start + 1))) {
-      breakOff(in, "a message of OpenFlow wire version " + found);
+      fail(in, "a message of OpenFlow wire version " + found);
     } else if (length < MessageType.HEADER_BYTES) {
-      breakOff(in, "a message of " + length + " bytes, less than its header");
+      fail(in, "a message of " + length + " bytes, less than its header");
     } else if (in.readableBytes() >= length) {
       out.add(in.readRetainedSlice(length));
     }
@@ -55,7 +55,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         : known && type == MessageType.ERROR;
   }
 
-  private void breakOff(ByteBuf in, String reason) {
+  private void fail(ByteBuf in, String reason) {
     broken = true;
     in.skipBytes(in.readableBytes());
     throw new CorruptedFrameException(reason);

@@ -49,17 +49,17 @@ import java.util.concurrent.TimeoutException;
  * that never lists its ports, though it is asked twice. The description is optional.
  */
 final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
-  private static final int MOST_EARLY = 1024;
-  private static final int MOST_EARLY_BYTES = 256 * 1024;
+  private static final int MAX_EARLY_PACKETS = 1024;
+  private static final int MAX_EARLY_BYTES = 256 * 1024;
 
   /** Memory for a port. */
   private static final int PORT_BYTES = 256;
 
   /** How long the list of ports may take, in deadlines of the handshake. */
-  private static final double FOR_PORTS = 4;
+  private static final double PORTS_TIMEOUT_FACTOR = 4;
 
   /** The same for the description. Less, because a switch without one has to wait this long. */
-  private static final double FOR_DESCRIPTION = 0.4;
+  private static final double DESCRIPTION_TIMEOUT_FACTOR = 0.4;
 
   private final Connection connection;
   private final boolean isNew;
@@ -67,20 +67,20 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private final Map<Integer, Port> ports = new LinkedHashMap<>();
 
   /** The newest change of each port. */
-  private final Map<Integer, Setup.PortStatus> news = new LinkedHashMap<>();
+  private final Map<Integer, Setup.PortStatus> portChanges = new LinkedHashMap<>();
 
-  private final Queue<ByteBuf> early = new ArrayDeque<>();
+  private final Queue<ByteBuf> earlyPackets = new ArrayDeque<>();
   private int earlyBytes;
   private Optional<OpenFlowVersion> version;
   private Optional<DatapathId> dpid = Optional.empty();
 
   /**
-   * @param spoken the version, if it has already been negotiated
+   * @param negotiatedVersion the version, if it has already been negotiated
    */
-  Handshake(Connection connection, Optional<OpenFlowVersion> spoken) {
+  Handshake(Connection connection, Optional<OpenFlowVersion> negotiatedVersion) {
     this.connection = connection;
-    this.version = spoken;
-    this.isNew = spoken.isEmpty();
+    this.version = negotiatedVersion;
+    this.isNew = negotiatedVersion.isEmpty();
     this.share = connection.share("has not completed its handshake");
   }
 
@@ -119,7 +119,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     try {
       read(frame, type);
     } catch (RuntimeException e) {
-      connection.complainOf(frame, e);
+      connection.warnMalformed(frame, e);
     }
   }
 
@@ -130,21 +130,21 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       if (dpid.isPresent()) {
         Setup.PortStatus status = Setup.portStatus(frame, dpid.get());
         int number = status.port().number();
-        if (news.size() < SwitchChannel.MAX_PORTS || news.containsKey(number)) {
-          news.put(number, status);
+        if (portChanges.size() < SwitchChannel.MAX_PORTS || portChanges.containsKey(number)) {
+          portChanges.put(number, status);
         }
       }
     } else if (type == MessageType.PACKET_IN
-        && early.size() < MOST_EARLY
-        && earlyBytes < MOST_EARLY_BYTES) {
-      early.add(frame.copy()); // the frame keeps all that was read with it in memory
+        && earlyPackets.size() < MAX_EARLY_PACKETS
+        && earlyBytes < MAX_EARLY_BYTES) {
+      earlyPackets.add(frame.copy()); // the frame keeps all that was read with it in memory
       earlyBytes += frame.readableBytes();
     }
-    account();
+    updateMemoryUse();
   }
 
-  private void account() {
-    share.set(earlyBytes + (long) PORT_BYTES * (ports.size() + news.size()));
+  private void updateMemoryUse() {
+    share.set(earlyBytes + (long) PORT_BYTES * (ports.size() + portChanges.size()));
   }
 
   private void negotiate(ByteBuf frame, int type) {
@@ -153,7 +153,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       if (error.kind() == SwitchError.Kind.HELLO_FAILED) {
         connection.reject("refused the handshake: " + error.text());
       } else {
-        connection.complain("{} sent an error before its hello: {}", error.text());
+        connection.warn("{} sent an error before its hello: {}", error.text());
       }
     } else if (type == MessageType.HELLO) {
       version = Hello.negotiate(frame);
@@ -164,12 +164,12 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private void refuse(ByteBuf hello) {
     ByteBuf out = connection.channel.alloc().ioBuffer(12);
     Errors.write(Errors.named("OFPHFC_INCOMPATIBLE"), hello, out);
-    connection.complain("closing {}: it speaks neither OpenFlow 1.0 nor 1.3");
+    connection.warn("closing {}: it speaks neither OpenFlow 1.0 nor 1.3");
     connection.channel.writeAndFlush(out).addListener(ChannelFutureListener.CLOSE);
   }
 
-  private void negotiated(OpenFlowVersion spoken) {
-    connection.negotiated(spoken);
+  private void negotiated(OpenFlowVersion negotiatedVersion) {
+    connection.negotiated(negotiatedVersion);
     connection
         .transactions
         .request(
@@ -194,14 +194,14 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     connection.transactions.send(
         (xid, out) -> Setup.writeSetConfig(connection.version(), xid, out));
     CompletableFuture<List<SwitchDescription>> descriptions =
-        askTwice(MultipartType.DESCRIPTION, FOR_DESCRIPTION)
+        requestWithRetry(MultipartType.DESCRIPTION, DESCRIPTION_TIMEOUT_FACTOR)
             .exceptionally(this::withoutDescription);
     return descriptions
-        .thenCompose(known -> askTwice(MultipartType.PORTS, FOR_PORTS))
+        .thenCompose(known -> requestWithRetry(MultipartType.PORTS, PORTS_TIMEOUT_FACTOR))
         .thenAccept(
             found -> {
-              features.ports().forEach(this::keep); // in OpenFlow 1.0
-              found.forEach(this::keep);
+              features.ports().forEach(this::addPort); // in OpenFlow 1.0
+              found.forEach(this::addPort);
               List<SwitchDescription> known = descriptions.join();
               complete(features, known.isEmpty() ? SwitchDescription.UNKNOWN : known.get(0));
             });
@@ -211,7 +211,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (!(Throwables.getRootCause(failure) instanceof TimeoutException)) {
       throw new CompletionException(Throwables.getRootCause(failure));
     }
-    connection.complain("{} did not send its description");
+    connection.warn("{} did not send its description");
     return List.of();
   }
 
@@ -222,7 +222,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
    * @return an empty list if the switch refuses or its reply is unreadable. Fails with a {@link
    *     TimeoutException} if no reply comes
    */
-  private <T> CompletableFuture<List<T>> askTwice(MultipartType<T> type, double timeout) {
+  private <T> CompletableFuture<List<T>> requestWithRetry(MultipartType<T> type, double timeout) {
     CompletableFuture<List<T>> result = new CompletableFuture<>();
     long millis = (long) (timeout * connection.server.settings.deadlines().handshake().toMillis());
     Runnable giveUp =
@@ -231,13 +231,15 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
                 new TimeoutException("no reply to multipart request " + type.number()));
     List<Future<?>> timers =
         List.of(
-            connection.eventLoop().schedule(() -> ask(type, result), millis, TimeUnit.MILLISECONDS),
+            connection
+                .eventLoop()
+                .schedule(() -> sendRequest(type, result), millis, TimeUnit.MILLISECONDS),
             connection.eventLoop().schedule(giveUp, 2 * millis, TimeUnit.MILLISECONDS));
-    ask(type, result);
+    sendRequest(type, result);
     return result.whenComplete((items, failure) -> timers.forEach(timer -> timer.cancel(false)));
   }
 
-  private <T> void ask(MultipartType<T> type, CompletableFuture<List<T>> result) {
+  private <T> void sendRequest(MultipartType<T> type, CompletableFuture<List<T>> result) {
     connection
         .statistics(type, dpid.orElseThrow())
         .whenComplete(
@@ -248,8 +250,10 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
               } else if (cause instanceof SwitchGoneException) {
                 result.completeExceptionally(cause);
               } else if (!(cause instanceof TimeoutException)) {
-                connection.complain(
-                    "{} gave no reply of type {}: {}", type.number(), cause.toString());
+                connection.warn(
+                    "{} sent no valid multipart reply of type {}: {}",
+                    type.number(),
+                    cause.toString());
                 result.complete(List.of());
               }
             });
@@ -260,11 +264,11 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (status.removed() || !Connection.isInUse(status.port())) {
       ports.remove(number);
     } else {
-      keep(status.port());
+      addPort(status.port());
     }
   }
 
-  private void keep(Port port) {
+  private void addPort(Port port) {
     boolean room = ports.size() < SwitchChannel.MAX_PORTS || ports.containsKey(port.number());
     if (room && Connection.isInUse(port)) {
       ports.put(port.number(), port);
@@ -272,16 +276,16 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void complete(Setup.Features features, SwitchDescription description) {
-    account();
+    updateMemoryUse();
     connection.ownedBy(features.dpid(), SwitchFingerprint.of(description, ports.values()));
     connection.server.switches.claim(connection, () -> activate(features.tables(), description));
   }
 
   private void activate(int tables, SwitchDescription description) {
     connection.channel.pipeline().remove(this);
-    news.values().forEach(this::apply);
+    portChanges.values().forEach(this::apply);
     connection.announce(description, tables, List.copyOf(ports.values()));
-    for (ByteBuf frame = early.poll(); frame != null; frame = early.poll()) {
+    for (ByteBuf frame = earlyPackets.poll(); frame != null; frame = earlyPackets.poll()) {
       connection.read(frame);
     }
   }
@@ -291,8 +295,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     connection.server.handshakes.addAndGet(isNew ? -1 : 0);
     share.set(0);
     if (!context.channel().isActive()) {
-      early.forEach(ByteBuf::release);
-      early.clear();
+      earlyPackets.forEach(ByteBuf::release);
+      earlyPackets.clear();
     }
   }
 }

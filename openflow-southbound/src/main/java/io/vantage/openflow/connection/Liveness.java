@@ -19,7 +19,7 @@ final class Liveness {
   private final Deadlines deadlines;
   private Optional<Future<?>> timer = Optional.empty();
   private boolean answered;
-  private boolean asking;
+  private boolean awaitingReply;
   private long drainedBytes;
 
   Liveness(Connection connection, Deadlines deadlines) {
@@ -28,33 +28,33 @@ final class Liveness {
   }
 
   void start() {
-    asking = false;
+    awaitingReply = false;
     answered = false;
-    after(deadlines.echoIdle(), this::look);
+    after(deadlines.echoIdle(), this::checkIdle);
   }
 
   /** Must be called for every message that is an answer. */
   void answered() {
     answered = true;
-    if (asking) { // a later echo request has a deadline of its own
+    if (awaitingReply) { // a later echo request has a deadline of its own
       start();
     }
   }
 
-  private void look() {
+  private void checkIdle() {
     if (answered) {
       start();
     } else {
-      ask();
+      sendEcho();
     }
   }
 
   /** Sends an echo request at once, unless one waits for its reply. */
-  void ask() {
-    if (asking) {
+  void sendEcho() {
+    if (awaitingReply) {
       return;
     }
-    asking = true;
+    awaitingReply = true;
     drainedBytes = connection.queue.drainedBytes();
     connection.transactions.send(connection.header(MessageType.ECHO_REQUEST));
     after(deadlines.echoTimeout(), this::check);

@@ -38,7 +38,7 @@ public final class OpenFlowServer implements AutoCloseable {
       new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
   /** So many small messages fill the buffer up to the mark, where it is flushed anyway. */
-  private static final int MOST_UNFLUSHED = 1024;
+  private static final int MAX_UNFLUSHED = 1024;
 
   private static final Duration SHUTDOWN_DEADLINE = Duration.ofSeconds(5);
 
@@ -90,7 +90,7 @@ public final class OpenFlowServer implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-            .handler(new Arrivals())
+            .handler(new AcceptCounter())
             .childHandler(initializer(this::accept))
             .bind(settings.address())
             .awaitUninterruptibly();
@@ -105,7 +105,7 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   /** Counts a connection from the moment it is accepted: a busy event loop begins much later. */
-  private final class Arrivals extends ChannelInboundHandlerAdapter {
+  private final class AcceptCounter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       handshakes.incrementAndGet();
@@ -142,24 +142,25 @@ public final class OpenFlowServer implements AutoCloseable {
   /**
    * Serves a channel, starting with its handshake.
    *
-   * @param spoken the version, if it has already been negotiated; allowed only on the event loop
+   * @param negotiatedVersion the version, if it has already been negotiated; allowed only on the
+   *     event loop
    */
-  private void serve(Channel channel, Optional<OpenFlowVersion> spoken) {
+  private void serve(Channel channel, Optional<OpenFlowVersion> negotiatedVersion) {
     Connection connection = new Connection(this, channel);
     ChannelPipeline pipeline = channel.pipeline();
     boolean resumed = pipeline.get(FrameDecoder.class) != null;
     if (!resumed) {
-      pipeline.addLast(new FlushConsolidationHandler(MOST_UNFLUSHED, true), new FrameDecoder());
+      pipeline.addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true), new FrameDecoder());
     }
-    pipeline.addLast(new Handshake(connection, spoken), connection);
+    pipeline.addLast(new Handshake(connection, negotiatedVersion), connection);
     if (resumed) {
       pipeline.context(FrameDecoder.class).fireChannelActive();
     }
   }
 
   /** Serves a connection of another replica. */
-  void serveBorrowed(RelayedChannel channel, OpenFlowVersion spoken) {
-    channel.pipeline().addLast(initializer(ready -> serve(ready, Optional.of(spoken))));
+  void serveRelayed(RelayedChannel channel, OpenFlowVersion negotiatedVersion) {
+    channel.pipeline().addLast(initializer(ready -> serve(ready, Optional.of(negotiatedVersion))));
     workers.register(channel);
   }
 
@@ -182,8 +183,8 @@ public final class OpenFlowServer implements AutoCloseable {
       return false;
     }
     pipeline.remove(connection);
-    connection.lentTo(to.loan().peer());
-    pipeline.addLast("lent", to);
+    connection.relayedTo(to.relay().peer());
+    pipeline.addLast("relay", to);
     return true;
   }
 

@@ -37,10 +37,10 @@ public record OpenFlowSettings(
   /** Returns settings with the usual deadlines, queues and threads. */
   public static OpenFlowSettings of(
       InetSocketAddress address, int maxConnections, Optional<Supplier<SslContext>> tls) {
-    Duration patience = Duration.ofSeconds(5);
+    Duration timeout = Duration.ofSeconds(5);
     return new OpenFlowSettings(
         address,
-        new Deadlines(patience, patience, Duration.ofSeconds(10), patience),
+        new Deadlines(timeout, timeout, Duration.ofSeconds(10), timeout),
         maxConnections,
         4 << 20,
         Runtime.getRuntime().availableProcessors(),

@@ -51,7 +51,7 @@ final class OutboundQueue implements Runnable {
   }
 
   /** Returns whether no message would be accepted, so that none need be encoded. */
-  boolean isShut() {
+  boolean isFullOrClosed() {
     return closed || waitingBytes.get() >= capacityBytes;
   }
 
@@ -92,14 +92,14 @@ final class OutboundQueue implements Runnable {
 
   private void enqueue(ByteBuf message) {
     queue.add(message);
-    account();
+    updateMemoryUse();
     if (waitingBytes.get() > capacityBytes / 4) {
       channel.config().setAutoRead(false);
     }
     schedule();
   }
 
-  private void account() {
+  private void updateMemoryUse() {
     share.set(waitingBytes.get() / STEP_BYTES * STEP_BYTES);
   }
 
@@ -129,7 +129,7 @@ final class OutboundQueue implements Runnable {
     }
     drainedBytes += written;
     long waiting = waitingBytes.addAndGet(-written);
-    account();
+    updateMemoryUse();
     if (waiting < capacityBytes / 8 && !channel.config().isAutoRead()) {
       channel.config().setAutoRead(true);
     }
@@ -164,6 +164,6 @@ final class OutboundQueue implements Runnable {
       waitingBytes.addAndGet(-message.readableBytes() - OVERHEAD_BYTES);
       message.release();
     }
-    account();
+    updateMemoryUse();
   }
 }

@@ -20,28 +20,28 @@ record Relay(
   static final int HEADER_BYTES = 2 * Long.BYTES;
 
   /** For data: it waits while the switch is slow to read. Lost connections are noticed sooner. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * Sends bytes; call it again only when the previous ones have been accepted. Fails if the loan is
    * over at the other end, or the bytes are not accepted there in time.
    */
   CompletableFuture<byte[]> send(byte[] bytes) {
-    return request(subject, bytes, PATIENCE);
+    return request(subject, bytes, SEND_TIMEOUT);
   }
 
-  /** Tells the other end that the loan is over. */
+  /** Tells the other end that the relay has ended. */
   void end() {
     send(new byte[0]);
   }
 
-  CompletableFuture<byte[]> request(String about, byte[] bytes, Duration deadline) {
+  CompletableFuture<byte[]> request(String requestSubject, byte[] bytes, Duration deadline) {
     byte[] message =
         ByteBuffer.allocate(HEADER_BYTES + bytes.length)
             .putLong(dpid.value())
             .putLong(number)
             .put(bytes)
             .array();
-    return messaging.request(peer, about, message, deadline);
+    return messaging.request(peer, requestSubject, message, deadline);
   }
 }

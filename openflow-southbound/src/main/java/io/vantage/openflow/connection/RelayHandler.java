@@ -24,95 +24,95 @@ import java.util.function.Consumer;
  */
 final class RelayHandler extends ChannelInboundHandlerAdapter {
   /** Reading stops while more than this is waiting for the borrower. */
-  private static final int MOST_BYTES = 256 * 1024;
+  private static final int MAX_BYTES = 256 * 1024;
 
   /** A transaction ID that no borrower uses. */
-  private static final int ECHO = -1;
+  private static final int ECHO_XID = -1;
 
   private static final Duration ECHO_INTERVAL = Duration.ofSeconds(1);
-  private static final int MOST_SILENT_ECHOES = 10;
+  private static final int MAX_MISSED_ECHOES = 10;
 
   /** If the switch has connected again; one that answers has a twin with its datapath ID. */
-  private static final int MOST_IF_REPLACED = 2;
+  private static final int MAX_MISSED_ECHOES_IF_REPLACED = 2;
 
   final Channel channel;
   final OpenFlowVersion version;
   private final BooleanSupplier replaced;
   private final Consumer<Duration> roundTrips;
   private final BiConsumer<RelayHandler, Boolean> ended;
-  private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
 
   /** Completes when there is room for more from the borrower. */
   private CompletableFuture<byte[]> written = new CompletableFuture<>();
 
-  private Relay loan;
+  private Relay relay;
   private boolean sending;
-  private boolean over;
+  private boolean stopped;
   private long echoSentNanos;
-  private int silentEchoes;
+  private int missedEchoes;
 
   /**
    * @param replaced whether the switch has connected again
    * @param roundTrips receives the round trips between this replica and the switch
-   * @param ended called when the loan is over, with true if the connection still exists
+   * @param ended called when the relay has ended, with true if the connection still exists
    */
   RelayHandler(
       Channel channel,
       OpenFlowVersion version,
-      Relay loan,
+      Relay relay,
       BooleanSupplier replaced,
       Consumer<Duration> roundTrips,
       BiConsumer<RelayHandler, Boolean> ended) {
     this.channel = channel;
     this.version = version;
-    this.loan = loan;
+    this.relay = relay;
     this.replaced = replaced;
     this.roundTrips = roundTrips;
     this.ended = ended;
   }
 
-  Relay loan() {
-    return loan;
+  Relay relay() {
+    return relay;
   }
 
   /** Lends the connection to another replica from now on; returns the version. Thread-safe. */
-  CompletableFuture<byte[]> passTo(Relay next) {
+  CompletableFuture<byte[]> redirectTo(Relay next) {
     return CompletableFuture.supplyAsync(
         () -> {
-          if (over) {
-            throw new CompletionException("the connection is being taken back", null);
+          if (stopped) {
+            throw new CompletionException("the relay is being stopped", null);
           }
-          endLoan();
-          loan = next;
+          endRelay();
+          relay = next;
           sending = false;
-          pass();
-          return spoken();
+          forward();
+          return encodedVersion();
         },
         channel.eventLoop());
   }
 
   /** Returns the version that the switch speaks, as the borrower is told. */
-  byte[] spoken() {
+  byte[] encodedVersion() {
     return new byte[] {(byte) version.wire()};
   }
 
   /** Tells the borrower, which may be waiting for its latest message to be written. */
-  private void endLoan() {
-    loan.end();
+  private void endRelay() {
+    relay.end();
     written.complete(new byte[0]);
   }
 
   /** Ends the loan; thread-safe. */
   void endSoon() {
-    channel.eventLoop().execute(this::takeBack);
+    channel.eventLoop().execute(this::stopRelaying);
   }
 
   /** Ends the loan, but keeps the connection. */
-  private void takeBack() {
-    if (!over) {
-      over = true;
+  private void stopRelaying() {
+    if (!stopped) {
+      stopped = true;
       channel.pipeline().remove(this);
-      endLoan();
+      endRelay();
       ended.accept(this, true);
     }
   }
@@ -127,13 +127,14 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     if (context.isRemoved() || !channel.isActive()) {
       return;
     }
-    if (silentEchoes++ >= (replaced.getAsBoolean() ? MOST_IF_REPLACED : MOST_SILENT_ECHOES)) {
+    if (missedEchoes++
+        >= (replaced.getAsBoolean() ? MAX_MISSED_ECHOES_IF_REPLACED : MAX_MISSED_ECHOES)) {
       channel.close();
       return;
     }
-    if (silentEchoes == 1) {
+    if (missedEchoes == 1) {
       ByteBuf request = channel.alloc().ioBuffer(MessageType.HEADER_BYTES);
-      MessageType.write(version, MessageType.ECHO_REQUEST, ECHO, request);
+      MessageType.write(version, MessageType.ECHO_REQUEST, ECHO_XID, request);
       echoSentNanos = System.nanoTime();
       channel.writeAndFlush(request, channel.voidPromise());
     }
@@ -146,14 +147,14 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
     ByteBuf frame = (ByteBuf) message;
     try {
-      if (MessageType.of(frame) == MessageType.ECHO_REPLY && MessageType.xid(frame) == ECHO) {
-        silentEchoes = 0;
+      if (MessageType.of(frame) == MessageType.ECHO_REPLY && MessageType.xid(frame) == ECHO_XID) {
+        missedEchoes = 0;
         roundTrips.accept(Duration.ofNanos(System.nanoTime() - echoSentNanos));
       } else if (MessageType.isAnswer(MessageType.of(frame))) {
-        silentEchoes = Math.min(silentEchoes, 1); // it works on what the borrower has asked
+        missedEchoes = Math.min(missedEchoes, 1); // it works on what the borrower has asked
       }
       // The borrower ignores our own replies; but for them, nobody might notice that it has died.
-      frame.readBytes(gathered, frame.readableBytes());
+      frame.readBytes(buffered, frame.readableBytes());
     } finally {
       frame.release();
     }
@@ -161,72 +162,73 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    pass();
+    forward();
   }
 
   /** One message is in flight at a time; what accumulates meanwhile goes with the next one. */
-  private void pass() {
-    if (!sending && gathered.size() > 0) {
-      byte[] bytes = gathered.toByteArray();
-      gathered.reset();
+  private void forward() {
+    if (!sending && buffered.size() > 0) {
+      byte[] bytes = buffered.toByteArray();
+      buffered.reset();
       sending = true;
-      Relay of = loan;
-      loan.send(bytes)
+      Relay of = relay;
+      relay
+          .send(bytes)
           .whenComplete(
-              (taken, error) -> channel.eventLoop().execute(() -> passed(of, error == null)));
+              (accepted, error) -> channel.eventLoop().execute(() -> forwarded(of, error == null)));
     }
-    channel.config().setAutoRead(gathered.size() < MOST_BYTES);
+    channel.config().setAutoRead(buffered.size() < MAX_BYTES);
   }
 
-  private void passed(Relay of, boolean taken) {
-    if (over || !of.equals(loan)) {
+  private void forwarded(Relay of, boolean accepted) {
+    if (stopped || !of.equals(relay)) {
       return;
     }
     sending = false;
-    if (taken) {
-      pass();
+    if (accepted) {
+      forward();
     } else {
-      takeBack();
+      stopRelaying();
     }
   }
 
   /** Writes what the borrower sends; completes when there is room for more. Thread-safe. */
   CompletableFuture<byte[]> write(Relay from, byte[] bytes) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     channel
         .eventLoop()
         .execute(
             () -> {
-              if (over || !from.equals(loan)) {
-                answer.completeExceptionally(new IOException("the loan is over"));
+              if (stopped || !from.equals(relay)) {
+                response.completeExceptionally(new IOException("the relay has ended"));
                 return;
               }
               if (bytes.length == 0) {
-                answer.complete(bytes);
-                takeBack();
+                response.complete(bytes);
+                stopRelaying();
                 return;
               }
               channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
-              written = answer;
+              written = response;
               if (channel.isWritable()) {
                 written.complete(new byte[0]);
               }
             });
-    return answer;
+    return response;
   }
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable()) {
-      silentEchoes = Math.min(silentEchoes, 1); // the switch still reads, so the reply is to come
+      missedEchoes = Math.min(missedEchoes, 1); // the switch still reads, so the reply is to come
       written.complete(new byte[0]);
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    over = true;
-    endLoan();
+    stopped = true;
+    endRelay();
     ended.accept(this, false);
   }
 

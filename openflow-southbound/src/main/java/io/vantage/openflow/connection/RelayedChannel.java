@@ -26,37 +26,37 @@ final class RelayedChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
   /** Whole messages are sent together up to this many bytes. */
-  private static final int MOST_BYTES = 256 * 1024;
+  private static final int MAX_BYTES = 256 * 1024;
 
-  private record Arrival(byte[] bytes, CompletableFuture<byte[]> taken) {}
+  private record Inbound(byte[] bytes, CompletableFuture<byte[]> accepted) {}
 
-  private final Relay loan;
+  private final Relay relay;
   private final ChannelConfig config = new DefaultChannelConfig(this);
-  private final Queue<Arrival> inbox = new ConcurrentLinkedQueue<>();
+  private final Queue<Inbound> inbox = new ConcurrentLinkedQueue<>();
   private volatile boolean open = true;
 
   // Confined to the event loop.
   private boolean reading;
   private boolean sending;
 
-  RelayedChannel(Relay loan) {
+  RelayedChannel(Relay relay) {
     super(null);
-    this.loan = loan;
+    this.relay = relay;
   }
 
   /**
-   * Takes what the switch has sent; no bytes mean that the loan is over. Completes when there is
+   * Takes what the switch has sent; no bytes mean that the relay has ended. Completes when there is
    * room for more. Thread-safe.
    */
   CompletableFuture<byte[]> receive(byte[] bytes) {
-    Arrival arrival = new Arrival(bytes, new CompletableFuture<>());
-    inbox.add(arrival);
+    Inbound inbound = new Inbound(bytes, new CompletableFuture<>());
+    inbox.add(inbound);
     if (!open) {
       refuseAll();
     } else if (isRegistered()) {
       deliverSoon();
     }
-    return arrival.taken();
+    return inbound.accepted();
   }
 
   private void deliverSoon() {
@@ -68,21 +68,21 @@ final class RelayedChannel extends AbstractChannel {
   }
 
   private void deliver() {
-    Arrival arrival = reading ? inbox.poll() : null;
-    if (arrival != null && arrival.bytes().length == 0) {
-      arrival.taken().complete(arrival.bytes());
+    Inbound inbound = reading ? inbox.poll() : null;
+    if (inbound != null && inbound.bytes().length == 0) {
+      inbound.accepted().complete(inbound.bytes());
       close();
-    } else if (arrival != null) {
+    } else if (inbound != null) {
       reading = false;
-      pipeline().fireChannelRead(Unpooled.wrappedBuffer(arrival.bytes()));
+      pipeline().fireChannelRead(Unpooled.wrappedBuffer(inbound.bytes()));
       pipeline().fireChannelReadComplete();
-      arrival.taken().complete(new byte[0]);
+      inbound.accepted().complete(new byte[0]);
     }
   }
 
   private void refuseAll() {
-    for (Arrival arrival = inbox.poll(); arrival != null; arrival = inbox.poll()) {
-      arrival.taken().completeExceptionally(new IOException("the loan is over"));
+    for (Inbound inbound = inbox.poll(); inbound != null; inbound = inbox.poll()) {
+      inbound.accepted().completeExceptionally(new IOException("the relay has ended"));
     }
   }
 
@@ -100,14 +100,15 @@ final class RelayedChannel extends AbstractChannel {
       return;
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    while (bytes.size() < MOST_BYTES && waiting.current() instanceof ByteBuf message) {
+    while (bytes.size() < MAX_BYTES && waiting.current() instanceof ByteBuf message) {
       message.readBytes(bytes, message.readableBytes());
       waiting.remove();
     }
     if (bytes.size() > 0) {
       sending = true;
-      loan.send(bytes.toByteArray())
-          .whenComplete((taken, error) -> eventLoop().execute(() -> sent(error)));
+      relay
+          .send(bytes.toByteArray())
+          .whenComplete((accepted, error) -> eventLoop().execute(() -> sent(error)));
     }
   }
 
@@ -124,7 +125,7 @@ final class RelayedChannel extends AbstractChannel {
   protected void doClose() {
     open = false;
     refuseAll();
-    loan.end();
+    relay.end();
   }
 
   @Override
@@ -163,14 +164,14 @@ final class RelayedChannel extends AbstractChannel {
     return new SocketAddress() {
       @Override
       public String toString() {
-        return "replica " + loan.peer();
+        return "replica " + relay.peer();
       }
     };
   }
 
   @Override
   protected void doBind(SocketAddress address) {
-    throw new UnsupportedOperationException("a borrowed connection is there already");
+    throw new UnsupportedOperationException("a relayed connection is already connected");
   }
 
   @Override
@@ -184,7 +185,7 @@ final class RelayedChannel extends AbstractChannel {
       @Override
       public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
         promise.setFailure(
-            new UnsupportedOperationException("a borrowed connection is there already"));
+            new UnsupportedOperationException("a relayed connection is already connected"));
       }
     };
   }

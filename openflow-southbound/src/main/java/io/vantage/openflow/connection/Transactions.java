@@ -50,16 +50,16 @@ final class Transactions {
    * Deadline factor for barriers and statistics: hardware takes its time to install rules, and to
    * read them. Its echoes show whether it is alive.
    */
-  private static final int PATIENCE = 12;
+  private static final int SLOW_REQUEST_FACTOR = 12;
 
   /** A part of a reply extends the deadline, but only if it has content. */
   private static final int MULTIPART_HEADER_BYTES = 16;
 
   /** All parts of a reply together may take this many times as long as one. */
-  private static final int MOST_EXTENSIONS = 10;
+  private static final int MAX_EXTENSIONS = 10;
 
   /** What has been read takes up to this many times as much memory as its bytes. */
-  private static final int INFLATION = 4;
+  private static final int MEMORY_PER_BYTE = 4;
 
   /** Appends a message with the given transaction ID. */
   @FunctionalInterface
@@ -211,7 +211,7 @@ final class Transactions {
     }
 
     private void giveUp() {
-      Exception cause = new OverloadedException("the reply is the largest, and memory is short");
+      Exception cause = new OverloadedException("the reply is the largest, and memory is low");
       channel.eventLoop().execute(() -> fail(xid, cause));
     }
 
@@ -222,7 +222,7 @@ final class Transactions {
       items.addAll(type.read(frame, dpid));
       checkState(items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
       if (MultipartType.hasMore(frame)) {
-        share.set((long) INFLATION * bytes);
+        share.set((long) MEMORY_PER_BYTE * bytes);
         return false;
       }
       future.complete(List.copyOf(items));
@@ -242,7 +242,7 @@ final class Transactions {
   /** All messages and the barrier share one buffer, so that the queue takes all of them or none. */
   CompletableFuture<Map<Integer, SwitchError>> confirm(
       OpenFlowVersion version, List<SwitchMessage> messages) {
-    int first = block(messages.size() + 1);
+    int first = reserveXids(messages.size() + 1);
     int barrier = first + messages.size();
     Batch batch = new Batch(first, version);
     ByteBuf out = channel.alloc().ioBuffer(TYPICAL_MESSAGE_BYTES * (messages.size() + 1));
@@ -256,7 +256,7 @@ final class Transactions {
     MessageType.write(version, MessageType.BARRIER_REQUEST, barrier, out);
     submit(barrier, batch, out);
     if (ignoresBarriers) {
-      askInstead(barrier, batch);
+      confirmByGetConfig(barrier, batch);
     }
     return batch.future;
   }
@@ -267,13 +267,13 @@ final class Transactions {
     pending.forEach(
         (xid, request) -> {
           if (request instanceof Batch batch) {
-            askInstead(xid, batch);
+            confirmByGetConfig(xid, batch);
           }
         });
   }
 
   /** Sends a request that every switch answers, and most in its turn. */
-  private void askInstead(int barrier, Batch batch) {
+  private void confirmByGetConfig(int barrier, Batch batch) {
     var unused =
         request(
                 MessageType.GET_CONFIG_REPLY,
@@ -293,7 +293,7 @@ final class Transactions {
    * Returns the first of {@code count} consecutive IDs. No block wraps around the end of the 32-bit
    * range, so IDs in a block compare like unsigned numbers.
    */
-  private int block(int count) {
+  private int reserveXids(int count) {
     IntPredicate wraps = first -> Integer.compareUnsigned(first + count, first) < 0;
     int end = nextXid.updateAndGet(first -> (wraps.test(first) ? 1 : first) + count);
     return end - count;
@@ -304,7 +304,7 @@ final class Transactions {
     if (size.incrementAndGet() > MAX_PENDING) {
       size.decrementAndGet();
       request.future.completeExceptionally(
-          new OverloadedException(MAX_PENDING + " requests wait for an answer already"));
+          new OverloadedException(MAX_PENDING + " requests are already waiting for a reply"));
     } else {
       try {
         setDeadline(xid, request);
@@ -327,8 +327,8 @@ final class Transactions {
         request.replyType == MessageType.BARRIER_REPLY
             || request.replyType == MessageType.GET_CONFIG_REPLY
             || request.replyType == MessageType.MULTIPART_REPLY;
-    long patience = deadline.toNanos() * (slow ? PATIENCE : 1);
-    long left = request.beganNanos + MOST_EXTENSIONS * patience - System.nanoTime();
+    long timeoutNanos = deadline.toNanos() * (slow ? SLOW_REQUEST_FACTOR : 1);
+    long left = request.beganNanos + MAX_EXTENSIONS * timeoutNanos - System.nanoTime();
     request.timer =
         channel
             .eventLoop()
@@ -338,7 +338,7 @@ final class Transactions {
                   request.future.completeExceptionally(
                       new TimeoutException("no answer from the switch in time"));
                 },
-                Math.min(patience, left),
+                Math.min(timeoutNanos, left),
                 TimeUnit.NANOSECONDS);
   }
 

@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  */
 final class FlapDamping {
   private static final Logger LOG = LoggerFactory.getLogger(FlapDamping.class);
-  private static final int LOSSES = 5;
-  private static final int ROUNDS_REMEMBERED = 10;
-  private static final int ROUNDS_CALM = 2;
+  private static final int FLAP_THRESHOLD = 5;
+  private static final int WINDOW_ROUNDS = 10;
+  private static final int STABLE_ROUNDS = 2;
 
   /** Maximum number of entries written in a round; the rest follows in the next ones. */
-  private static final int WRITES = 100;
+  private static final int MAX_WRITES_PER_ROUND = 100;
 
   private final SwitchContext context;
   private final NetworkView view;
@@ -60,12 +60,12 @@ final class FlapDamping {
   void lost(int port) {
     Deque<Integer> rounds = losses.computeIfAbsent(port, first -> new ArrayDeque<>());
     rounds.add(round);
-    if (rounds.size() > LOSSES) {
+    if (rounds.size() > FLAP_THRESHOLD) {
       rounds.remove();
     }
-    boolean flaps = rounds.size() == LOSSES && round - rounds.getFirst() <= ROUNDS_REMEMBERED;
+    boolean flaps = rounds.size() == FLAP_THRESHOLD && round - rounds.getFirst() <= WINDOW_ROUNDS;
     if (flaps && damped.putIfAbsent(port, context.clock().millis()) == null) {
-      LOG.warn("Port {} flaps, and is not used until it is stable", place(port));
+      LOG.warn("Port {} flaps, and is not used until it is stable", connectPoint(port));
       publish(port);
     }
   }
@@ -86,8 +86,8 @@ final class FlapDamping {
   void round() {
     round++;
     writes = 0;
-    damped.keySet().removeIf(port -> round - losses.get(port).getLast() > ROUNDS_CALM);
-    losses.values().removeIf(rounds -> round - rounds.getLast() > ROUNDS_REMEMBERED);
+    damped.keySet().removeIf(port -> round - losses.get(port).getLast() > STABLE_ROUNDS);
+    losses.values().removeIf(rounds -> round - rounds.getLast() > WINDOW_ROUNDS);
     damped.keySet().forEach(this::publish);
     DampedPort.stored(view)
         .filter(each -> each.port().dpid().equals(context.dpid()))
@@ -97,15 +97,15 @@ final class FlapDamping {
 
   private void publish(int port) {
     long now = context.clock().millis();
-    if (DampedPort.at(place(port), view)
+    if (DampedPort.at(connectPoint(port), view)
         .filter(known -> Math.abs(now - known.renewedMillis()) < DampedPort.VALID_MILLIS / 2)
         .isEmpty()) {
-      write(new DampedPort(place(port), damped.get(port), now).put(view));
+      write(new DampedPort(connectPoint(port), damped.get(port), now).put(view));
     }
   }
 
   private void write(NetworkCommand command) {
-    if (++writes <= WRITES) {
+    if (++writes <= MAX_WRITES_PER_ROUND) {
       context.whenDone(
           context.network().submit(command),
           receipt -> {},
@@ -113,7 +113,7 @@ final class FlapDamping {
     }
   }
 
-  private ConnectPoint place(int port) {
+  private ConnectPoint connectPoint(int port) {
     return new ConnectPoint(context.dpid(), port);
   }
 }

@@ -94,22 +94,22 @@ public final class LinkDiscovery implements DiscoveredPorts {
   public void onEvent(NetworkEvent event) {
     if (event instanceof NetworkEvent.SwitchChanged changed) {
       boolean present = changed.change() == NetworkEvent.Change.PUT;
-      follow(connectedSince, changed.sw().id(), present && changed.sw().connected());
+      trackSince(connectedSince, changed.sw().id(), present && changed.sw().connected());
     } else if (event instanceof NetworkEvent.PortChanged changed) {
       boolean present = changed.change() == NetworkEvent.Change.PUT;
-      follow(upSince, changed.port().connectPoint(), present && changed.port().up());
+      trackSince(upSince, changed.port().connectPoint(), present && changed.port().up());
     } else if (event instanceof NetworkEvent.PartitionRestored) {
       // A port may have gone down and up since; nobody can tell.
       connectedSince.clear();
       upSince.clear();
       Topology topology = network.view().topology();
-      topology.switches().forEach((id, sw) -> follow(connectedSince, id, sw.connected()));
-      topology.ports().forEach((place, port) -> follow(upSince, place, port.up()));
+      topology.switches().forEach((id, sw) -> trackSince(connectedSince, id, sw.connected()));
+      topology.ports().forEach((location, port) -> trackSince(upSince, location, port.up()));
     }
   }
 
-  private <K> void follow(Map<K, Long> sinceMillis, K key, boolean holds) {
-    if (holds) {
+  private <K> void trackSince(Map<K, Long> sinceMillis, K key, boolean isActive) {
+    if (isActive) {
       sinceMillis.putIfAbsent(key, clock.millis());
     } else {
       sinceMillis.remove(key);
@@ -142,7 +142,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
               (receipt, error) -> {
                 proposing.set(false);
                 if (error != null) {
-                  LOG.warn("Key of link discovery not stored: {}", error.toString());
+                  LOG.warn("Could not store the link discovery key: {}", error.toString());
                 }
               });
     }
@@ -190,16 +190,16 @@ public final class LinkDiscovery implements DiscoveredPorts {
     changed(isDirect ? direct.add(port) : direct.remove(port));
   }
 
-  private void changed(boolean really) {
-    if (really) {
+  private void changed(boolean hasChanged) {
+    if (hasChanged) {
       version.incrementAndGet();
     }
   }
 
   void warnOfOldProbe(Link link, long ageMillis) {
     warnings.warn(
-        "Link {} -> {} is not taken: its probe arrived {} ms after it was sent. Are the clocks of"
-            + " the replicas apart?",
+        "Link {} -> {} is ignored: its probe arrived {} ms after it was sent. Are the clocks of"
+            + " the replicas out of sync?",
         link.from(),
         link.to(),
         ageMillis);

@@ -42,7 +42,7 @@ final class LinkSightings {
   private final SwitchContext context;
   private final LinkDiscovery discovery;
   private final ProbeRequests requests;
-  private final Predicate<DatapathId> served;
+  private final Predicate<DatapathId> hasMaster;
 
   // The rounds in which a link was last seen, and in which ports last received such probes.
   private final Map<Link, Integer> seen = new HashMap<>();
@@ -57,24 +57,24 @@ final class LinkSightings {
   /** The round in which the port of a link last received traffic, but no probe. */
   private final Map<Link, Integer> congested = new HashMap<>();
 
-  private final Set<NetworkCommand> underWay = new HashSet<>();
+  private final Set<NetworkCommand> inFlight = new HashSet<>();
   private int round;
 
   /** The rounds in which BDDP showed a link. */
   private record Indirect(int lastRound, int rounds) {}
 
   /**
-   * @param served whether a switch has a master, as far as is known here
+   * @param hasMaster whether a switch has a master, as far as is known here
    */
   LinkSightings(
       SwitchContext context,
       LinkDiscovery discovery,
       ProbeRequests requests,
-      Predicate<DatapathId> served) {
+      Predicate<DatapathId> hasMaster) {
     this.context = context;
     this.discovery = discovery;
     this.requests = requests;
-    this.served = served;
+    this.hasMaster = hasMaster;
   }
 
   private Topology topology() {
@@ -89,18 +89,18 @@ final class LinkSightings {
     lldp.clear();
     direct.clear();
     indirect.clear();
-    underWay.clear();
+    inFlight.clear();
   }
 
   /**
-   * @param wanted false if the link must not be used, although it works
+   * @param usable false if the link must not be used, although it works
    */
-  void seen(Link link, Probe.Kind kind, boolean wanted) {
+  void seen(Link link, Probe.Kind kind, boolean usable) {
     if (kind == Probe.Kind.DIRECT) {
       direct.put(link.to().port(), round);
       discovery.direct(link.to(), true);
     }
-    if (!wanted) {
+    if (!usable) {
       withdraw(link, "flaps");
       return;
     }
@@ -131,35 +131,35 @@ final class LinkSightings {
   void round() {
     round++;
     for (int port : List.copyOf(direct.keySet())) {
-      if (isOver(direct.get(port))) {
+      if (isExpired(direct.get(port))) {
         direct.remove(port);
         discovery.direct(new ConnectPoint(context.dpid(), port), false);
       }
     }
-    indirect.values().removeIf(probes -> isOver(probes.lastRound()));
-    Set<Link> ending = new HashSet<>();
+    indirect.values().removeIf(probes -> isExpired(probes.lastRound()));
+    Set<Link> incoming = new HashSet<>();
     for (Link link : topology().linksTo(context.dpid())) {
-      ending.add(link);
-      if (isSilent(link.from().dpid())) {
+      incoming.add(link);
+      if (hasNoMaster(link.from().dpid())) {
         seen.put(link, round);
       } else if (isLost(link) && propose(new NetworkCommand.RemoveLink(link))) {
         LOG.info("Link {} -> {} is no longer seen", link.from(), link.to());
       }
     }
-    seen.keySet().retainAll(ending);
-    probed.keySet().retainAll(ending);
-    congested.keySet().retainAll(ending);
+    seen.keySet().retainAll(incoming);
+    probed.keySet().retainAll(incoming);
+    congested.keySet().retainAll(incoming);
   }
 
   /** Returns whether a link must go; asks for the evidence in time. */
   private boolean isLost(Link link) {
     int last = seen.computeIfAbsent(link, unseen -> round - 1);
-    if (congested.containsKey(link) && !isOver(congested.get(link))) {
+    if (congested.containsKey(link) && !isExpired(congested.get(link))) {
       return round - last > ROUNDS_CONGESTED;
     }
     int confirmed = probed.getOrDefault(link, last);
     if (confirmed > last) {
-      return isOver(last) && round - confirmed > 1; // the probe has had a whole round
+      return isExpired(last) && round - confirmed > 1; // the probe has had a whole round
     } else if (round - last >= ROUNDS_MISSED - 1) {
       // The echo shows that what this switch sends gets through, too.
       context.whenDone(
@@ -174,18 +174,18 @@ final class LinkSightings {
     return round - last > ROUNDS_UNCONFIRMED;
   }
 
-  private boolean isOver(int lastRound) {
+  private boolean isExpired(int lastRound) {
     return round - lastRound > ROUNDS_MISSED;
   }
 
   /** Notes that a probe, perhaps an old one, arrived over an unknown link. */
-  void doubt(Link link) {
+  void markUndecided(Link link) {
     indirect.put(link, new Indirect(round, 0));
   }
 
   /** Removes a link whose cable is still there, so that its port stays undecided for a while. */
   void withdraw(Link link, String why) {
-    doubt(link);
+    markUndecided(link);
     if (isKnown(link) && propose(new NetworkCommand.RemoveLink(link))) {
       LOG.info("Link {} -> {} {}", link.from(), link.to(), why);
     }
@@ -221,8 +221,8 @@ final class LinkSightings {
     return round - lastLldp >= ROUNDS_MISSED && (now.rounds() >= ROUNDS_OF_BDDP || isKnown(link));
   }
 
-  private boolean isSilent(DatapathId other) {
-    return topology().switches().containsKey(other) && !served.test(other);
+  private boolean hasNoMaster(DatapathId other) {
+    return topology().switches().containsKey(other) && !hasMaster.test(other);
   }
 
   /** Returns whether other links end at the same port, as they do at an unmanaged switch. */
@@ -240,15 +240,15 @@ final class LinkSightings {
    * it again.
    */
   private boolean propose(NetworkCommand command) {
-    if (!underWay.add(command)) {
+    if (!inFlight.add(command)) {
       return false;
     }
     context.whenDone(
         context.network().submit(command),
-        receipt -> underWay.remove(command),
+        receipt -> inFlight.remove(command),
         error -> {
           LOG.debug("{} failed: {}", command, error.toString());
-          underWay.remove(command);
+          inFlight.remove(command);
         });
     return true;
   }

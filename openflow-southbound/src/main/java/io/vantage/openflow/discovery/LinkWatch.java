@@ -43,10 +43,10 @@ final class LinkWatch {
   private static final Duration SPACING = Duration.ofMillis(30);
 
   /** Bounds of the time that a probe gets to cross; between them, what the last one took. */
-  private static final long LEAST_CROSSING_MILLIS = 100;
+  private static final long MIN_CROSSING_MILLIS = 100;
 
-  private static final long MOST_CROSSING_MILLIS = 1000;
-  private static final long MOST_SLACK_MILLIS = 1000;
+  private static final long MAX_CROSSING_MILLIS = 1000;
+  private static final long MAX_SLACK_MILLIS = 1000;
 
   private final SwitchContext context;
   private final LinkDiscovery discovery;
@@ -121,7 +121,7 @@ final class LinkWatch {
     private final Link link;
     private final Backoff backoff = new Backoff(LinkDiscovery.HEARTBEAT, Duration.ofSeconds(2));
     private long heardMillis = context.clock().millis();
-    private long crossingMillis = LEAST_CROSSING_MILLIS;
+    private long crossingMillis = MIN_CROSSING_MILLIS;
 
     /** Grows with a false suspicion, then fades: inquiries would slow a busy machine further. */
     private long slackMillis;
@@ -133,16 +133,15 @@ final class LinkWatch {
 
     Watched(Link link) {
       this.link = link;
-      context.after(patience(), this::look);
+      context.after(timeout(), this::check);
     }
 
     void heard(Probe.Kind kind, long ageMillis) {
       long now = context.clock().millis();
       long late = suspected ? now - heardMillis - period().toMillis() : 0;
-      slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * late, MOST_SLACK_MILLIS));
+      slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * late, MAX_SLACK_MILLIS));
       heardMillis = now;
-      crossingMillis =
-          Longs.constrainToRange(ageMillis, LEAST_CROSSING_MILLIS, MOST_CROSSING_MILLIS);
+      crossingMillis = Longs.constrainToRange(ageMillis, MIN_CROSSING_MILLIS, MAX_CROSSING_MILLIS);
       everHeard = true;
       carriesLldp |= kind != Probe.Kind.BDDP;
       suspected = false;
@@ -156,27 +155,27 @@ final class LinkWatch {
           : discovery.heartbeat();
     }
 
-    private Duration patience() {
+    private Duration timeout() {
       Duration period = period();
       return period.plusMillis(Math.max(period.toMillis() / 3, slackMillis));
     }
 
-    private void look() {
+    private void check() {
       if (watched.get(link) != this) {
         return;
       }
-      Duration left = patience().minusMillis(Math.abs(context.clock().millis() - heardMillis));
+      Duration left = timeout().minusMillis(Math.abs(context.clock().millis() - heardMillis));
       if (left.toMillis() > 0) {
-        context.after(left, this::look);
+        context.after(left, this::check);
       } else {
         suspected = true;
-        then(loopback(), this::inquire);
+        then(loopback(), this::investigate);
       }
     }
 
-    private void inquire() {
+    private void investigate() {
       receivedBefore = received();
-      ask(new ArrayList<>());
+      requestProbes(new ArrayList<>());
     }
 
     /** Returns the port's count of packets; -1 if it has none, or if hosts may add to it. */
@@ -197,22 +196,22 @@ final class LinkWatch {
                       .orElse(-1L));
     }
 
-    private void ask(List<CompletableFuture<Void>> asked) {
-      Collections.addAll(asked, requests.send(link.from()), loopback());
-      if (asked.stream().anyMatch(CompletableFuture::isCompletedExceptionally)) {
+    private void requestProbes(List<CompletableFuture<Void>> requested) {
+      Collections.addAll(requested, requests.send(link.from()), loopback());
+      if (requested.stream().anyMatch(CompletableFuture::isCompletedExceptionally)) {
         giveUp();
-      } else if (asked.size() < 2 * PROBES) {
-        context.after(SPACING, () -> step(() -> ask(asked)));
+      } else if (requested.size() < 2 * PROBES) {
+        context.after(SPACING, () -> step(() -> requestProbes(requested)));
       } else {
-        then(Async.allOf(asked), this::letCross);
+        then(Async.allOf(requested), this::awaitCrossing);
       }
     }
 
-    private void letCross() {
-      context.after(Duration.ofMillis(crossingMillis), () -> step(this::lookLast));
+    private void awaitCrossing() {
+      context.after(Duration.ofMillis(crossingMillis), () -> step(this::finalCheck));
     }
 
-    private void lookLast() {
+    private void finalCheck() {
       CompletableFuture<Boolean> busy =
           receivedBefore.thenCombine(received(), (before, now) -> before >= 0 && now > before);
       then(CompletableFuture.allOf(loopback(), busy), () -> conclude(busy.join()));
@@ -236,13 +235,13 @@ final class LinkWatch {
       if (suspected && watched.get(link) == this) {
         next.run();
       } else {
-        look();
+        check();
       }
     }
 
     private void giveUp() {
       if (context.network().view().topology().links().contains(link)) {
-        context.after(backoff.next(), this::look);
+        context.after(backoff.next(), this::check);
       } else {
         watched.remove(link);
       }

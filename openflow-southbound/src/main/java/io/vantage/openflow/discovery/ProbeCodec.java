@@ -39,9 +39,9 @@ final class ProbeCodec {
   private static final int SIGNATURE_BYTES = 16;
 
   /** OUI, subtype and version. */
-  private static final byte[] OURS = {0x56, 0x41, 0x4e, 1, 1};
+  private static final byte[] TLV_PREFIX = {0x56, 0x41, 0x4e, 1, 1};
 
-  private static final int SIGNED_BYTES = OURS.length + CLUSTER_BYTES + 8 + 4 + 8;
+  private static final int SIGNED_BYTES = TLV_PREFIX.length + CLUSTER_BYTES + 8 + 4 + 8;
   private static final int TTL_SECONDS = 10;
 
   private static final int END = 0;
@@ -92,7 +92,7 @@ final class ProbeCodec {
     out.putShort((short) TTL_SECONDS);
     header(out, SPECIFIC, SIGNED_BYTES + SIGNATURE_BYTES);
     int start = out.position();
-    out.put(OURS).put(cluster);
+    out.put(TLV_PREFIX).put(cluster);
     out.putLong(probe.from().dpid().value());
     out.putInt(probe.from().port());
     out.putLong(probe.sentMillis());
@@ -104,17 +104,17 @@ final class ProbeCodec {
   /** Decodes a frame of link discovery; empty if it is no probe of this cluster. */
   Optional<Probe> decode(byte[] frame) {
     byte[] unit = Arrays.copyOfRange(frame, EthernetHeader.LENGTH, frame.length);
-    int start = Bytes.indexOf(unit, OURS); // the texts before it do not contain these bytes
+    int start = Bytes.indexOf(unit, TLV_PREFIX); // the texts before it do not contain these bytes
     int end = start + SIGNED_BYTES;
     if (start < 0 || unit.length < end + SIGNATURE_BYTES) {
       return Optional.empty();
     }
     Probe.Kind kind = kind(frame);
-    byte[] shown = Arrays.copyOfRange(unit, end, end + SIGNATURE_BYTES);
-    if (!MessageDigest.isEqual(shown, sign(unit, start, kind))) {
+    byte[] received = Arrays.copyOfRange(unit, end, end + SIGNATURE_BYTES);
+    if (!MessageDigest.isEqual(received, sign(unit, start, kind))) {
       return Optional.empty();
     }
-    ByteBuffer in = ByteBuffer.wrap(unit).position(start + OURS.length + CLUSTER_BYTES);
+    ByteBuffer in = ByteBuffer.wrap(unit).position(start + TLV_PREFIX.length + CLUSTER_BYTES);
     ConnectPoint from = new ConnectPoint(new DatapathId(in.getLong()), in.getInt());
     return Optional.of(new Probe(from, kind, in.getLong()));
   }

@@ -49,7 +49,7 @@ public final class SwitchDiscovery {
   private final Map<Integer, UpPort> ports = new HashMap<>();
 
   /** Number of heartbeats left, by port. */
-  private final Map<Integer, Integer> beating = new HashMap<>();
+  private final Map<Integer, Integer> heartbeatsLeft = new HashMap<>();
 
   /** The ports whose direct link has fallen silent, and has not been heard since. */
   private final Set<Integer> silent = new HashSet<>();
@@ -70,18 +70,18 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * @param served whether a switch has a master, as far as is known here
+   * @param hasMaster whether a switch has a master, as far as is known here
    */
   public SwitchDiscovery(
       SwitchContext context,
       LinkDiscovery discovery,
       ProbeRequests requests,
-      Predicate<DatapathId> served) {
+      Predicate<DatapathId> hasMaster) {
     this.context = context;
     this.discovery = discovery;
-    this.sightings = new LinkSightings(context, discovery, requests, served);
+    this.sightings = new LinkSightings(context, discovery, requests, hasMaster);
     this.watch =
-        new LinkWatch(context, discovery, requests, this::fellSilent, sightings::congested);
+        new LinkWatch(context, discovery, requests, this::onSilentLink, sightings::congested);
     this.damping = new FlapDamping(context);
     context.every(context.dpid(), discovery.interval, this::round);
   }
@@ -103,14 +103,14 @@ public final class SwitchDiscovery {
       }
     }
     int mastership = ++masterships;
-    context.run(() -> beat(mastership));
+    context.run(() -> sendHeartbeats(mastership));
   }
 
   /** Ends a mastership. */
   public void stop() {
     ports.values().forEach(up -> discovery.unsettle(up.port.connectPoint()));
     ports.clear();
-    beating.clear();
+    heartbeatsLeft.clear();
     silent.clear();
     watch.forget(link -> true);
   }
@@ -142,7 +142,7 @@ public final class SwitchDiscovery {
     if (context.isMaster() && before != null) {
       discovery.unsettle(before.port.connectPoint());
       sightings.portDown(before.port.connectPoint());
-      beating.remove(number);
+      heartbeatsLeft.remove(number);
       silent.remove(number);
       watch.forget(link -> link.to().port() == number);
       damping.lost(number);
@@ -155,11 +155,11 @@ public final class SwitchDiscovery {
       discovery
           .codec()
           .flatMap(codec -> codec.decode(packet.data()))
-          .ifPresent(probe -> judge(probe, packet.receivedAt()));
+          .ifPresent(probe -> handleProbe(probe, packet.receivedAt()));
     }
   }
 
-  private void judge(Probe probe, ConnectPoint to) {
+  private void handleProbe(Probe probe, ConnectPoint to) {
     if (!PortNumbers.isOrdinary(probe.from().port())) {
       if (probe.from().dpid().equals(context.dpid())) {
         watch.loopbackReturned(probe);
@@ -174,7 +174,7 @@ public final class SwitchDiscovery {
     }
     if (Math.abs(age) > CLOCK_TOLERANCE.toMillis() && !sightings.isKnown(link)) {
       discovery.warnOfOldProbe(link, age);
-      sightings.doubt(link);
+      sightings.markUndecided(link);
       if (discovery.isSettled(to)) {
         discovery.unsettle(to);
         settle(up);
@@ -184,7 +184,7 @@ public final class SwitchDiscovery {
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, probe.kind(), age);
       silent.remove(to.port());
-      beating.put(to.port(), HEARTBEATS_WITHOUT_LINK);
+      heartbeatsLeft.put(to.port(), HEARTBEATS_WITHOUT_LINK);
       if (damped) {
         suspend(up);
       }
@@ -196,8 +196,8 @@ public final class SwitchDiscovery {
     }
   }
 
-  private void fellSilent(Link link, boolean wasHeard) {
-    sightings.withdraw(link, "carries nothing");
+  private void onSilentLink(Link link, boolean wasHeard) {
+    sightings.withdraw(link, "carries no traffic");
     UpPort up = ports.get(link.to().port());
     if (up != null && !discovery.isShared(link.to())) { // else its hosts would be cut off
       silent.add(up.port.number());
@@ -216,14 +216,14 @@ public final class SwitchDiscovery {
   }
 
   /** Sends LLDP over known links, and all probes where a link may come back. */
-  private void beat(int mastership) {
+  private void sendHeartbeats(int mastership) {
     if (mastership != masterships || !context.isMaster()) {
       return;
     }
     // All switches at the same moment: waking a thread costs more than a probe, here and there.
     long period = discovery.heartbeat().toMillis();
     long next = period - (context.clock().millis() + period / 4) % period + period / 4;
-    context.after(Duration.ofMillis(next), () -> beat(mastership));
+    context.after(Duration.ofMillis(next), () -> sendHeartbeats(mastership));
     if (!discovery.hasHeartbeats()) {
       watch.forget(link -> true);
       return;
@@ -232,10 +232,10 @@ public final class SwitchDiscovery {
     Topology topology = context.network().view().topology();
     topology.linksTo(context.dpid()).forEach(watch::watch);
     topology.linksFrom(context.dpid()).forEach(link -> linked.add(link.from().port()));
-    linked.forEach(port -> beating.put(port, HEARTBEATS_WITHOUT_LINK));
-    beating.replaceAll((port, left) -> left - 1);
-    beating.values().removeIf(left -> left == 0);
-    for (int port : beating.keySet()) {
+    linked.forEach(port -> heartbeatsLeft.put(port, HEARTBEATS_WITHOUT_LINK));
+    heartbeatsLeft.replaceAll((port, left) -> left - 1);
+    heartbeatsLeft.values().removeIf(left -> left == 0);
+    for (int port : heartbeatsLeft.keySet()) {
       if (!context.channel().isCongested()) {
         probes(port, linked.contains(port) ? List.of(Probe.Kind.LLDP) : ALL_KINDS)
             .forEach(context.channel()::send);
@@ -315,7 +315,7 @@ public final class SwitchDiscovery {
    * A silent link may return at any moment. If its ports were edge ports then, floods would loop.
    */
   private boolean hasLostItsLink(UpPort up) {
-    return silent.contains(up.port.number()) && beating.containsKey(up.port.number());
+    return silent.contains(up.port.number()) && heartbeatsLeft.containsKey(up.port.number());
   }
 
   private boolean isStillUp(UpPort up) {

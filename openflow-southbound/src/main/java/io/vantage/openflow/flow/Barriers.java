@@ -28,12 +28,12 @@ final class Barriers {
   private final SwitchContext context;
 
   /** The last message of each batch that is not confirmed, by the number of the batch. */
-  private final NavigableMap<Long, SwitchMessage> open = new TreeMap<>();
+  private final NavigableMap<Long, SwitchMessage> unconfirmed = new TreeMap<>();
 
   private long sent;
 
   /** The number of the first batch after a deadline has passed, until one is confirmed. */
-  private long lastChance = Long.MAX_VALUE;
+  private long firstBatchAfterTimeout = Long.MAX_VALUE;
 
   Barriers(SwitchContext context) {
     this.context = context;
@@ -42,50 +42,50 @@ final class Barriers {
   /** See {@link SwitchChannel#sendAndConfirm}. */
   CompletableFuture<Map<Integer, SwitchError>> send(List<SwitchMessage> batch) {
     long number = sent++;
-    open.put(number, Iterables.getLast(batch));
-    CompletableFuture<Map<Integer, SwitchError>> answer = context.channel().sendAndConfirm(batch);
+    unconfirmed.put(number, Iterables.getLast(batch));
+    CompletableFuture<Map<Integer, SwitchError>> result = context.channel().sendAndConfirm(batch);
     context.whenDone(
-        answer,
+        result,
         errors -> {
-          open.remove(number);
-          lastChance = Long.MAX_VALUE;
+          unconfirmed.remove(number);
+          firstBatchAfterTimeout = Long.MAX_VALUE;
         },
         error -> {
-          open.remove(number);
+          unconfirmed.remove(number);
           if (error instanceof TimeoutException) {
-            late(number);
+            timedOut(number);
           }
         });
-    return answer;
+    return result;
   }
 
-  private void late(long number) {
-    if (number >= lastChance) {
+  private void timedOut(long number) {
+    if (number >= firstBatchAfterTimeout) {
       context.channel().close("the switch confirms no changes");
     } else {
-      lastChance = Math.min(lastChance, sent);
+      firstBatchAfterTimeout = Math.min(firstBatchAfterTimeout, sent);
       context.channel().distrustBarriers();
     }
   }
 
   /** Takes the rules that the switch has just listed. */
   void listed(Map<FlowKey, FlowRule> rules) {
-    open.forEach(
+    unconfirmed.forEach(
         (number, last) -> {
           if (last instanceof FlowMod mod && isInEffect(mod, rules.get(mod.rule().key()))) {
-            context.after(GRACE, () -> doubt(number));
+            context.after(GRACE, () -> distrustIfUnconfirmed(number));
           }
         });
   }
 
-  private static boolean isInEffect(FlowMod mod, FlowRule there) {
+  private static boolean isInEffect(FlowMod mod, FlowRule installed) {
     return mod.command() == FlowMod.Command.DELETE
-        ? there == null
-        : there != null && mod.rule().withoutOwner().equals(there.withoutOwner());
+        ? installed == null
+        : installed != null && mod.rule().withoutOwner().equals(installed.withoutOwner());
   }
 
-  private void doubt(long number) {
-    if (open.containsKey(number)) {
+  private void distrustIfUnconfirmed(long number) {
+    if (unconfirmed.containsKey(number)) {
       context.channel().distrustBarriers();
     }
   }

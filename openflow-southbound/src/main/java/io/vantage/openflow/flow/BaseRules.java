@@ -39,14 +39,14 @@ public final class BaseRules {
     if (sw.hasStages()) {
       // Such a tag names no VLAN, so all later rules may take the frame for untagged.
       rules.add(
-          goOn(sw, Stage.SEGMENTS)
+          toNextStage(sw, Stage.SEGMENTS)
               .priority(1)
               .match(MatchField.PRIORITY_TAGGED)
               .actions(new Action.PopVlan())
               .build());
       for (Stage stage : Stage.values()) {
         if (stage != Stage.FORWARDING) {
-          rules.add(goOn(sw, stage).priority(0).build());
+          rules.add(toNextStage(sw, stage).priority(0).build());
         }
       }
     }
@@ -68,7 +68,7 @@ public final class BaseRules {
     return toController(dpid).priority(TableLayout.PROBE_PRIORITY).match(type).build();
   }
 
-  private static FlowRule.Builder goOn(SwitchInfo sw, Stage stage) {
+  private static FlowRule.Builder toNextStage(SwitchInfo sw, Stage stage) {
     return FlowRule.on(sw.id()).table(sw.table(stage)).gotoTable(sw.tableAfter(stage)).owner(OWNER);
   }
 

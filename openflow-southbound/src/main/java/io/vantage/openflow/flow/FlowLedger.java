@@ -50,7 +50,7 @@ final class FlowLedger {
 
   private final DatapathId dpid;
   private final NetworkView view;
-  private final BooleanSupplier rulesToCome;
+  private final BooleanSupplier hasUpcomingRules;
   private final Clock clock;
   private final RuleQueue rules = new RuleQueue();
   private final Set<Resource.Key> resources = new HashSet<>();
@@ -90,7 +90,7 @@ final class FlowLedger {
     }
 
     /** Returns whether rules that were refused may now find the group or meter that they need. */
-    boolean helpsRules() {
+    boolean mayUnblockRules() {
       return key instanceof Resource.Key
           && !removes()
           && (command == Command.ADD || entry.orElseThrow().state() != FlowState.ADDED);
@@ -103,17 +103,17 @@ final class FlowLedger {
   }
 
   /**
-   * @param rulesToCome whether rules have changed that will be touched soon
+   * @param hasUpcomingRules whether rules have changed that will be touched soon
    */
-  FlowLedger(DatapathId dpid, NetworkView view, Clock clock, BooleanSupplier rulesToCome) {
+  FlowLedger(DatapathId dpid, NetworkView view, Clock clock, BooleanSupplier hasUpcomingRules) {
     this.clock = clock;
     this.dpid = dpid;
     this.view = view;
-    this.rulesToCome = rulesToCome;
+    this.hasUpcomingRules = hasUpcomingRules;
   }
 
   /** Marks a key as pending; if it is in flight, its turn comes after that. */
-  void touch(DesiredKey key) {
+  void markPending(DesiredKey key) {
     if (key instanceof FlowKey rule) {
       rules.add(rule, view.flow(rule).map(entry -> entry.rule().owner()).orElse(""));
     } else {
@@ -124,7 +124,7 @@ final class FlowLedger {
   /** Marks a key as pending, to be written again even if its revision was settled. */
   void repair(DesiredKey key) {
     settled.remove(key);
-    touch(key);
+    markPending(key);
   }
 
   /** Returns a rule as the switch gets it. */
@@ -185,17 +185,17 @@ final class FlowLedger {
    * as {@link RuleQueue} orders them. Groups and meters are removed last, since a switch deletes
    * the rules that refer to them.
    */
-  List<Change> take(int most) {
+  List<Change> take(int max) {
     if (inFlight.keySet().stream().anyMatch(Resource.Key.class::isInstance)) {
       return List.of();
     }
     List<Resource> pending = resources.isEmpty() ? List.of() : pendingResources();
-    List<Change> changes = takeResources(pending, false, most);
+    List<Change> changes = takeResources(pending, false, max);
     if (changes.isEmpty()) {
-      changes = takeRules(most);
+      changes = takeRules(max);
     }
-    if (changes.isEmpty() && rules.isEmpty() && !rulesToCome.getAsBoolean()) {
-      changes = takeResources(pending, true, most);
+    if (changes.isEmpty() && rules.isEmpty() && !hasUpcomingRules.getAsBoolean()) {
+      changes = takeResources(pending, true, max);
     }
     long now = clock.millis();
     changes.forEach(change -> inFlight.put(change.key(), now));
@@ -214,7 +214,7 @@ final class FlowLedger {
   }
 
   /** What others refer to is written before them, and removed after them. */
-  private List<Change> takeResources(List<Resource> pending, boolean removed, int most) {
+  private List<Change> takeResources(List<Resource> pending, boolean removed, int max) {
     List<Resource> due = pending.stream().filter(each -> each.isRemoved() == removed).toList();
     Set<Resource.Key> keys = due.stream().map(Resource::key).collect(toSet());
     Set<Resource.Key> needed = due.stream().flatMap(each -> each.needs().stream()).collect(toSet());
@@ -227,29 +227,29 @@ final class FlowLedger {
                         : Collections.disjoint(each.needs(), keys))
             .toList();
     // If there is none, they form a circle, which the switch refuses.
-    return (next.isEmpty() ? due : next).stream().limit(most).map(this::change).toList();
+    return (next.isEmpty() ? due : next).stream().limit(max).map(this::change).toList();
   }
 
   private Change change(Resource resource) {
     Resource.Key key = resource.key();
     resources.remove(key);
-    boolean isThere =
+    boolean exists =
         settled.containsKey(key)
             ? !isSettled(key, DELETED)
             : resource.entry().state() == FlowState.ADDED;
-    Command written = isThere ? Command.MODIFY : Command.ADD;
+    Command written = exists ? Command.MODIFY : Command.ADD;
     Command command = resource.isRemoved() ? Command.DELETE : written;
     return new Change(
         key, Optional.of(resource.entry()), command, resource.message().apply(command));
   }
 
-  private List<Change> takeRules(int most) {
+  private List<Change> takeRules(int max) {
     List<Change> changes = new ArrayList<>();
     List<FlowKey> next;
     do {
-      next = rules.take(most - changes.size(), key -> !isInFlight(key));
+      next = rules.take(max - changes.size(), key -> !isInFlight(key));
       next.forEach(key -> change(key).ifPresent(changes::add));
-    } while (!next.isEmpty() && changes.size() < most);
+    } while (!next.isEmpty() && changes.size() < max);
     return changes;
   }
 
@@ -293,11 +293,11 @@ final class FlowLedger {
     DesiredKey key = change.key();
     boolean isOutdated = outdated.remove(key);
     Kind kind = error.map(SwitchError::kind).orElse(Kind.OTHER);
-    boolean isThere = change.command() == Command.ADD && kind == Kind.ALREADY_EXISTS;
+    boolean exists = change.command() == Command.ADD && kind == Kind.ALREADY_EXISTS;
     boolean isGone = change.command() == Command.MODIFY && kind == Kind.NOT_FOUND;
-    if (isThere || isGone) {
-      settle(key, isThere ? PRESENT : DELETED);
-      touch(key); // next, it is modified instead of added, or the reverse
+    if (exists || isGone) {
+      settle(key, exists ? PRESENT : DELETED);
+      markPending(key); // next, it is modified instead of added, or the reverse
       return false;
     }
     if (change.removes()) {
@@ -312,7 +312,7 @@ final class FlowLedger {
   void notSent(DesiredKey key) {
     outdated.remove(key);
     inFlight.remove(key);
-    touch(key);
+    markPending(key);
   }
 
   /** Records that the switch has this revision, or none if it is {@link #DELETED}. */
@@ -346,7 +346,7 @@ final class FlowLedger {
    *
    * @param seconds 0 if the rule has no such timeout
    */
-  boolean mayHavePassed(FlowKey key, int seconds) {
+  boolean mayHaveExpired(FlowKey key, int seconds) {
     long sentMillis = settled.containsKey(key) ? settled.get(key).sentMillis() : 0;
     return seconds > 0
         && (sentMillis == 0 || Math.abs(clock.millis() - sentMillis) >= seconds * 900L - 1000);
@@ -357,13 +357,13 @@ final class FlowLedger {
     return known != null && known.revision() == revision;
   }
 
-  /** Returns the number of confirmations so far, for {@link #isQuietSince}. */
+  /** Returns the number of confirmations so far, for {@link #isUnchangedSince}. */
   long sequence() {
     return sequence;
   }
 
   /** Returns whether the key has been left alone since {@code then}, and still is. */
-  boolean isQuietSince(DesiredKey key, long then) {
+  boolean isUnchangedSince(DesiredKey key, long then) {
     boolean waits = key instanceof FlowKey rule ? rules.contains(rule) : resources.contains(key);
     return !waits && isUnsentSince(key, then);
   }

@@ -46,7 +46,7 @@ public final class FlowProgrammer {
   private static final Logger LOG = LoggerFactory.getLogger(FlowProgrammer.class);
 
   final FlowLedger ledger;
-  final RepairBackoff brake;
+  final RepairBackoff repairBackoff;
   final Barriers barriers;
   private final SwitchContext context;
   private final DatapathId dpid;
@@ -60,7 +60,7 @@ public final class FlowProgrammer {
   private final Queue<DesiredKey> changed = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean egressChanged = new AtomicBoolean();
-  private final AtomicBoolean wakeUp = new AtomicBoolean();
+  private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
   private boolean pausing;
 
@@ -76,7 +76,7 @@ public final class FlowProgrammer {
     this.outbox = new ReportOutbox(context);
     this.window = new FlowWindow(context.clock());
     this.ledger = new FlowLedger(dpid, view, context.clock(), () -> !changed.isEmpty());
-    this.brake = new RepairBackoff(context.clock());
+    this.repairBackoff = new RepairBackoff(context.clock());
     this.barriers = new Barriers(context);
   }
 
@@ -86,13 +86,13 @@ public final class FlowProgrammer {
    */
   void start() {
     ledger.clear();
-    brake.clear();
-    ledger.desiredResources().forEach(each -> ledger.touch(each.key()));
+    repairBackoff.clear();
+    ledger.desiredResources().forEach(each -> ledger.markPending(each.key()));
     // A switch deletes the rules of a group with it, and the last master may have left such rules.
     boolean rewrites = Egress.isShrinking(view, dpid);
     view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewrites).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
-        .forEach(entry -> ledger.touch(entry.rule().key()));
+        .forEach(entry -> ledger.markPending(entry.rule().key()));
     if (rewrites) {
       ledger.keepOrder();
     }
@@ -142,19 +142,19 @@ public final class FlowProgrammer {
 
   /** Sends what is pending soon: one task serves many events. */
   void wake() {
-    if (wakeUp.compareAndSet(false, true)) {
-      context.run(this::awake);
+    if (wakeScheduled.compareAndSet(false, true)) {
+      context.run(this::processChanges);
     }
   }
 
-  private void awake() {
-    wakeUp.set(false);
+  private void processChanges() {
+    wakeScheduled.set(false);
     List<DesiredKey> keys = Stream.generate(changed::poll).takeWhile(Objects::nonNull).toList();
     if (egressChanged.getAndSet(false)) {
       ledger.followEgress(); // first: a confirmation of what follows then covers this, too
     }
-    keys.forEach(brake::forget);
-    keys.forEach(ledger::touch);
+    keys.forEach(repairBackoff::forget);
+    keys.forEach(ledger::markPending);
     proceed();
   }
 
@@ -173,11 +173,11 @@ public final class FlowProgrammer {
    * @param how it went missing, for the user
    */
   void missed(DesiredKey key, DesiredEntry entry, String how) {
-    if (brake.isEngaged(key) && brake.setLost(key, true)) {
+    if (repairBackoff.isBackingOff(key) && repairBackoff.setLost(key, true)) {
       outbox.put(
           Report.failed(
               key, entry.revision(), FailureCause.NOT_KEPT, "the switch does not keep it: " + how));
-      outbox.flushSometimes();
+      outbox.flushThrottled();
     }
   }
 
@@ -188,10 +188,10 @@ public final class FlowProgrammer {
 
   /** Reports that the switch lists something as it is desired. */
   void found(DesiredKey key, DesiredEntry entry) {
-    brake.setLost(key, false);
+    repairBackoff.setLost(key, false);
     ledger.seen(key, entry.revision());
     outbox.put(Report.added(key, entry.revision()));
-    outbox.flushSometimes();
+    outbox.flushThrottled();
   }
 
   /** Writes or removes something again, unless only the report on it is still to be committed. */
@@ -203,7 +203,7 @@ public final class FlowProgrammer {
 
   /** Acts on the result of a comparison: writes rules again, after removing others. */
   void repair(List<FlowKey> wrong, List<FlowKey> unwanted) {
-    unwanted.forEach(ledger::touch);
+    unwanted.forEach(ledger::markPending);
     wrong.forEach(ledger::repair);
     if (!wrong.isEmpty() || !unwanted.isEmpty()) {
       LOG.info(
@@ -262,11 +262,11 @@ public final class FlowProgrammer {
         ledger.notSent(change.key());
       } else if (ledger.answered(change, error)) {
         change.entry().ifPresent(entry -> report(change, entry, error));
-        added |= error.isEmpty() && change.helpsRules();
+        added |= error.isEmpty() && change.mayUnblockRules();
       }
     }
     if (changes.stream().allMatch(FlowLedger.Change::isShortLived)) {
-      outbox.flushSometimes();
+      outbox.flushThrottled();
     } else {
       outbox.flush();
     }
@@ -291,9 +291,9 @@ public final class FlowProgrammer {
       outbox.put(Report.removed(key, revision));
       return;
     }
-    if (error.isPresent() && brake.isLost(key)) {
-      brake.setLost(key, false); // now there is a better reason
-    } else if (brake.isLost(key)) {
+    if (error.isPresent() && repairBackoff.isLost(key)) {
+      repairBackoff.setLost(key, false); // now there is a better reason
+    } else if (repairBackoff.isLost(key)) {
       return;
     }
     Report<DesiredKey> report =
@@ -301,10 +301,10 @@ public final class FlowProgrammer {
             ? Report.added(key, revision)
             : Report.failed(key, revision, cause(error.get()), error.get().text());
     // An earlier answer may have been committed since the rule was sent.
-    Optional<? extends DesiredEntry> shown =
+    Optional<? extends DesiredEntry> current =
         key instanceof FlowKey rule ? view.flow(rule) : change.entry();
     boolean isKnown =
-        shown
+        current
             .filter(now -> now.state() == report.state() && now.reason().equals(report.reason()))
             .isPresent();
     if (!isKnown || outbox.contains(key)) {
@@ -319,7 +319,7 @@ public final class FlowProgrammer {
   private void retryRefused() {
     for (FlowEntry entry : view.flows(dpid)) {
       FlowKey key = entry.rule().key();
-      if (needsOthers(ledger.onSwitch(entry.rule()))
+      if (usesGroupOrMeter(ledger.onSwitch(entry.rule()))
           && (entry.state() != FlowState.ADDED || outbox.contains(key))) {
         ledger.repair(key);
       }
@@ -332,7 +332,7 @@ public final class FlowProgrammer {
         : FailureCause.REJECTED;
   }
 
-  private static boolean needsOthers(FlowRule rule) {
+  private static boolean usesGroupOrMeter(FlowRule rule) {
     return rule.meter().isPresent()
         || rule.actions().stream().anyMatch(Action.ToGroup.class::isInstance);
   }

@@ -64,14 +64,15 @@ public final class FlowReconciler {
 
   private static final long BETWEEN_REFILLS_MILLIS = 500;
 
-  private static final String UNLISTED = "it confirms it, but does not list it";
+  private static final String UNLISTED =
+      "it is confirmed, but missing from the switch's statistics";
 
   private final SwitchContext context;
   private final DatapathId dpid;
   private final NetworkView view;
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
-  private final RepairBackoff brake;
+  private final RepairBackoff repairBackoff;
   private final MemoryLimit.Share foundMemory;
 
   /** The rules last found on the switch while this replica is its master. */
@@ -83,14 +84,14 @@ public final class FlowReconciler {
   private long compared;
   private int servedSeconds;
   private int networkServedSeconds;
-  private Predicate<FlowKey> mayLeave = key -> false;
+  private Predicate<FlowKey> mayRemove = key -> false;
   private boolean keepsLeftovers;
   private boolean busy;
   private boolean again;
-  private int restIntervals;
+  private int intervalsToSkip;
 
   /** The switch has its turn in one of so many intervals. */
-  private int turns = 1;
+  private int intervalsPerComparison = 1;
 
   private long intervals;
 
@@ -101,23 +102,24 @@ public final class FlowReconciler {
     this.view = context.network().view();
     this.programmer = programmer;
     this.ledger = programmer.ledger;
-    this.brake = programmer.brake;
-    context.every(dpid, INTERVAL, this::regularly);
+    this.repairBackoff = programmer.repairBackoff;
+    context.every(dpid, INTERVAL, this::onInterval);
   }
 
   /** Makes the switches take turns if this replica has last found so many rules on all of them. */
   public void share(long rules) {
-    turns = (int) (1 + rules / RULES_PER_INTERVAL);
+    intervalsPerComparison = (int) (1 + rules / RULES_PER_INTERVAL);
   }
 
   /** Leaves a slow switch alone for as long as it took to answer, so that it can do its work. */
-  private void regularly() {
+  private void onInterval() {
     if (busy) {
-      restIntervals++;
-    } else if (restIntervals > 0) {
-      restIntervals--;
+      intervalsToSkip++;
+    } else if (intervalsToSkip > 0) {
+      intervalsToSkip--;
     } else if (Math.floorMod(
-            Hashing.murmur3_32_fixed().hashLong(dpid.value()).asInt() + intervals++, turns)
+            Hashing.murmur3_32_fixed().hashLong(dpid.value()).asInt() + intervals++,
+            intervalsPerComparison)
         == 0) {
       reconcile();
     }
@@ -134,7 +136,7 @@ public final class FlowReconciler {
       servedSeconds++;
     }
     if (networkServed && ++networkServedSeconds % ALL_CONNECTED_SECONDS == 0) {
-      mayLeave = networkServedSeconds == ALL_CONNECTED_SECONDS ? this::isEntrance : key -> true;
+      mayRemove = networkServedSeconds == ALL_CONNECTED_SECONDS ? this::isIngressRule : key -> true;
       if (keepsLeftovers) {
         reconcile();
       }
@@ -142,7 +144,7 @@ public final class FlowReconciler {
   }
 
   /** Returns whether the rule takes packets that do not come from another switch. */
-  private boolean isEntrance(FlowKey key) {
+  private boolean isIngressRule(FlowKey key) {
     return key.match()
         .get(Field.IN_PORT)
         .map(in -> new ConnectPoint(dpid, in.number()))
@@ -155,7 +157,7 @@ public final class FlowReconciler {
   public void start() {
     epoch++;
     busy = false;
-    restIntervals = 0; // they also count while another replica is master
+    intervalsToSkip = 0; // they also count while another replica is master
     compared = ledger.sequence();
     programmer.start();
     // The master before may have been rewriting rules for the egress, which leaves no trace.
@@ -192,8 +194,8 @@ public final class FlowReconciler {
     }
     FlowKey key = removed.key();
     Optional<FlowEntry> entry = view.flow(key);
-    boolean isQuiet = ledger.isQuietSince(key, ledger.sequence());
-    if (entry.isEmpty() || !isQuiet || !concerns(removed, entry.get(), key)) {
+    boolean isQuiet = ledger.isUnchangedSince(key, ledger.sequence());
+    if (entry.isEmpty() || !isQuiet || !isCurrentRule(removed, entry.get(), key)) {
       return;
     }
     FlowRule rule = entry.get().rule();
@@ -203,16 +205,18 @@ public final class FlowReconciler {
           case HARD_TIMEOUT -> rule.hardTimeoutSeconds();
           case DELETE, GROUP_DELETE -> 0;
         };
-    if (ledger.mayHavePassed(key, timeout)) {
+    if (ledger.mayHaveExpired(key, timeout)) {
       programmer.expired(entry.get());
     } else if (rule.owner().equals(BaseRules.OWNER)
         && removed.reason() == FlowRemoved.Reason.DELETE) {
       refill();
-    } else if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE && !brake.isEngaged(key)) {
+    } else if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE
+        && !repairBackoff.isBackingOff(key)) {
       reconcile(); // others have deleted the group, and its rules with it
     } else {
-      programmer.missed(key, entry.get(), "it removes it again (" + removed.reason() + ")");
-      if (brake.allows(key)) { // else a comparison will do it
+      programmer.missed(
+          key, entry.get(), "it is removed again and again (" + removed.reason() + ")");
+      if (repairBackoff.allows(key)) { // else a comparison will do it
         ledger.repair(key);
         programmer.wake();
       }
@@ -235,13 +239,13 @@ public final class FlowReconciler {
         () -> {
           refillDue = false;
           refilledAtMillis = context.clock().millis();
-          brake.clear();
+          repairBackoff.clear();
           reconcile();
         });
   }
 
   /** Returns false if the rule has been replaced since, or is being removed anyway. */
-  private boolean concerns(FlowRemoved removed, FlowEntry entry, FlowKey key) {
+  private boolean isCurrentRule(FlowRemoved removed, FlowEntry entry, FlowKey key) {
     boolean onSwitch =
         FlowProgrammer.isConfirmed(entry)
             || (entry.state() == FlowState.PENDING_ADD && ledger.isSettled(key, entry.revision()));
@@ -272,8 +276,8 @@ public final class FlowReconciler {
     } else {
       read(
           groups ? channel.groupStatistics() : channel.meterStatistics(),
-          shown ->
-              compareIds(groups, shown.stream().map(EntryCounters::id).collect(toSet()), since),
+          listed ->
+              compareIds(groups, listed.stream().map(EntryCounters::id).collect(toSet()), since),
           then);
     }
   }
@@ -284,36 +288,36 @@ public final class FlowReconciler {
    * compared. A switch does not tell who owns them, so those that are not in the desired state
    * stay.
    */
-  private void compareIds(boolean groups, Set<Integer> shown, long since) {
+  private void compareIds(boolean groups, Set<Integer> listed, long since) {
     for (Resource each : ledger.desiredResources()) {
       Resource.Key key = each.key();
-      boolean isThere = shown.contains(key.id());
-      boolean isRight = isThere && each.entry().state() == FlowState.ADDED;
-      if (key.isGroup() == groups && !isRight && ledger.isQuietSince(key, since)) {
+      boolean exists = listed.contains(key.id());
+      boolean isAsDesired = exists && each.entry().state() == FlowState.ADDED;
+      if (key.isGroup() == groups && !isAsDesired && ledger.isUnchangedSince(key, since)) {
         if (FlowProgrammer.isPending(each.entry())) {
           programmer.finish(key);
-        } else if (isThere && brake.isLost(key)) {
+        } else if (exists && repairBackoff.isLost(key)) {
           programmer.found(key, each.entry());
         } else {
-          repair(each, isThere);
+          repair(each, exists);
         }
       }
     }
     programmer.proceed();
   }
 
-  private void repair(Resource resource, boolean isThere) {
+  private void repair(Resource resource, boolean exists) {
     if (FlowProgrammer.isConfirmed(resource.entry())) {
       programmer.missed(resource.key(), resource.entry(), UNLISTED);
     }
-    if (brake.allows(resource.key())) {
-      ledger.settle(resource.key(), isThere ? FlowLedger.PRESENT : FlowLedger.DELETED);
-      ledger.touch(resource.key());
+    if (repairBackoff.allows(resource.key())) {
+      ledger.settle(resource.key(), exists ? FlowLedger.PRESENT : FlowLedger.DELETED);
+      ledger.markPending(resource.key());
     }
   }
 
   private void compareRules(long since) {
-    read(context.channel().flowStatistics(), shown -> compareRules(shown, since), this::finish);
+    read(context.channel().flowStatistics(), listed -> compareRules(listed, since), this::finish);
   }
 
   /**
@@ -323,15 +327,16 @@ public final class FlowReconciler {
    *
    * @param since {@link FlowLedger#sequence} when the statistics were requested
    */
-  private void compareRules(List<FlowCounters> shown, long since) {
-    found = Optional.of(shown);
-    foundMemory.set(shown.stream().mapToLong(FlowReconciler::bytes).sum());
-    Map<FlowKey, FlowRule> onSwitch = new HashMap<>(shown.size() * 4 / 3 + 1);
-    boolean blank = true;
-    for (FlowCounters flow : Iterables.filter(shown, FlowCounters::isComplete)) {
+  private void compareRules(List<FlowCounters> listed, long since) {
+    found = Optional.of(listed);
+    foundMemory.set(listed.stream().mapToLong(FlowReconciler::bytes).sum());
+    Map<FlowKey, FlowRule> onSwitch = new HashMap<>(listed.size() * 4 / 3 + 1);
+    boolean switchIsEmpty = true;
+    for (FlowCounters flow : Iterables.filter(listed, FlowCounters::isComplete)) {
       FlowKey key = flow.rule().key();
       onSwitch.put(key, flow.rule());
-      blank &= !Cookies.isReplicated(flow.rule().cookie()) || !ledger.isQuietSince(key, compared);
+      switchIsEmpty &=
+          !Cookies.isReplicated(flow.rule().cookie()) || !ledger.isUnchangedSince(key, compared);
     }
     programmer.barriers.listed(onSwitch);
     ledger.prune(since);
@@ -340,19 +345,21 @@ public final class FlowReconciler {
     List<FlowKey> unwanted = new ArrayList<>();
     for (FlowEntry entry : view.flows(dpid)) {
       FlowKey key = entry.rule().key();
-      FlowRule there = onSwitch.remove(key);
-      if (ledger.isQuietSince(key, since)) {
-        judge(entry, there, blank, wrong, unwanted);
-        if (there == null && FlowProgrammer.isConfirmed(entry) && ledger.isQuietSince(key, since)) {
+      FlowRule installed = onSwitch.remove(key);
+      if (ledger.isUnchangedSince(key, since)) {
+        compareRule(entry, installed, switchIsEmpty, wrong, unwanted);
+        if (installed == null
+            && FlowProgrammer.isConfirmed(entry)
+            && ledger.isUnchangedSince(key, since)) {
           missing.add(entry); // and it has not expired
         }
-      } else if (isDone(entry, there) && ledger.skip(key, since)) {
+      } else if (isDone(entry, installed) && ledger.skip(key, since)) {
         programmer.found(key, entry);
       }
     }
     onSwitch.forEach(
         (key, rule) -> {
-          if (Cookies.isReplicated(rule.cookie()) && ledger.isQuietSince(key, since)) {
+          if (Cookies.isReplicated(rule.cookie()) && ledger.isUnchangedSince(key, since)) {
             unwanted.add(key);
           }
         });
@@ -360,11 +367,11 @@ public final class FlowReconciler {
     if (unwanted.isEmpty()) {
       missing.forEach(entry -> programmer.missed(entry.rule().key(), entry, UNLISTED));
     }
-    keepsLeftovers = unwanted.removeIf(mayLeave.negate());
-    unwanted.removeIf(key -> !brake.allows(key));
-    wrong.removeIf(key -> !brake.allows(key) && unwanted.isEmpty());
+    keepsLeftovers = unwanted.removeIf(mayRemove.negate());
+    unwanted.removeIf(key -> !repairBackoff.allows(key));
+    wrong.removeIf(key -> !repairBackoff.allows(key) && unwanted.isEmpty());
     programmer.repair(wrong, unwanted);
-    brake.relax(key -> ledger.isQuietSince(key, since));
+    repairBackoff.decay(key -> ledger.isUnchangedSince(key, since));
     compared = ledger.sequence();
   }
 
@@ -375,32 +382,37 @@ public final class FlowReconciler {
    * written again like all others. A rule that was refused is left alone, unless it is there, or
    * was refused for want of room or of a port, which there may be now.
    *
-   * @param blank whether none of our rules is left but those written since the latest comparison
+   * @param switchIsEmpty whether none of our rules is left but those written since the latest
+   *     comparison
    * @param wrong receives rules that are missing or differ
    * @param unwanted receives rules that are no longer desired as they are
    */
-  private void judge(
-      FlowEntry entry, FlowRule there, boolean blank, List<FlowKey> wrong, List<FlowKey> unwanted) {
+  private void compareRule(
+      FlowEntry entry,
+      FlowRule installed,
+      boolean switchIsEmpty,
+      List<FlowKey> wrong,
+      List<FlowKey> unwanted) {
     FlowRule rule = entry.rule();
     FlowKey key = rule.key();
     if (FlowProgrammer.isPending(entry)) {
       programmer.finish(key);
-    } else if (isRight(rule, there)) {
-      if (entry.state() == FlowState.ADDED && !brake.isLost(key)) {
+    } else if (isAsDesired(rule, installed)) {
+      if (entry.state() == FlowState.ADDED && !repairBackoff.isLost(key)) {
         ledger.seen(key, entry.revision());
       } else {
         programmer.found(key, entry); // it stays now, or a former master has reported late
       }
     } else if (FlowProgrammer.isConfirmed(entry)) {
-      if (there == null
-          && !blank
-          && (ledger.mayHavePassed(key, rule.idleTimeoutSeconds())
-              || ledger.mayHavePassed(key, rule.hardTimeoutSeconds()))) {
+      if (installed == null
+          && !switchIsEmpty
+          && (ledger.mayHaveExpired(key, rule.idleTimeoutSeconds())
+              || ledger.mayHaveExpired(key, rule.hardTimeoutSeconds()))) {
         programmer.expired(entry);
       } else {
         wrong.add(key);
       }
-    } else if (there != null && Cookies.isReplicated(there.cookie())) {
+    } else if (installed != null && Cookies.isReplicated(installed.cookie())) {
       unwanted.add(key); // the version before the refused one
     } else if (rule.hasTimeout()) {
       programmer.expired(entry); // the next packet asks for it again, if its flow still exists
@@ -409,14 +421,17 @@ public final class FlowReconciler {
     }
   }
 
-  private boolean isRight(FlowRule rule, FlowRule there) {
-    return there != null && ledger.onSwitch(rule).withoutOwner().equals(there.withoutOwner());
+  private boolean isAsDesired(FlowRule rule, FlowRule installed) {
+    return installed != null
+        && ledger.onSwitch(rule).withoutOwner().equals(installed.withoutOwner());
   }
 
   /** Returns whether a rule need not be written; writing one with a timeout restarts that. */
-  private boolean isDone(FlowEntry entry, FlowRule there) {
+  private boolean isDone(FlowEntry entry, FlowRule installed) {
     FlowRule rule = entry.rule();
-    return entry.state() == FlowState.PENDING_ADD && !rule.hasTimeout() && isRight(rule, there);
+    return entry.state() == FlowState.PENDING_ADD
+        && !rule.hasTimeout()
+        && isAsDesired(rule, installed);
   }
 
   /** Asks the switch and goes on, with or without a reply, unless mastership has changed. */

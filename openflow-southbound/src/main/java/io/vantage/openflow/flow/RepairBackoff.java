@@ -12,12 +12,12 @@ import java.util.function.Predicate;
  * comparison that finds nothing to repair takes one step back. Confined to the switch's event loop.
  */
 final class RepairBackoff {
-  private static final int AT_ONCE = 2;
-  private static final long LONGEST_MILLIS = 300_000;
-  private static final int MOST_STEPS = 7;
+  private static final int IMMEDIATE_REPAIRS = 2;
+  private static final long MAX_MILLIS = 300_000;
+  private static final int MAX_STEPS = 7;
 
   /** A comparison so soon after a fault does not show that the repair has lasted. */
-  private static final long CALM_MILLIS = 4_000;
+  private static final long STABLE_MILLIS = 4_000;
 
   private final Clock clock;
   private final Map<DesiredKey, Repairs> repairs = new HashMap<>();
@@ -25,11 +25,13 @@ final class RepairBackoff {
   private static final class Repairs {
     int steps;
     long repairedAt;
-    long calmSince;
+    long stableSince;
     boolean lost;
 
     long pauseMillis() {
-      return steps < AT_ONCE ? 0 : Math.min(1000L << 2 * (steps - AT_ONCE), LONGEST_MILLIS);
+      return steps < IMMEDIATE_REPAIRS
+          ? 0
+          : Math.min(1000L << 2 * (steps - IMMEDIATE_REPAIRS), MAX_MILLIS);
     }
   }
 
@@ -39,19 +41,19 @@ final class RepairBackoff {
 
   /** Records that a key needs a repair, and returns whether to make it now. */
   boolean allows(DesiredKey key) {
-    Repairs past = repairs.computeIfAbsent(key, first -> new Repairs());
-    past.calmSince = clock.millis();
-    if (millisSince(past.repairedAt) < past.pauseMillis()) {
+    Repairs history = repairs.computeIfAbsent(key, first -> new Repairs());
+    history.stableSince = clock.millis();
+    if (millisSince(history.repairedAt) < history.pauseMillis()) {
       return false;
     }
-    past.repairedAt = past.calmSince;
-    past.steps = Math.min(past.steps + 1, MOST_STEPS);
+    history.repairedAt = history.stableSince;
+    history.steps = Math.min(history.steps + 1, MAX_STEPS);
     return true;
   }
 
   /** Returns whether the repairs that are made at once have been in vain. */
-  boolean isEngaged(DesiredKey key) {
-    return repairs.containsKey(key) && repairs.get(key).steps >= AT_ONCE;
+  boolean isBackingOff(DesiredKey key) {
+    return repairs.containsKey(key) && repairs.get(key).steps >= IMMEDIATE_REPAIRS;
   }
 
   /**
@@ -60,9 +62,9 @@ final class RepairBackoff {
    * @return whether that is news
    */
   boolean setLost(DesiredKey key, boolean lost) {
-    boolean news = isLost(key) != lost;
+    boolean changed = isLost(key) != lost;
     repairs.computeIfAbsent(key, first -> new Repairs()).lost = lost;
-    return news;
+    return changed;
   }
 
   /** Returns whether the switch has to list the key before its confirmation is believed. */
@@ -75,15 +77,17 @@ final class RepairBackoff {
    *
    * @param compared whether a key was compared in it
    */
-  void relax(Predicate<DesiredKey> compared) {
+  void decay(Predicate<DesiredKey> compared) {
     repairs.forEach(
-        (key, past) -> {
-          if (!past.lost && compared.test(key) && millisSince(past.calmSince) >= CALM_MILLIS) {
-            past.calmSince = clock.millis();
-            past.steps--;
+        (key, history) -> {
+          if (!history.lost
+              && compared.test(key)
+              && millisSince(history.stableSince) >= STABLE_MILLIS) {
+            history.stableSince = clock.millis();
+            history.steps--;
           }
         });
-    repairs.values().removeIf(past -> past.steps <= 0 && !past.lost);
+    repairs.values().removeIf(history -> history.steps <= 0 && !history.lost);
   }
 
   /** Must be called when what is desired for a key has changed. */

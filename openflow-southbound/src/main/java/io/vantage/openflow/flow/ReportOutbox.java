@@ -27,7 +27,7 @@ final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
 
   private static final int BATCH = 500;
-  private static final Duration BETWEEN = Duration.ofMillis(250);
+  private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(250);
 
   private final SwitchContext context;
 
@@ -38,7 +38,7 @@ final class ReportOutbox {
 
   private boolean busy;
   private boolean urgent;
-  private boolean gathering;
+  private boolean throttling;
 
   ReportOutbox(SwitchContext context) {
     this.context = context;
@@ -64,18 +64,18 @@ final class ReportOutbox {
    * Sends waiting reports immediately if this was not called recently, else together with those of
    * the next quarter of a second: for rules that live for seconds only and come by the hundred.
    */
-  void flushSometimes() {
-    if (!gathering) {
-      gathering = true;
-      context.after(BETWEEN, this::gathered);
+  void flushThrottled() {
+    if (!throttling) {
+      throttling = true;
+      context.after(THROTTLE_INTERVAL, this::endThrottling);
       send();
     }
   }
 
-  private void gathered() {
-    gathering = false;
+  private void endThrottling() {
+    throttling = false;
     if (!waiting.isEmpty()) {
-      flushSometimes();
+      flushThrottled();
     }
   }
 
@@ -129,7 +129,7 @@ final class ReportOutbox {
     for (Report<DesiredKey> report : batch) { // there may be a newer one, even if it says the same
       waiting.computeIfPresent(report.key(), (key, now) -> now == report ? null : now);
     }
-    if (urgent || !gathering) {
+    if (urgent || !throttling) {
       send();
     }
   }

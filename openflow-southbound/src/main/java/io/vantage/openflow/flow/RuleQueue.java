@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * order, on which policies rely. Confined to the switch's event loop.
  */
 final class RuleQueue {
-  private static final int FEW = 32;
+  private static final int SMALL_OWNER_LIMIT = 32;
 
   private final Map<FlowKey, String> owners = new LinkedHashMap<>();
   private final Multiset<String> waiting = HashMultiset.create();
@@ -53,22 +53,22 @@ final class RuleQueue {
   }
 
   /** Removes and returns at most so many rules, of those that are ready. */
-  List<FlowKey> take(int most, Predicate<FlowKey> ready) {
+  List<FlowKey> take(int max, Predicate<FlowKey> ready) {
     List<FlowKey> taken = new ArrayList<>();
-    Set<String> modest =
-        Set.copyOf(Sets.filter(waiting.elementSet(), o -> waiting.count(o) <= FEW));
-    if (!strict && !modest.isEmpty() && modest.size() < waiting.elementSet().size()) {
-      taken.addAll(take((most + 1) / 2, modest::contains, ready));
+    Set<String> smallOwners =
+        Set.copyOf(Sets.filter(waiting.elementSet(), o -> waiting.count(o) <= SMALL_OWNER_LIMIT));
+    if (!strict && !smallOwners.isEmpty() && smallOwners.size() < waiting.elementSet().size()) {
+      taken.addAll(take((max + 1) / 2, smallOwners::contains, ready));
     }
-    taken.addAll(take(most - taken.size(), any -> true, ready));
+    taken.addAll(take(max - taken.size(), any -> true, ready));
     return taken;
   }
 
-  private List<FlowKey> take(int most, Predicate<String> owner, Predicate<FlowKey> ready) {
+  private List<FlowKey> take(int max, Predicate<String> owner, Predicate<FlowKey> ready) {
     List<FlowKey> keys =
         owners.entrySet().stream()
             .filter(each -> owner.test(each.getValue()) && ready.test(each.getKey()))
-            .limit(most)
+            .limit(max)
             .map(Map.Entry::getKey)
             .toList();
     keys.forEach(this::remove);

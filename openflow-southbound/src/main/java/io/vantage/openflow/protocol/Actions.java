@@ -32,8 +32,8 @@ final class Actions {
   private Actions() {}
 
   /** Appends what a rule does: its instructions, or in OpenFlow 1.0 its actions. */
-  static void writeInstructions(FlowRule rule, boolean old, ByteBuf out) {
-    if (old) {
+  static void writeInstructions(FlowRule rule, boolean v10, ByteBuf out) {
+    if (v10) {
       write(rule.actions(), true, out);
       return;
     }
@@ -59,11 +59,11 @@ final class Actions {
    */
   static void readInstructions(
       ByteBuf in,
-      boolean old,
+      boolean v10,
       Match match,
       FlowRule.Builder rule,
       Consumer<RuntimeException> skipped) {
-    if (old) {
+    if (v10) {
       rule.actions(read(in, true, match.fields().contains(MatchField.UDP), skipped));
       return;
     }
@@ -84,16 +84,16 @@ final class Actions {
   }
 
   /**
-   * @param old whether this is OpenFlow 1.0
+   * @param v10 whether this is OpenFlow 1.0
    * @throws UnsupportedOperationException if this version has no such action
    */
-  static void write(List<Action> actions, boolean old, ByteBuf out) {
+  static void write(List<Action> actions, boolean v10, ByteBuf out) {
     for (int i = 0; i < actions.size(); i++) {
       if (actions.get(i) instanceof Action.Output output) {
-        write(output, old, out);
+        write(output, v10, out);
       } else if (actions.get(i) instanceof Action.SetField set) {
-        write(set.field(), old, out);
-      } else if (!old) {
+        write(set.field(), v10, out);
+      } else if (!v10) {
         ActionType<?> type = ActionType.of(actions.get(i));
         int number = type.numberOf(actions.get(i));
         // A number of 16 bits comes before its padding.
@@ -106,8 +106,8 @@ final class Actions {
     }
   }
 
-  private static void write(Action.Output output, boolean old, ByteBuf out) {
-    if (old) {
+  private static void write(Action.Output output, boolean v10, ByteBuf out) {
+    if (v10) {
       out.writeShort(OUTPUT).writeShort(8);
       out.writeShort(PortNumbers10.toWire(output.port())).writeShort(output.maxLength());
     } else {
@@ -116,17 +116,17 @@ final class Actions {
     }
   }
 
-  private static void write(MatchField set, boolean old, ByteBuf out) {
+  private static void write(MatchField set, boolean v10, ByteBuf out) {
     if (!set.isExact() || set.field() == Field.IN_PORT || set.equals(MatchField.UNTAGGED)) {
       throw new UnsupportedOperationException("a set-field action cannot set " + set);
     }
-    int type = old ? set.field().layout10().setter() : SET_FIELD;
+    int type = v10 ? set.field().layout10().setter() : SET_FIELD;
     if (type == 0) {
       throw new UnsupportedOperationException("OpenFlow 1.0 cannot set " + set);
     }
     int start = out.writerIndex();
     out.writeShort(type).writeShort(0);
-    if (old) {
+    if (v10) {
       Match10.writeValue(set, out);
     } else {
       Oxm.write(set, out);
@@ -141,12 +141,12 @@ final class Actions {
    * @param udp whether transport ports in OpenFlow 1.0 belong to UDP, not TCP
    */
   static List<Action> read(
-      ByteBuf in, boolean old, boolean udp, Consumer<RuntimeException> skipped) {
+      ByteBuf in, boolean v10, boolean udp, Consumer<RuntimeException> skipped) {
     List<Action> actions = new ArrayList<>(2);
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
       ByteBuf body = readBody("action", type, in);
-      tolerate(skipped, () -> actions.add(old ? read10(type, body, udp) : read13(type, body)));
+      tolerate(skipped, () -> actions.add(v10 ? read10(type, body, udp) : read13(type, body)));
     }
     return actions;
   }

@@ -49,30 +49,30 @@ public final class Commands {
    *     nothing was appended
    */
   public static void write(OpenFlowVersion version, SwitchMessage message, int xid, ByteBuf out) {
-    boolean old = version == OpenFlowVersion.OF_1_0;
+    boolean v10 = version == OpenFlowVersion.OF_1_0;
     int start = out.writerIndex();
     try {
       if (message instanceof FlowMod mod) {
         MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
-        write(mod, old, out);
+        write(mod, v10, out);
       } else if (message instanceof PacketOut packet) {
         MessageType.begin(version, MessageType.PACKET_OUT, xid, out);
-        write(packet, old, out);
+        write(packet, v10, out);
       } else if (message instanceof ClearCookies clear) {
-        check(!old || clear.equals(ClearCookies.ALL), "OpenFlow 1.0 has no cookie masks");
+        check(!v10 || clear.equals(ClearCookies.ALL), "OpenFlow 1.0 has no cookie masks");
         MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
-        write(clear, old, out);
+        write(clear, v10, out);
       } else if (message instanceof GroupMod mod) {
-        check(!old, "OpenFlow 1.0 has no groups");
+        check(!v10, "OpenFlow 1.0 has no groups");
         MessageType.begin(version, MessageType.GROUP_MOD, xid, out);
         write(mod, out);
       } else if (message instanceof MeterMod mod) {
-        check(!old, "OpenFlow 1.0 has no meters");
+        check(!v10, "OpenFlow 1.0 has no meters");
         MessageType.begin(version, MessageType.METER_MOD, xid, out);
         write(mod, out);
       } else if (message instanceof PortMod mod) {
         MessageType.begin(version, MessageType.PORT_MOD, xid, out);
-        write(mod, old, out);
+        write(mod, v10, out);
       }
       MessageType.finish(start, out);
     } catch (RuntimeException e) {
@@ -95,15 +95,15 @@ public final class Commands {
    */
   public static SwitchMessage read(ByteBuf frame, DatapathId dpid) {
     ByteBuf in = MessageType.body(frame);
-    boolean old = MessageType.isOld(frame);
+    boolean v10 = MessageType.isVersion10(frame);
     int type = MessageType.of(frame);
     if (type == MessageType.FLOW_MOD) {
-      return readFlowMod(in, old, dpid);
+      return readFlowMod(in, v10, dpid);
     } else if (type == MessageType.PACKET_OUT) {
-      return readPacketOut(in, old);
-    } else if (type == MessageType.GROUP_MOD && !old) {
+      return readPacketOut(in, v10);
+    } else if (type == MessageType.GROUP_MOD && !v10) {
       return readGroupMod(in, dpid);
-    } else if (type == MessageType.METER_MOD && !old) {
+    } else if (type == MessageType.METER_MOD && !v10) {
       return readMeterMod(in, dpid);
     }
     throw new InexpressibleException("message " + type);
@@ -111,24 +111,24 @@ public final class Commands {
 
   // ---- flow-mod (OpenFlow 1.3, section A.3.4.1; 1.0, section 5.3.3)
 
-  private static void write(FlowMod mod, boolean old, ByteBuf out) {
+  private static void write(FlowMod mod, boolean v10, ByteBuf out) {
     boolean add = mod.command() == FlowMod.Command.ADD;
-    if (old) {
+    if (v10) {
       check(mod.rule().table() == 0, "OpenFlow 1.0 has only table 0");
       check(mod.rule().gotoTable().isEmpty(), "OpenFlow 1.0 has no goto_table");
       check(mod.rule().meter().isEmpty(), "OpenFlow 1.0 has no meters");
     }
     int command = mod.rule().table() << 8 | (add ? ADD : DELETE_STRICT);
-    write(mod.rule(), 0, command, mod.notifyRemoval(), old, out);
+    write(mod.rule(), 0, command, mod.notifyRemoval(), v10, out);
     if (add) {
-      Actions.writeInstructions(mod.rule(), old, out);
+      Actions.writeInstructions(mod.rule(), v10, out);
     }
   }
 
   /** Writes the deletion of all rules whose cookie matches. */
-  private static void write(ClearCookies clear, boolean old, ByteBuf out) {
+  private static void write(ClearCookies clear, boolean v10, ByteBuf out) {
     FlowRule any = ANY_RULE.withCookie(clear.cookie());
-    write(any, clear.mask(), ALL_TABLES << 8 | DELETE, false, old, out);
+    write(any, clear.mask(), ALL_TABLES << 8 | DELETE, false, v10, out);
   }
 
   /**
@@ -137,8 +137,8 @@ public final class Commands {
    * @param command in the low byte; above it the table, which OpenFlow 1.0 does not have
    */
   private static void write(
-      FlowRule rule, long mask, int command, boolean notify, boolean old, ByteBuf out) {
-    if (old) {
+      FlowRule rule, long mask, int command, boolean notify, boolean v10, ByteBuf out) {
+    if (v10) {
       Match10.write(rule.match(), out);
       out.writeLong(rule.cookie()).writeShort(command & 0xff);
     } else {
@@ -146,7 +146,7 @@ public final class Commands {
     }
     out.writeShort(rule.idleTimeoutSeconds()).writeShort(rule.hardTimeoutSeconds());
     out.writeShort(rule.priority()).writeInt(PacketIn.NO_BUFFER);
-    if (old) {
+    if (v10) {
       out.writeShort(NO_PORT).writeShort(notify ? 1 : 0);
     } else {
       out.writeInt(PortNumbers.ANY).writeInt(PortNumbers.ANY);
@@ -155,18 +155,18 @@ public final class Commands {
     }
   }
 
-  private static SwitchMessage readFlowMod(ByteBuf in, boolean old, DatapathId dpid) {
-    Match match = old ? Match10.read(in) : Match.ANY;
+  private static SwitchMessage readFlowMod(ByteBuf in, boolean v10, DatapathId dpid) {
+    Match match = v10 ? Match10.read(in) : Match.ANY;
     long cookie = in.readLong();
-    long mask = old ? 0 : in.readLong();
-    int table = old ? 0 : in.readUnsignedByte();
-    int command = old ? in.readUnsignedShort() : in.readUnsignedByte();
+    long mask = v10 ? 0 : in.readLong();
+    int table = v10 ? 0 : in.readUnsignedByte();
+    int command = v10 ? in.readUnsignedShort() : in.readUnsignedByte();
     int idleTimeout = in.readUnsignedShort();
     int hardTimeout = in.readUnsignedShort();
     int priority = in.readUnsignedShort();
-    in.skipBytes(old ? 6 : 12);
+    in.skipBytes(v10 ? 6 : 12);
     boolean notify = (in.readUnsignedShort() & 1) == 1;
-    if (!old) {
+    if (!v10) {
       match = Oxm.readMatch(in.skipBytes(2));
     }
     if (command == DELETE && match.equals(Match.ANY)) {
@@ -176,34 +176,34 @@ public final class Commands {
     }
     FlowRule.Builder rule = FlowRule.on(dpid).table(table).priority(priority).cookie(cookie);
     rule.match(match).idleTimeoutSeconds(idleTimeout).hardTimeoutSeconds(hardTimeout);
-    Actions.readInstructions(in, old, match, rule, STRICT);
+    Actions.readInstructions(in, v10, match, rule, STRICT);
     FlowMod.Command change = command == ADD ? FlowMod.Command.ADD : FlowMod.Command.DELETE;
     return new FlowMod(change, rule.build(), notify);
   }
 
   // ---- packet-out (OpenFlow 1.3, section A.3.7; 1.0, section 5.3.6)
 
-  private static void write(PacketOut packet, boolean old, ByteBuf out) {
+  private static void write(PacketOut packet, boolean v10, ByteBuf out) {
     out.writeInt(packet.bufferId());
-    if (old) {
+    if (v10) {
       out.writeShort(PortNumbers10.toWire(packet.inPort()));
     } else {
       out.writeInt(packet.inPort());
     }
     int lengthAt = out.writerIndex();
-    out.writeZero(old ? 2 : 8);
+    out.writeZero(v10 ? 2 : 8);
     int start = out.writerIndex();
-    Actions.write(packet.actions(), old, out);
+    Actions.write(packet.actions(), v10, out);
     out.setShort(lengthAt, out.writerIndex() - start);
     out.writeBytes(packet.data());
   }
 
-  private static PacketOut readPacketOut(ByteBuf in, boolean old) {
+  private static PacketOut readPacketOut(ByteBuf in, boolean v10) {
     int buffer = in.readInt();
-    int inPort = old ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
+    int inPort = v10 ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
     int length = in.readUnsignedShort();
-    in.skipBytes(old ? 0 : 6);
-    List<Action> actions = Actions.read(in.readSlice(length), old, false, STRICT);
+    in.skipBytes(v10 ? 0 : 6);
+    List<Action> actions = Actions.read(in.readSlice(length), v10, false, STRICT);
     return new PacketOut(buffer, inPort, actions, ByteBufUtil.getBytes(in));
   }
 
@@ -242,8 +242,8 @@ public final class Commands {
 
   // ---- port-mod (OpenFlow 1.3, section A.3.4.3; 1.0, section 5.3.3)
 
-  private static void write(PortMod mod, boolean old, ByteBuf out) {
-    if (old) {
+  private static void write(PortMod mod, boolean v10, ByteBuf out) {
+    if (v10) {
       out.writeShort(PortNumbers10.toWire(mod.port())).writeBytes(mod.mac().toBytes());
     } else {
       out.writeInt(mod.port()).writeInt(0).writeBytes(mod.mac().toBytes()).writeShort(0);

@@ -38,7 +38,7 @@ public final class Events {
   /** Reads a packet-in; allocates nothing but the result, because there may be very many. */
   public static PacketIn packetIn(ByteBuf frame, DatapathId dpid) {
     int start = frame.readerIndex();
-    if (MessageType.isOld(frame)) {
+    if (MessageType.isVersion10(frame)) {
       int inPort = PortNumbers10.fromWire(frame.getUnsignedShort(start + 14));
       int reason = frame.getUnsignedByte(start + 16);
       byte[] data = data(frame, start + DATA_10);
@@ -71,15 +71,15 @@ public final class Events {
 
   /** Writes a flow-removed; durations and timeouts are 0. */
   public static void write(OpenFlowVersion version, FlowRemoved removed, ByteBuf out) {
-    boolean old = version == OpenFlowVersion.OF_1_0;
+    boolean v10 = version == OpenFlowVersion.OF_1_0;
     FlowKey key = removed.key();
     int start = MessageType.begin(version, MessageType.FLOW_REMOVED, 0, out);
-    if (old) {
+    if (v10) {
       Match10.write(key.match(), out);
     }
     out.writeLong(removed.cookie()).writeShort(key.priority());
     out.writeByte(removed.reason().ordinal()).writeByte(key.table()).writeZero(28);
-    if (!old) {
+    if (!v10) {
       Oxm.write(key.match(), out);
     }
     MessageType.finish(start, out);
@@ -91,8 +91,8 @@ public final class Events {
    */
   public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId dpid) {
     ByteBuf in = MessageType.body(frame);
-    boolean old = MessageType.isOld(frame);
-    Match match = old ? Match10.read(in) : Match.ANY;
+    boolean v10 = MessageType.isVersion10(frame);
+    Match match = v10 ? Match10.read(in) : Match.ANY;
     long cookie = in.readLong();
     int priority = in.readUnsignedShort();
     int code = in.readUnsignedByte();
@@ -100,7 +100,7 @@ public final class Events {
     FlowRemoved.Reason reason = code < known.length ? known[code] : FlowRemoved.Reason.DELETE;
     int table = in.readUnsignedByte();
     in.skipBytes(28);
-    FlowKey key = new FlowKey(dpid, old ? 0 : table, priority, old ? match : Oxm.readMatch(in));
+    FlowKey key = new FlowKey(dpid, v10 ? 0 : table, priority, v10 ? match : Oxm.readMatch(in));
     return new FlowRemoved(key, cookie, reason);
   }
 }

@@ -23,9 +23,9 @@ public final class Hello {
   public static Optional<OpenFlowVersion> negotiate(ByteBuf frame) {
     int bitmap = bitmap(frame);
     int older = Math.min(MessageType.version(frame), OpenFlowVersion.OF_1_3.wire());
-    int spoken = bitmap != 0 ? bitmap : 1 << older;
+    int offered = bitmap != 0 ? bitmap : 1 << older;
     return Stream.of(OpenFlowVersion.OF_1_3, OpenFlowVersion.OF_1_0)
-        .filter(version -> (spoken & bit(version)) != 0)
+        .filter(version -> (offered & bit(version)) != 0)
         .findFirst();
   }
 

@@ -43,7 +43,7 @@ public final class MessageType {
   public static final int HEADER_BYTES = 8;
 
   /** In OpenFlow 1.0, the types above {@link #PORT_MOD} have lower numbers by this. */
-  private static final int MORE_IN_13 = 2;
+  private static final int TYPE_OFFSET_10 = 2;
 
   private MessageType() {}
 
@@ -60,10 +60,10 @@ public final class MessageType {
   /** Returns the message type of a frame, with its number in OpenFlow 1.3. */
   public static int of(ByteBuf frame) {
     int type = frame.getUnsignedByte(frame.readerIndex() + 1);
-    if (type < GROUP_MOD || !isOld(frame)) {
+    if (type < GROUP_MOD || !isVersion10(frame)) {
       return type;
     }
-    return type == GROUP_MOD ? PORT_MOD : type + MORE_IN_13;
+    return type == GROUP_MOD ? PORT_MOD : type + TYPE_OFFSET_10;
   }
 
   /** Returns the transaction ID of a frame. */
@@ -72,7 +72,7 @@ public final class MessageType {
   }
 
   /** Returns whether a frame is of OpenFlow 1.0. */
-  static boolean isOld(ByteBuf frame) {
+  static boolean isVersion10(ByteBuf frame) {
     return version(frame) == OpenFlowVersion.OF_1_0.wire();
   }
 
@@ -90,7 +90,8 @@ public final class MessageType {
   static int begin(OpenFlowVersion version, int type, int xid, ByteBuf out) {
     int start = out.writerIndex();
     boolean lower = type > GROUP_MOD && version == OpenFlowVersion.OF_1_0;
-    out.writeByte(version.wire()).writeByte(lower ? Math.max(GROUP_MOD, type - MORE_IN_13) : type);
+    out.writeByte(version.wire())
+        .writeByte(lower ? Math.max(GROUP_MOD, type - TYPE_OFFSET_10) : type);
     out.writeShort(0).writeInt(xid);
     return start;
   }

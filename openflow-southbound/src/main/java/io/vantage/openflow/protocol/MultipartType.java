@@ -58,10 +58,10 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   private static final int COUNT_BYTES = 16;
 
   /** Less than that is padding. */
-  private static final int LEAST_ITEM_BYTES = 24;
+  private static final int MIN_ITEM_BYTES = 24;
 
   /** Of a rule's parts that cannot be expressed, so many are named. */
-  private static final int MOST_UNKNOWN = 4;
+  private static final int MAX_UNKNOWN = 4;
 
   /** Reads all items of a reply. */
   interface Reader<T> {
@@ -70,24 +70,24 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Reads an item. */
   private interface ItemReader<T> {
-    T read(ByteBuf in, boolean old, DatapathId dpid);
+    T read(ByteBuf in, boolean v10, DatapathId dpid);
   }
 
   /** Appends an item. */
   interface Writer<T> {
-    void write(T item, boolean old, ByteBuf out);
+    void write(T item, boolean v10, ByteBuf out);
   }
 
   public void writeRequest(OpenFlowVersion version, int xid, ByteBuf out) {
-    boolean old = version == OpenFlowVersion.OF_1_0;
+    boolean v10 = version == OpenFlowVersion.OF_1_0;
     int start = begin(version, MessageType.MULTIPART_REQUEST, xid, out);
-    if (this == FLOWS && old) {
+    if (this == FLOWS && v10) {
       Match10.write(Match.ANY, out);
       out.writeByte(ALL_TABLES).writeByte(0).writeShort(PortNumbers10.toWire(PortNumbers.ANY));
     } else if (this == FLOWS) {
       out.writeInt(ALL_TABLES << 24).writeInt(PortNumbers.ANY).writeInt(PortNumbers.ANY);
       Oxm.write(Match.ANY, out.writeZero(20));
-    } else if (all != 0 && old) {
+    } else if (all != 0 && v10) {
       out.writeShort(all).writeZero(6);
     } else if (all != 0) {
       out.writeInt(all).writeInt(0);
@@ -129,12 +129,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   private static <T> Reader<T> each(ItemReader<T> reader) {
     return (frame, dpid) -> {
-      boolean old = MessageType.isOld(frame);
-      ByteBuf in = MessageType.body(frame).skipBytes(old ? 4 : 8);
+      boolean v10 = MessageType.isVersion10(frame);
+      ByteBuf in = MessageType.body(frame).skipBytes(v10 ? 4 : 8);
       List<T> items = new ArrayList<>();
-      while (in.readableBytes() >= LEAST_ITEM_BYTES) {
+      while (in.readableBytes() >= MIN_ITEM_BYTES) {
         try {
-          items.add(reader.read(in, old, dpid));
+          items.add(reader.read(in, v10, dpid));
         } catch (InexpressibleException | IllegalArgumentException e) {
           continue;
         }
@@ -145,14 +145,14 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Returns the parts of the reply to a request, each short enough for the 16-bit length. */
   public List<ByteBuf> reply(ByteBuf request, List<T> items, ByteBufAllocator alloc) {
-    boolean old = MessageType.isOld(request);
-    OpenFlowVersion version = old ? OpenFlowVersion.OF_1_0 : OpenFlowVersion.OF_1_3;
+    boolean v10 = MessageType.isVersion10(request);
+    OpenFlowVersion version = v10 ? OpenFlowVersion.OF_1_0 : OpenFlowVersion.OF_1_3;
     List<ByteBuf> parts = new ArrayList<>();
     for (int i = 0; i < items.size() || parts.isEmpty(); ) {
       ByteBuf part = alloc.buffer();
       begin(version, MessageType.MULTIPART_REPLY, MessageType.xid(request), part);
       while (i < items.size() && part.readableBytes() < FULL_BYTES) {
-        writer.write(items.get(i++), old, part);
+        writer.write(items.get(i++), v10, part);
       }
       part.setShort(MessageType.HEADER_BYTES + 2, i < items.size() ? MORE : 0);
       MessageType.finish(0, part);
@@ -163,7 +163,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   // ---- items
 
-  private static void write(SwitchDescription text, boolean old, ByteBuf out) {
+  private static void write(SwitchDescription text, boolean v10, ByteBuf out) {
     Setup.write(text.manufacturer(), 256, out);
     Setup.write(text.hardware(), 256, out);
     Setup.write(text.software(), 256, out);
@@ -195,35 +195,35 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return Setup.ports(reply.nonnullPorts(), false, dpid);
   }
 
-  private static void write(FlowCounters flow, boolean old, ByteBuf out) {
+  private static void write(FlowCounters flow, boolean v10, ByteBuf out) {
     int start = out.writerIndex();
     FlowRule rule = flow.rule();
     out.writeShort(0).writeByte(rule.table()).writeByte(0);
-    if (old) {
+    if (v10) {
       Match10.write(rule.match(), out);
     }
     out.writeInt((int) (flow.durationMillis() / 1000));
     out.writeInt((int) (flow.durationMillis() % 1000) * 1_000_000).writeShort(rule.priority());
     out.writeShort(rule.idleTimeoutSeconds()).writeShort(rule.hardTimeoutSeconds());
     out.writeZero(6).writeLong(rule.cookie()).writeLong(flow.packets()).writeLong(flow.bytes());
-    if (!old) {
+    if (!v10) {
       Oxm.write(rule.match(), out);
     }
-    Actions.writeInstructions(rule, old, out);
+    Actions.writeInstructions(rule, v10, out);
     out.setShort(start, out.writerIndex() - start);
   }
 
-  private static FlowCounters flow(ByteBuf all, boolean old, DatapathId dpid) {
+  private static FlowCounters flow(ByteBuf all, boolean v10, DatapathId dpid) {
     int length = all.readUnsignedShort();
     if (length < 2) {
       throw new MalformedMessageException("flow statistics of " + length + " bytes");
     }
     ByteBuf in = all.readSlice(length - 2);
     int table = in.readUnsignedByte();
-    Match match = old ? Match10.read(in.skipBytes(1)) : Match.ANY;
-    FlowRule.Builder rule = FlowRule.on(dpid).table(old ? 0 : table);
+    Match match = v10 ? Match10.read(in.skipBytes(1)) : Match.ANY;
+    FlowRule.Builder rule = FlowRule.on(dpid).table(v10 ? 0 : table);
     long durationMillis =
-        in.skipBytes(old ? 0 : 1).readUnsignedInt() * 1000 + in.readUnsignedInt() / 1_000_000;
+        in.skipBytes(v10 ? 0 : 1).readUnsignedInt() * 1000 + in.readUnsignedInt() / 1_000_000;
     rule.priority(in.readUnsignedShort());
     rule.idleTimeoutSeconds(in.readUnsignedShort()).hardTimeoutSeconds(in.readUnsignedShort());
     rule.cookie(in.skipBytes(6).readLong());
@@ -231,21 +231,21 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     long bytes = in.readLong();
     List<String> fields = new ArrayList<>(0);
     List<String> actions = new ArrayList<>(0);
-    match = old ? match : Oxm.readMatch(in, notingIn(fields));
-    Actions.readInstructions(in, old, match, rule.match(match), notingIn(actions));
+    match = v10 ? match : Oxm.readMatch(in, notingIn(fields));
+    Actions.readInstructions(in, v10, match, rule.match(match), notingIn(actions));
     return new FlowCounters(rule.build(), packets, bytes, durationMillis, fields, actions);
   }
 
   private static Consumer<RuntimeException> notingIn(List<String> unknown) {
     return part -> {
-      if (unknown.size() < MOST_UNKNOWN && !unknown.contains(part.getMessage())) {
+      if (unknown.size() < MAX_UNKNOWN && !unknown.contains(part.getMessage())) {
         unknown.add(String.valueOf(part.getMessage()));
       }
     };
   }
 
-  private static void write(PortCounters port, boolean old, ByteBuf out) {
-    if (old) {
+  private static void write(PortCounters port, boolean v10, ByteBuf out) {
+    if (v10) {
       out.writeShort(PortNumbers10.toWire(port.port())).writeZero(6);
     } else {
       out.writeInt(port.port()).writeInt(0);
@@ -253,12 +253,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     out.writeLong(port.receivedPackets()).writeLong(port.sentPackets());
     out.writeLong(port.receivedBytes()).writeLong(port.sentBytes());
     out.writeLong(port.receivedDropped()).writeLong(port.sentDropped());
-    out.writeLong(port.receivedErrors()).writeLong(port.sentErrors()).writeZero(old ? 32 : 40);
+    out.writeLong(port.receivedErrors()).writeLong(port.sentErrors()).writeZero(v10 ? 32 : 40);
   }
 
-  private static PortCounters counters(ByteBuf in, boolean old, DatapathId dpid) {
-    int port = old ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
-    in.skipBytes(old ? 6 : 4);
+  private static PortCounters counters(ByteBuf in, boolean v10, DatapathId dpid) {
+    int port = v10 ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
+    in.skipBytes(v10 ? 6 : 4);
     PortCounters counters =
         new PortCounters(
             port,
@@ -270,25 +270,25 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
             in.readLong(),
             in.readLong(),
             in.readLong());
-    in.skipBytes(old ? 32 : 40);
+    in.skipBytes(v10 ? 32 : 40);
     return counters;
   }
 
-  private static void writeGroup(EntryCounters group, boolean old, ByteBuf out) {
+  private static void writeGroup(EntryCounters group, boolean v10, ByteBuf out) {
     out.writeShort(length(group)).writeShort(0).writeInt(group.id()).writeZero(8);
     writeCounts(group, out);
   }
 
-  private static EntryCounters group(ByteBuf all, boolean old, DatapathId dpid) {
+  private static EntryCounters group(ByteBuf all, boolean v10, DatapathId dpid) {
     int length = all.readUnsignedShort();
     return counts(all.skipBytes(2).readInt(), all.readSlice(length - 8).skipBytes(8));
   }
 
-  private static void writeMeter(EntryCounters meter, boolean old, ByteBuf out) {
+  private static void writeMeter(EntryCounters meter, boolean v10, ByteBuf out) {
     writeCounts(meter, out.writeInt(meter.id()).writeShort(length(meter)).writeZero(10));
   }
 
-  private static EntryCounters meter(ByteBuf all, boolean old, DatapathId dpid) {
+  private static EntryCounters meter(ByteBuf all, boolean v10, DatapathId dpid) {
     return counts(all.readInt(), all.readSlice(all.readUnsignedShort() - 6).skipBytes(10));
   }
 

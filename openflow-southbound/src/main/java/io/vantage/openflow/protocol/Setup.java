@@ -76,7 +76,7 @@ public final class Setup {
     GetFeaturesOutput reply = OpenFlowJavaReader.read(frame, GetFeaturesOutput.class);
     DatapathId dpid = new DatapathId(reply.getDatapathId().longValue());
     int auxiliary = reply.getAuxiliaryId() == null ? 0 : reply.getAuxiliaryId().intValue();
-    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isOld(frame), dpid);
+    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isVersion10(frame), dpid);
     return new Features(dpid, reply.getTables().intValue(), auxiliary, ports);
   }
 
@@ -109,41 +109,41 @@ public final class Setup {
   public static PortStatus portStatus(ByteBuf frame, DatapathId dpid) {
     PortStatusMessage message = OpenFlowJavaReader.read(frame, PortStatusMessage.class);
     boolean removed = message.getReason() == PortReason.OFPPRDELETE;
-    return new PortStatus(removed, port(message, MessageType.isOld(frame), dpid));
+    return new PortStatus(removed, port(message, MessageType.isVersion10(frame), dpid));
   }
 
   /** Appends an ofp_port, or an ofp_phy_port of OpenFlow 1.0. */
-  static void write(Port port, boolean old, ByteBuf out) {
-    if (old) {
+  static void write(Port port, boolean v10, ByteBuf out) {
+    if (v10) {
       out.writeShort(PortNumbers10.toWire(port.number())).writeBytes(port.mac().toBytes());
     } else {
       out.writeInt(port.number()).writeInt(0).writeBytes(port.mac().toBytes()).writeShort(0);
     }
     write(port.name(), NAME_BYTES, out);
-    out.writeInt(0).writeInt(port.up() ? old ? 0 : LIVE : DOWN);
+    out.writeInt(0).writeInt(port.up() ? v10 ? 0 : LIVE : DOWN);
     out.writeInt(SPEED_10_GB).writeZero(12);
-    if (!old) {
+    if (!v10) {
       out.writeInt((int) port.speedKbps()).writeInt((int) port.speedKbps());
     }
   }
 
-  static List<Port> ports(List<? extends PortGrouping> all, boolean old, DatapathId dpid) {
-    return all.stream().map(port -> port(port, old, dpid)).toList();
+  static List<Port> ports(List<? extends PortGrouping> all, boolean v10, DatapathId dpid) {
+    return all.stream().map(port -> port(port, v10, dpid)).toList();
   }
 
-  private static Port port(PortGrouping port, boolean old, DatapathId dpid) {
+  private static Port port(PortGrouping port, boolean v10, DatapathId dpid) {
     int number = port.getPortNo().intValue();
     boolean down =
-        old
+        v10
             ? port.getConfigV10().getPortDown() || port.getStateV10().getLinkDown()
             : port.getConfig().getPortDown() || port.getState().getLinkDown();
     return new Port(
         dpid,
-        old ? PortNumbers10.fromWire(number) : number,
+        v10 ? PortNumbers10.fromWire(number) : number,
         port.getName() == null ? "" : port.getName(),
         MacAddress.parse(port.getHwAddr().getValue()),
         !down,
-        old ? speedKbps(port.getCurrentFeaturesV10()) : port.getCurrSpeed().longValue());
+        v10 ? speedKbps(port.getCurrentFeaturesV10()) : port.getCurrSpeed().longValue());
   }
 
   private static long speedKbps(PortFeaturesV10 features) {

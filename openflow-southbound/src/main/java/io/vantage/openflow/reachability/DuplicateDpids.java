@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class DuplicateDpids {
   private static final Logger LOG = LoggerFactory.getLogger(DuplicateDpids.class);
-  private static final String LOOK = "twin-look";
-  private static final String ADDRESS = "twin-address";
-  private static final String ALARM = "twin-alarm";
-  private static final Duration DEADLINE = Duration.ofSeconds(3);
+  private static final String DESCRIBE = "duplicate-dpid-describe";
+  private static final String ADDRESS = "duplicate-dpid-address";
+  private static final String ALARM = "duplicate-dpid-alarm";
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REPEAT = Duration.ofSeconds(3);
 
   /** By then, a switch that was turned away has connected again and was recognised. */
@@ -43,13 +43,13 @@ public final class DuplicateDpids {
    * @param hasRules whether it lists replicated rules; empty if that is unknown
    */
   public record ServedSwitch(
-      String address, SwitchFingerprint traits, Optional<Boolean> hasRules) {}
+      String address, SwitchFingerprint fingerprint, Optional<Boolean> hasRules) {}
 
-  private record About(DatapathId dpid, String text) {}
+  private record DpidMessage(DatapathId dpid, String text) {}
 
   /** Not loaded at the start. */
   private static final class Messages {
-    static final RecordCodec CODEC = RecordCodec.forMessages(ServedSwitch.class, About.class);
+    static final RecordCodec CODEC = RecordCodec.forMessages(ServedSwitch.class, DpidMessage.class);
   }
 
   private static final class Alarm {
@@ -64,36 +64,39 @@ public final class DuplicateDpids {
   private final Cluster cluster;
   private final Reachability reachability;
   private final Clock clock;
-  private final Function<DatapathId, Optional<String>> lent;
+  private final Function<DatapathId, Optional<String>> relayedAddresses;
   private final Map<DatapathId, Alarm> alarms = new ConcurrentHashMap<>();
   private final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
 
   /**
    * Starts to answer others immediately.
    *
-   * @param served returns the look of a switch; fails unless this replica is its master
-   * @param lent see {@link SwitchRelays#lentAddress}
+   * @param servedSwitch returns the look of a switch; fails unless this replica is its master
+   * @param relayedAddresses see {@link SwitchRelays#relayedAddress}
    */
   public DuplicateDpids(
       Cluster cluster,
       Reachability reachability,
       SwitchLoop timers,
       Clock clock,
-      Function<DatapathId, CompletableFuture<ServedSwitch>> served,
-      Function<DatapathId, Optional<String>> lent) {
+      Function<DatapathId, CompletableFuture<ServedSwitch>> servedSwitch,
+      Function<DatapathId, Optional<String>> relayedAddresses) {
     this.cluster = cluster;
     this.reachability = reachability;
     this.clock = clock;
-    this.lent = lent;
-    handle(LOOK, about -> served.apply(about.dpid()));
+    this.relayedAddresses = relayedAddresses;
+    handle(DESCRIBE, request -> servedSwitch.apply(request.dpid()));
     handle(
         ADDRESS,
-        about -> completedFuture(new About(about.dpid(), lent.apply(about.dpid()).orElse(""))));
+        request ->
+            completedFuture(
+                new DpidMessage(
+                    request.dpid(), relayedAddresses.apply(request.dpid()).orElse(""))));
     handle(
         ALARM,
-        about -> {
-          note(about);
-          return completedFuture(about);
+        request -> {
+          store(request);
+          return completedFuture(request);
         });
     timers.every(REPEAT, this::repeat);
   }
@@ -103,32 +106,33 @@ public final class DuplicateDpids {
     return new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(1));
   }
 
-  private void handle(String subject, Function<About, CompletableFuture<?>> handler) {
+  private void handle(String subject, Function<DpidMessage, CompletableFuture<?>> handler) {
     cluster
         .messaging()
         .handle(
             subject,
             (from, message) ->
                 handler
-                    .apply(Messages.CODEC.decode(message, About.class))
+                    .apply(Messages.CODEC.decode(message, DpidMessage.class))
                     .thenApply(Messages.CODEC::encode));
   }
 
-  private <T> CompletableFuture<T> ask(ReplicaId to, String subject, About about, Class<T> type) {
+  private <T> CompletableFuture<T> send(
+      ReplicaId to, String subject, DpidMessage request, Class<T> type) {
     return cluster
         .messaging()
-        .request(to, subject, Messages.CODEC.encode(about), DEADLINE)
-        .thenApply(answer -> Messages.CODEC.decode(answer, type));
+        .request(to, subject, Messages.CODEC.encode(request), TIMEOUT)
+        .thenApply(response -> Messages.CODEC.decode(response, type));
   }
 
   /** Asks the master of a switch how it looks. */
-  public CompletableFuture<ServedSwitch> lookAt(DatapathId dpid, ReplicaId master) {
-    return ask(master, LOOK, new About(dpid, ""), ServedSwitch.class);
+  public CompletableFuture<ServedSwitch> describe(DatapathId dpid, ReplicaId master) {
+    return send(master, DESCRIBE, new DpidMessage(dpid, ""), ServedSwitch.class);
   }
 
   /** Returns the address of the switch whose connection to this replica is lent, if one is. */
-  public Optional<String> lentAddress(DatapathId dpid) {
-    return lent.apply(dpid);
+  public Optional<String> relayedAddress(DatapathId dpid) {
+    return relayedAddresses.apply(dpid);
   }
 
   /** Returns the address of a switch, which for a borrowed connection only the lender knows. */
@@ -136,39 +140,39 @@ public final class DuplicateDpids {
     Optional<ReplicaId> relay = reachability.relay(channel.dpid());
     return !channel.isRelayed() || relay.isEmpty()
         ? completedFuture(channel.address())
-        : ask(relay.get(), ADDRESS, new About(channel.dpid(), ""), About.class)
+        : send(relay.get(), ADDRESS, new DpidMessage(channel.dpid(), ""), DpidMessage.class)
             .handle(
                 (it, error) -> it == null || it.text().isEmpty() ? channel.address() : it.text());
   }
 
   /** Returns how long to keep the next second switch waiting. */
   public Duration nextHold(DatapathId dpid) {
-    Backoff backoff = renewed(dpid).backoff;
+    Backoff backoff = renew(dpid).backoff;
     synchronized (backoff) {
       return backoff.next();
     }
   }
 
   /** Raises the alarm at all replicas, until a while after the second switch is gone. */
-  public void raise(DatapathId dpid, String served, String other, CompletableFuture<?> gone) {
+  public void raise(DatapathId dpid, String servedSwitch, String other, CompletableFuture<?> gone) {
     String text =
         "two switches have this datapath ID: the one at %s is controlled, the one at %s is not"
-            .formatted(served, other);
+            .formatted(servedSwitch, other);
     warnings.warn("Switch {}: {}", dpid, text);
-    Alarm alarm = note(new About(dpid, text));
+    Alarm alarm = store(new DpidMessage(dpid, text));
     if (alarm.held.getAndIncrement() == 0) {
-      spread(dpid, alarm);
+      broadcast(dpid, alarm);
     }
     var unused = gone.whenComplete((done, error) -> alarm.held.decrementAndGet());
   }
 
-  private Alarm note(About about) {
-    Alarm alarm = renewed(about.dpid());
-    alarm.text = about.text();
+  private Alarm store(DpidMessage request) {
+    Alarm alarm = renew(request.dpid());
+    alarm.text = request.text();
     return alarm;
   }
 
-  private Alarm renewed(DatapathId dpid) {
+  private Alarm renew(DatapathId dpid) {
     return alarms.compute(
         dpid,
         (id, known) -> {
@@ -182,15 +186,15 @@ public final class DuplicateDpids {
     alarms.forEach(
         (dpid, alarm) -> {
           if (alarm.held.get() > 0) {
-            spread(dpid, renewed(dpid));
+            broadcast(dpid, renew(dpid));
           }
         });
     alarms.values().removeIf(alarm -> alarm.untilMillis < clock.millis());
   }
 
-  private void spread(DatapathId dpid, Alarm alarm) {
+  private void broadcast(DatapathId dpid, Alarm alarm) {
     for (ReplicaId id : cluster.others()) {
-      var unused = ask(id, ALARM, new About(dpid, alarm.text), About.class);
+      var unused = send(id, ALARM, new DpidMessage(dpid, alarm.text), DpidMessage.class);
     }
   }
 

@@ -25,18 +25,18 @@ import java.util.function.Consumer;
 /**
  * Tracks which replicas have their own connection to which switch, and their round trips. Every
  * replica reports all of its connections to the others: immediately when they change, though at
- * most every {@link #PAUSE}, and at least every {@link #INTERVAL}, which makes up for lost
- * messages. The reply reports those of the other replica, for one that has just started. The last
- * report of a replica is kept when it dies. Thread-safe; never blocks.
+ * most every {@link #MIN_REPORT_INTERVAL}, and at least every {@link #INTERVAL}, which makes up for
+ * lost messages. The reply reports those of the other replica, for one that has just started. The
+ * last report of a replica is kept when it dies. Thread-safe; never blocks.
  */
 public final class Reachability {
-  /** How often {@link #tell} reports everything. */
+  /** How often {@link #broadcast} reports everything. */
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
   /** For every 250 switches, since a report lists them all. */
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration MIN_REPORT_INTERVAL = Duration.ofMillis(50);
 
-  private static final String SUBJECT = "reach";
+  private static final String SUBJECT = "reachability";
   private static final RecordCodec CODEC = RecordCodec.forMessages(Report.class);
 
   /** Maximum number of switches that are reported, or accepted from another replica. */
@@ -48,21 +48,21 @@ public final class Reachability {
    * A connection.
    *
    * @param nanos round-trip time
-   * @param lent to another replica, which serves the switch through it
+   * @param relayed to another replica, which serves the switch through it
    */
-  private record Way(long nanos, boolean lent) {
+  private record ConnectionInfo(long nanos, boolean relayed) {
     boolean isMeasured() {
       return nanos >= 0;
     }
 
     /** Returns what others need to know at once; the round trip changes all the time. */
-    Way news() {
-      return new Way(isMeasured() ? 0 : UNMEASURED, lent);
+    ConnectionInfo withoutRtt() {
+      return new ConnectionInfo(isMeasured() ? 0 : UNMEASURED, relayed);
     }
   }
 
   /** All connections of a replica. */
-  private record Report(Map<DatapathId, Way> switches) {
+  private record Report(Map<DatapathId, ConnectionInfo> switches) {
     Report {
       switches = ImmutableMap.copyOf(Iterables.limit(switches.entrySet(), MAX_SWITCHES));
     }
@@ -72,10 +72,10 @@ public final class Reachability {
 
   private final Cluster cluster;
   private final SwitchLoop timers;
-  private final Consumer<DatapathId> news;
-  private final Consumer<DatapathId> elsewhere;
-  private final Map<ReplicaId, Map<DatapathId, Way>> known = new ConcurrentHashMap<>();
-  private final Map<DatapathId, Way> own = new ConcurrentHashMap<>();
+  private final Consumer<DatapathId> onChange;
+  private final Consumer<DatapathId> connectedElsewhere;
+  private final Map<ReplicaId, Map<DatapathId, ConnectionInfo>> known = new ConcurrentHashMap<>();
+  private final Map<DatapathId, ConnectionInfo> own = new ConcurrentHashMap<>();
   private final Set<ReplicaId> silent = ConcurrentHashMap.newKeySet();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -86,18 +86,18 @@ public final class Reachability {
   /**
    * Starts to listen to the others immediately.
    *
-   * @param news called when other replicas reach a switch, or its first round trip is known
-   * @param elsewhere called when a switch has connected to another replica
+   * @param onChange called when other replicas reach a switch, or its first round trip is known
+   * @param connectedElsewhere called when a switch has connected to another replica
    */
   public Reachability(
       Cluster cluster,
       SwitchLoop timers,
-      Consumer<DatapathId> news,
-      Consumer<DatapathId> elsewhere) {
+      Consumer<DatapathId> onChange,
+      Consumer<DatapathId> connectedElsewhere) {
     this.cluster = cluster;
     this.timers = timers;
-    this.news = news;
-    this.elsewhere = elsewhere;
+    this.onChange = onChange;
+    this.connectedElsewhere = connectedElsewhere;
     known.put(cluster.local(), own);
     cluster
         .messaging()
@@ -121,7 +121,7 @@ public final class Reachability {
 
   /** Records that a switch has connected to this replica. */
   public void connected(DatapathId dpid) {
-    if (own.putIfAbsent(dpid, new Way(UNMEASURED, false)) == null) {
+    if (own.putIfAbsent(dpid, new ConnectionInfo(UNMEASURED, false)) == null) {
       change(dpid);
     }
   }
@@ -129,35 +129,36 @@ public final class Reachability {
   /** Takes a round trip from this replica, perhaps over a borrowed connection. */
   public void measured(DatapathId dpid, Duration rtt) {
     listeners.forEach(listener -> listener.measured().accept(dpid, rtt));
-    Way before = own.get(dpid);
+    ConnectionInfo before = own.get(dpid);
     if (before != null
-        && own.replace(dpid, before, new Way(rtt.toNanos(), before.lent()))
+        && own.replace(dpid, before, new ConnectionInfo(rtt.toNanos(), before.relayed()))
         && !before.isMeasured()) {
       change(dpid);
     }
   }
 
   /** Records whether a switch's connection to this replica is lent to another one from now on. */
-  public void lent(DatapathId dpid, boolean lent) {
-    own.computeIfPresent(dpid, (id, way) -> new Way(way.nanos(), lent));
+  public void relayed(DatapathId dpid, boolean relayed) {
+    own.computeIfPresent(dpid, (id, connection) -> new ConnectionInfo(connection.nanos(), relayed));
     change(dpid);
   }
 
   /** Records that this replica no longer serves a switch, which stays while it is lent. */
   public void gone(DatapathId dpid) {
     listeners.forEach(listener -> listener.gone().accept(dpid));
-    Way way = own.get(dpid);
-    if (way != null && !way.lent() && own.remove(dpid, way)) {
+    ConnectionInfo connection = own.get(dpid);
+    if (connection != null && !connection.relayed() && own.remove(dpid, connection)) {
       change(dpid);
     }
   }
 
-  private SortedMap<ReplicaId, Way> ways(DatapathId dpid) {
-    SortedMap<ReplicaId, Way> ways = new TreeMap<>();
+  private SortedMap<ReplicaId, ConnectionInfo> connections(DatapathId dpid) {
+    SortedMap<ReplicaId, ConnectionInfo> connections = new TreeMap<>();
     known.forEach(
         (replica, switches) ->
-            Optional.ofNullable(switches.get(dpid)).ifPresent(way -> ways.put(replica, way)));
-    return ways;
+            Optional.ofNullable(switches.get(dpid))
+                .ifPresent(connection -> connections.put(replica, connection)));
+    return connections;
   }
 
   /**
@@ -165,7 +166,7 @@ public final class Reachability {
    * counts.
    */
   public Set<ReplicaId> of(DatapathId dpid) {
-    return ways(dpid).keySet();
+    return connections(dpid).keySet();
   }
 
   /** Returns the live replicas that a switch is connected to, in order. */
@@ -180,14 +181,15 @@ public final class Reachability {
 
   /** Returns the replica through whose connection another one serves the switch, if any. */
   public Optional<ReplicaId> relay(DatapathId dpid) {
-    Set<ReplicaId> lenders = Maps.filterValues(ways(dpid), Way::lent).keySet();
-    return lenders.stream().filter(id -> !isSilent(id)).findFirst();
+    Set<ReplicaId> relays = Maps.filterValues(connections(dpid), ConnectionInfo::relayed).keySet();
+    return relays.stream().filter(id -> !isSilent(id)).findFirst();
   }
 
   /** Returns the round trips from the replicas that a switch is connected to, where known. */
   public Map<ReplicaId, Duration> roundTrips(DatapathId dpid) {
     return Maps.transformValues(
-        Maps.filterValues(ways(dpid), Way::isMeasured), way -> Duration.ofNanos(way.nanos()));
+        Maps.filterValues(connections(dpid), ConnectionInfo::isMeasured),
+        connection -> Duration.ofNanos(connection.nanos()));
   }
 
   /** Returns whether a replica did not answer the last report. */
@@ -196,10 +198,10 @@ public final class Reachability {
   }
 
   /** Reports everything to the others; must be called every {@link #INTERVAL}. */
-  public void tell() {
+  public void broadcast() {
     for (ReplicaId id : List.copyOf(known.keySet())) {
       if (!cluster.ids().contains(id)) { // it was removed
-        known.remove(id).keySet().forEach(news);
+        known.remove(id).keySet().forEach(onChange);
       }
     }
     byte[] message = CODEC.encode(new Report(own));
@@ -208,53 +210,55 @@ public final class Reachability {
           .messaging()
           .request(id, SUBJECT, message, INTERVAL)
           .whenComplete(
-              (answer, error) -> {
+              (response, error) -> {
                 if (error == null && !known.containsKey(id)) { // this replica has just started
-                  received(id, answer);
+                  received(id, response);
                 }
                 heard(id, error == null);
               });
     }
   }
 
-  private void heard(ReplicaId replica, boolean lives) {
-    if (lives ? silent.remove(replica) : silent.add(replica)) {
-      known.getOrDefault(replica, Map.of()).keySet().forEach(news);
+  private void heard(ReplicaId replica, boolean alive) {
+    if (alive ? silent.remove(replica) : silent.add(replica)) {
+      known.getOrDefault(replica, Map.of()).keySet().forEach(onChange);
     }
   }
 
   private void change(DatapathId dpid) {
-    timers.run(this::tellSoon);
-    news.accept(dpid);
+    timers.run(this::broadcastSoon);
+    onChange.accept(dpid);
   }
 
-  private void tellSoon() {
+  private void broadcastSoon() {
     changed = pausing;
     if (!pausing) {
       pausing = true;
       timers.after(
-          PAUSE.multipliedBy(1 + own.size() / 250),
+          MIN_REPORT_INTERVAL.multipliedBy(1 + own.size() / 250),
           () -> {
             pausing = false;
             if (changed) {
-              tellSoon();
+              broadcastSoon();
             }
           });
-      tell();
+      broadcast();
     }
   }
 
   private void received(ReplicaId from, byte[] message) {
-    Map<DatapathId, Way> now = CODEC.decode(message, Report.class).switches();
-    Map<DatapathId, Way> before = Optional.ofNullable(known.put(from, now)).orElse(Map.of());
+    Map<DatapathId, ConnectionInfo> now = CODEC.decode(message, Report.class).switches();
+    Map<DatapathId, ConnectionInfo> before =
+        Optional.ofNullable(known.put(from, now)).orElse(Map.of());
     heard(from, true);
     Sets.union(now.keySet(), before.keySet()).stream()
-        .filter(dpid -> !news(before, dpid).equals(news(now, dpid)))
-        .forEach(news);
-    Sets.difference(now.keySet(), before.keySet()).forEach(elsewhere);
+        .filter(dpid -> !summary(before, dpid).equals(summary(now, dpid)))
+        .forEach(onChange);
+    Sets.difference(now.keySet(), before.keySet()).forEach(connectedElsewhere);
   }
 
-  private static Optional<Way> news(Map<DatapathId, Way> switches, DatapathId dpid) {
-    return Optional.ofNullable(switches.get(dpid)).map(Way::news);
+  private static Optional<ConnectionInfo> summary(
+      Map<DatapathId, ConnectionInfo> switches, DatapathId dpid) {
+    return Optional.ofNullable(switches.get(dpid)).map(ConnectionInfo::withoutRtt);
   }
 }

@@ -18,17 +18,18 @@ import java.util.List;
  * @param addresses those of the first ports
  */
 public record SwitchFingerprint(String model, List<MacAddress> addresses, int ports) {
-  private static final int MOST_ADDRESSES = 16;
+  private static final int MAX_ADDRESSES = 16;
 
-  public static SwitchFingerprint of(SwitchDescription said, Collection<Port> ports) {
+  public static SwitchFingerprint of(SwitchDescription description, Collection<Port> ports) {
     // The LOCAL port is left out, because it is listed only while it is up.
     List<Port> ordinary =
         ports.stream().filter(port -> PortNumbers.isOrdinary(port.number())).toList();
     return new SwitchFingerprint(
-        String.join(" ", said.manufacturer(), said.hardware(), said.serialNumber()),
+        String.join(
+            " ", description.manufacturer(), description.hardware(), description.serialNumber()),
         ordinary.stream()
             .sorted(Comparator.comparingInt(Port::number))
-            .limit(MOST_ADDRESSES)
+            .limit(MAX_ADDRESSES)
             .map(Port::mac)
             .toList(),
         ordinary.size());

@@ -14,15 +14,16 @@ public interface SwitchRelays {
   /** No connection can be borrowed. */
   SwitchRelays NONE =
       (dpid, relay) ->
-          CompletableFuture.failedFuture(new UnsupportedOperationException("no loans"));
+          CompletableFuture.failedFuture(
+              new UnsupportedOperationException("relays are not available"));
 
   /**
    * Asks a replica for its connection to a switch, which it lends only to the leader of the
    * switch's partition. A replica that asks itself takes back what it has lent.
    *
-   * @return completes when the loan is over; fails if there is no such connection
+   * @return completes when the relay has ended; fails if there is no such connection
    */
-  CompletableFuture<Void> borrow(DatapathId dpid, ReplicaId relay);
+  CompletableFuture<Void> open(DatapathId dpid, ReplicaId via);
 
   /** Returns whether switches are in their handshake with this replica. */
   default boolean hasHandshakes() {
@@ -30,7 +31,7 @@ public interface SwitchRelays {
   }
 
   /** Returns the address of the switch whose connection to this replica is lent, if one is. */
-  default Optional<String> lentAddress(DatapathId dpid) {
+  default Optional<String> relayedAddress(DatapathId dpid) {
     return Optional.empty();
   }
 }

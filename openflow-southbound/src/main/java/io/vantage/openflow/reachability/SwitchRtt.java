@@ -14,12 +14,12 @@ import java.util.random.RandomGenerator;
  */
 public final class SwitchRtt {
   /** Limits the echoes of all switches together; near the limit, quick ones come on top. */
-  private static final int MOST_PER_SECOND = 1_000;
+  private static final int MAX_PER_SECOND = 1_000;
 
   /** Number of samples after one that differs, and the part of the interval before each of them. */
   private static final int CONFIRMATIONS = 2;
 
-  private static final double SOON = 0.1;
+  private static final double CONFIRMATION_SHARE = 0.1;
 
   /** A difference below the greater of these is noise. */
   private static final double NOISE_NANOS = 2e6;
@@ -62,10 +62,10 @@ public final class SwitchRtt {
 
     /** Sends the next echo after this part of the interval. */
     void after(double share) {
-      context.after(jittered(share), this::ask);
+      context.after(jittered(share), this::sendEcho);
     }
 
-    private void ask() {
+    private void sendEcho() {
       context.whenDone(context.channel().echo(), this::answered, failed -> after(1));
     }
 
@@ -77,7 +77,7 @@ public final class SwitchRtt {
         toConfirm = CONFIRMATIONS;
       }
       before = rtt.toNanos();
-      after(toConfirm > 0 ? SOON : 1);
+      after(toConfirm > 0 ? CONFIRMATION_SHARE : 1);
     }
 
     private boolean differs(double nanos) {
@@ -93,9 +93,9 @@ public final class SwitchRtt {
     synchronized (random) {
       factor = 0.8 + 0.4 * random.nextDouble();
     }
-    long least = switches.getAsInt() * (1_000_000_000L / MOST_PER_SECOND);
+    long minNanos = switches.getAsInt() * (1_000_000_000L / MAX_PER_SECOND);
     // On a busy machine, every reply differs from the one before.
-    double nanos = least > interval.toNanos() ? least : interval.toNanos() * share;
+    double nanos = minNanos > interval.toNanos() ? minNanos : interval.toNanos() * share;
     return Duration.ofNanos((long) (nanos * factor));
   }
 }

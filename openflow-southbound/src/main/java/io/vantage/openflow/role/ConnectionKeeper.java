@@ -45,21 +45,21 @@ public final class ConnectionKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionKeeper.class);
 
   // In sweeps.
-  private static final int AFTER_LOSS = 2;
-  private static final int AFTER_ELECTION = 6;
-  private static final int FOR_HANDSHAKE = 10;
+  private static final int SWEEPS_AFTER_LOSS = 2;
+  private static final int SWEEPS_AFTER_ELECTION = 6;
+  private static final int SWEEPS_FOR_HANDSHAKE = 10;
 
   /** By then, the next leader has requested the connection if it needs it. */
-  private static final int BEFORE_RETURN = 4;
+  private static final int SWEEPS_BEFORE_RELEASE = 4;
 
   /** For so long, a connection must last to count as a success, and a better choice to hold. */
-  private static final int CALM = 20;
+  private static final int STABLE_SWEEPS = 20;
 
   /** After this many consecutive failures, about three seconds, the switch counts as gone. */
-  private static final int MOST_FAILURES = 6;
+  private static final int MAX_FAILURES = 6;
 
-  private static final int MOST_MOVES = 3;
-  private static final Duration FAR = Duration.ofDays(1);
+  private static final int MAX_MOVES = 3;
+  private static final Duration UNKNOWN_RTT = Duration.ofDays(1);
 
   private final Network network;
   private final Mastership mastership;
@@ -74,7 +74,7 @@ public final class ConnectionKeeper {
     final boolean leads;
 
     /** Sweeps until the switch is reported as disconnected, or its connection given back. */
-    int patience;
+    int sweepsLeft;
 
     /** Sweeps in which another replica has had the switch and this one has not. */
     int missing;
@@ -88,7 +88,7 @@ public final class ConnectionKeeper {
 
     Watch(boolean leads) {
       this.leads = leads;
-      this.patience = leads ? AFTER_ELECTION : BEFORE_RETURN;
+      this.sweepsLeft = leads ? SWEEPS_AFTER_ELECTION : SWEEPS_BEFORE_RELEASE;
     }
   }
 
@@ -96,7 +96,7 @@ public final class ConnectionKeeper {
   private static final class Attempts {
     final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
     boolean waiting;
-    int calm;
+    int stableSweeps;
   }
 
   /**
@@ -122,9 +122,9 @@ public final class ConnectionKeeper {
   }
 
   /** Borrows the connection of a switch if it is needed and missing here; call it on any news. */
-  public void seek(DatapathId id) {
+  public void ensureConnected(DatapathId id) {
     if (channels.apply(id).isEmpty() && mastership.own(id).isPresent()) {
-      borrow(id, watch(id, true));
+      openRelay(id, watch(id, true));
     }
   }
 
@@ -137,30 +137,30 @@ public final class ConnectionKeeper {
     boolean leads = mastership.own(id).isPresent();
     Watch watch = watch(id, leads);
     Optional<SwitchChannel> channel = channels.apply(id);
-    Optional<SwitchChannel> borrowed = channel.filter(SwitchChannel::isRelayed);
+    Optional<SwitchChannel> relayed = channel.filter(SwitchChannel::isRelayed);
     if (!leads) {
-      watch.patience = borrowed.isPresent() ? watch.patience - 1 : BEFORE_RETURN;
-      if (watch.patience == 0) {
-        borrowed.get().close("given back: this replica does not lead its partition");
+      watch.sweepsLeft = relayed.isPresent() ? watch.sweepsLeft - 1 : SWEEPS_BEFORE_RELEASE;
+      if (watch.sweepsLeft == 0) {
+        relayed.get().close("relay closed: this replica does not lead its partition");
       }
       return;
     }
-    considerMove(id, watch, borrowed.flatMap(any -> mastership.near(id)));
+    considerMove(id, watch, relayed.flatMap(any -> mastership.near(id)));
     watch.missing = channel.isPresent() || reachability.live(id).isEmpty() ? 0 : watch.missing + 1;
     if (channel.isPresent()) {
-      watch.patience = AFTER_LOSS;
-      if (++watch.attempts.calm == CALM) {
+      watch.sweepsLeft = SWEEPS_AFTER_LOSS;
+      if (++watch.attempts.stableSweeps == STABLE_SWEEPS) {
         watch.attempts.backoff.reset();
       }
-    } else if (borrow(id, watch) || !network.view().topology().connected().contains(id)) {
-      watch.patience = AFTER_ELECTION;
-    } else if (--watch.patience == 0) {
-      watch.patience = AFTER_ELECTION;
+    } else if (openRelay(id, watch) || !network.view().topology().connected().contains(id)) {
+      watch.sweepsLeft = SWEEPS_AFTER_ELECTION;
+    } else if (--watch.sweepsLeft == 0) {
+      watch.sweepsLeft = SWEEPS_AFTER_ELECTION;
       List<ReplicaId> lost = reachability.lost(id);
       LOG.warn(
           "Switch {} is not connected to any replica{}",
           id,
-          lost.isEmpty() ? "" : "; all that it knows are down: " + lost);
+          lost.isEmpty() ? "" : ". All replicas that it was connected to are down: " + lost);
       submit(new NetworkCommand.DisconnectSwitch(id));
     }
   }
@@ -170,13 +170,13 @@ public final class ConnectionKeeper {
    *
    * @return false if none is available
    */
-  private boolean borrow(DatapathId id, Watch watch) {
+  private boolean openRelay(DatapathId id, Watch watch) {
     Optional<ReplicaId> relay = nearest(id);
     if (relay.isEmpty()) {
       watch.attempts = new Attempts();
       return false;
     }
-    if (watch.missing < FOR_HANDSHAKE
+    if (watch.missing < SWEEPS_FOR_HANDSHAKE
         && relays.get().hasHandshakes()
         && !network.view().topology().connected().contains(id)) {
       return true; // it is probably connecting here too; a loan would double the work of a busy
@@ -184,24 +184,24 @@ public final class ConnectionKeeper {
     }
     Attempts attempts = watch.attempts;
     if (!attempts.waiting) {
-      attempts.calm = 0;
+      attempts.stableSweeps = 0;
       attempts.waiting = true;
       Duration pause = attempts.backoff.next();
       relays
           .get()
-          .borrow(id, relay.get())
+          .open(id, relay.get())
           .whenComplete(
-              (over, error) -> {
-                LOG.debug("Switch {} by way of {}: {}", id, relay.get(), error);
+              (done, error) -> {
+                LOG.debug("Relay of switch {} through {} ended: {}", id, relay.get(), error);
                 timers.after(
                     pause,
                     () -> {
                       attempts.waiting = false;
-                      seek(id);
+                      ensureConnected(id);
                     });
               });
     }
-    return attempts.backoff.failures() <= MOST_FAILURES;
+    return attempts.backoff.failures() <= MAX_FAILURES;
   }
 
   /** Returns this replica itself if it has a connection, which it may have lent. */
@@ -211,17 +211,23 @@ public final class ConnectionKeeper {
     return reachability.live(id).stream()
         .min(
             comparing(
-                from -> from.equals(local) ? Duration.ZERO : roundTrips.getOrDefault(from, FAR)));
+                from ->
+                    from.equals(local)
+                        ? Duration.ZERO
+                        : roundTrips.getOrDefault(from, UNKNOWN_RTT)));
   }
 
   private void considerMove(DatapathId id, Watch watch, Optional<PartitionId> better) {
     watch.betterFor = better.equals(watch.better) ? watch.betterFor + 1 : 1;
     watch.better = better;
     if (better.isPresent()
-        && watch.betterFor >= CALM
-        && network.view().moves().size() < MOST_MOVES) {
+        && watch.betterFor >= STABLE_SWEEPS
+        && network.view().moves().size() < MAX_MOVES) {
       watch.better = Optional.empty();
-      LOG.info("Switch {} moves to {}, whose leader it is connected to", id, better.get());
+      LOG.info(
+          "Moving switch {} to partition {}, because it is directly connected to that leader",
+          id,
+          better.get());
       submit(new NetworkCommand.BeginMove(id, better.get()));
     }
   }

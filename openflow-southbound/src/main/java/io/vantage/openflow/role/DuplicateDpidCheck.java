@@ -23,16 +23,16 @@ import java.util.function.Supplier;
  */
 public final class DuplicateDpidCheck {
   /** A lent connection that is dead ends within two of these once its switch is back. */
-  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /** While nothing speaks for or against; the master lists the rules every five seconds. */
-  private static final int MOST_LOOKS = 8;
+  private static final int MAX_CHECKS = 8;
 
   /** Looks at a lent connection, within the first pause. */
-  private static final int QUICK_LOOKS = 10;
+  private static final int QUICK_CHECKS = 10;
 
   /** More rules are not read for this. */
-  private static final int MOST_RULES = 1000;
+  private static final int MAX_RULES = 1000;
 
   private enum Verdict {
     SAME,
@@ -45,8 +45,8 @@ public final class DuplicateDpidCheck {
   private final SwitchChannel channel;
   private final Mastership mastership;
   private final DuplicateDpids duplicates;
-  private final Supplier<SwitchFingerprint> traits;
-  private int looksLeft;
+  private final Supplier<SwitchFingerprint> fingerprint;
+  private int checksLeft;
   private boolean hasRules;
   private Optional<String> suspected = Optional.empty();
 
@@ -59,41 +59,43 @@ public final class DuplicateDpidCheck {
       SwitchContext context,
       Mastership mastership,
       DuplicateDpids duplicates,
-      Supplier<SwitchFingerprint> traits) {
+      Supplier<SwitchFingerprint> fingerprint) {
     this.context = context;
     this.channel = context.channel();
     this.mastership = mastership;
     this.duplicates = duplicates;
-    this.traits = traits;
+    this.fingerprint = fingerprint;
   }
 
   /** Must be called when the switch has connected, here or to another replica. */
   public void start() {
-    if (looksLeft == 0 && !channel.isRelayed()) {
-      context.after(PAUSE, this::look);
-      refuseIfLentOneAnswers(QUICK_LOOKS);
+    if (checksLeft == 0 && !channel.isRelayed()) {
+      context.after(CHECK_INTERVAL, this::check);
+      refuseIfRelayedOneAnswers(QUICK_CHECKS);
     }
-    looksLeft = MOST_LOOKS;
+    checksLeft = MAX_CHECKS;
   }
 
   /**
    * A switch has one connection to a replica: if a lent one still answers, this is another's. The
    * leader cannot tell while it is taking the lent one over.
    */
-  private void refuseIfLentOneAnswers(int attempts) {
-    Optional<String> lent = duplicates.lentAddress(channel.dpid());
+  private void refuseIfRelayedOneAnswers(int attempts) {
+    Optional<String> relayed = duplicates.relayedAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
-    if (attempts == 0 || lent.isEmpty() || leader.isEmpty()) {
+    if (attempts == 0 || relayed.isEmpty() || leader.isEmpty()) {
       return; // the regular looks decide
     }
     Runnable again =
         () ->
-            context.after(PAUSE.dividedBy(QUICK_LOOKS), () -> refuseIfLentOneAnswers(attempts - 1));
+            context.after(
+                CHECK_INTERVAL.dividedBy(QUICK_CHECKS),
+                () -> refuseIfRelayedOneAnswers(attempts - 1));
     context.whenDone(
-        duplicates.lookAt(channel.dpid(), leader.get()),
+        duplicates.describe(channel.dpid(), leader.get()),
         served -> {
-          if (served.address().equals(lent.get()) && !lent.get().equals(channel.address())) {
-            refuse(lent.get());
+          if (served.address().equals(relayed.get()) && !relayed.get().equals(channel.address())) {
+            refuse(relayed.get());
           } else {
             again.run();
           }
@@ -123,39 +125,39 @@ public final class DuplicateDpidCheck {
    *
    * @param listed the rules that were last found on it
    */
-  public CompletableFuture<ServedSwitch> show(Optional<List<FlowCounters>> listed) {
+  public CompletableFuture<ServedSwitch> describeConnection(Optional<List<FlowCounters>> listed) {
     Optional<Boolean> rules = listed.map(SwitchFingerprint::hasRules);
     return channel
         .echo()
         .thenCompose(alive -> duplicates.address(channel))
         .thenApplyAsync(
-            address -> new ServedSwitch(address, traits.get(), rules), channel.eventLoop());
+            address -> new ServedSwitch(address, fingerprint.get(), rules), channel.eventLoop());
   }
 
-  private void look() {
-    Optional<String> lent = duplicates.lentAddress(channel.dpid());
+  private void check() {
+    Optional<String> relayed = duplicates.relayedAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
-    if (lent.isPresent()) {
-      conclude(Verdict.OTHER, lent.get());
+    if (relayed.isPresent()) {
+      conclude(Verdict.OTHER, relayed.get());
     } else if (context.isMaster()) {
       conclude(Verdict.SAME, "");
     } else if (leader.isEmpty() || leader.get().equals(mastership.cluster().local())) {
       conclude(Verdict.UNKNOWN, "");
     } else {
       context.whenDone(
-          duplicates.lookAt(channel.dpid(), leader.get()),
+          duplicates.describe(channel.dpid(), leader.get()),
           this::compare,
           error -> conclude(Verdict.UNKNOWN, ""));
     }
   }
 
   private void compare(ServedSwitch served) {
-    if (traits.get().contradict(served.traits())) {
+    if (fingerprint.get().contradict(served.fingerprint())) {
       conclude(Verdict.OTHER, served.address());
-    } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MOST_RULES) {
+    } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MAX_RULES) {
       conclude(Verdict.SAME, "");
     } else if (!mastership.cluster().isUpToDate()) { // there may be too many, for all it knows
-      context.after(PAUSE, this::look);
+      context.after(CHECK_INTERVAL, this::check);
     } else if (!served.hasRules().orElse(false)) {
       conclude(Verdict.UNKNOWN, "");
     } else {
@@ -171,7 +173,7 @@ public final class DuplicateDpidCheck {
 
   private Verdict withoutRules(ServedSwitch served) {
     boolean alike =
-        traits.get().equals(served.traits())
+        fingerprint.get().equals(served.fingerprint())
             && host(served.address()).equals(host(channel.address()));
     return alike ? Verdict.SUSPECT : Verdict.OTHER;
   }
@@ -196,9 +198,9 @@ public final class DuplicateDpidCheck {
       cleared = new CompletableFuture<>();
     }
     alarmed = twice;
-    looksLeft = differs ? MOST_LOOKS : verdict == Verdict.SAME ? 0 : looksLeft - 1;
-    if (looksLeft > 0) {
-      context.after(alarmed ? PAUSE.multipliedBy(5) : PAUSE, this::look);
+    checksLeft = differs ? MAX_CHECKS : verdict == Verdict.SAME ? 0 : checksLeft - 1;
+    if (checksLeft > 0) {
+      context.after(alarmed ? CHECK_INTERVAL.multipliedBy(5) : CHECK_INTERVAL, this::check);
     }
   }
 }

@@ -55,7 +55,7 @@ public record Mastership(
   }
 
   private PartitionId choose(
-      DatapathId dpid, List<ReplicaId> members, List<PartitionId> partitions) {
-    return assignment.choose(dpid, members, partitions, reachability.roundTrips(dpid));
+      DatapathId dpid, List<ReplicaId> replicas, List<PartitionId> partitions) {
+    return assignment.choose(dpid, replicas, partitions, reachability.roundTrips(dpid));
   }
 }

@@ -56,7 +56,7 @@ public final class RoleKeeper {
   private static final Duration DEMOTION_DELAY = Duration.ofSeconds(1);
 
   /** A role that the switch has confirmed this many times in a row, for two minutes, is safe. */
-  private static final int CALM_VERIFICATIONS = 24;
+  private static final int STABLE_VERIFICATIONS = 24;
 
   private final SwitchContext context;
   private final DatapathId dpid;
@@ -139,7 +139,7 @@ public final class RoleKeeper {
       held = Role.EQUAL;
       end();
       Duration pause = disputes.next();
-      LOG.info("Switch {} has another master; requesting the role in {}", dpid, pause);
+      LOG.info("Switch {} has another master. Requesting the role again in {}", dpid, pause);
       pause(pause);
     }
   }
@@ -152,7 +152,7 @@ public final class RoleKeeper {
           reply -> {
             if (reply.role() == Role.SLAVE) {
               challenge();
-            } else if (++confirmations == CALM_VERIFICATIONS) {
+            } else if (++confirmations == STABLE_VERIFICATIONS) {
               disputes.reset();
             }
           },
@@ -198,7 +198,7 @@ public final class RoleKeeper {
         ignored,
         yes -> {
           if (yes) {
-            doWithoutRoles();
+            continueWithoutRoles();
           } else {
             context.whenDone(reply, then, this::failed);
           }
@@ -206,8 +206,8 @@ public final class RoleKeeper {
         this::failed);
   }
 
-  private void doWithoutRoles() {
-    LOG.info("Switch {} has no roles; the leader alone will talk to it", dpid);
+  private void continueWithoutRoles() {
+    LOG.info("Switch {} does not support roles, so only the leader will send to it", dpid);
     roleless = true;
     done();
   }
@@ -220,12 +220,12 @@ public final class RoleKeeper {
     }
   }
 
-  private void claim(Leadership own, long shown) {
+  private void claim(Leadership own, long reported) {
     long generation = generation(own);
     if (!isCurrent(own)) {
       done();
-    } else if (shown != UNDEFINED && shown - generation > 0) { // the IDs wrap around
-      raise(shown);
+    } else if (reported != UNDEFINED && reported - generation > 0) { // the IDs wrap around
+      raise(reported);
     } else {
       request(Role.MASTER, generation, reply -> claimed(own, reply));
     }
@@ -246,16 +246,16 @@ public final class RoleKeeper {
   }
 
   /** A majority commits this: a deposed leader gets here, but not past the check that follows. */
-  private void raise(long shown) {
-    String id = Long.toUnsignedString(shown);
+  private void raise(long reported) {
+    String id = Long.toUnsignedString(reported);
     if (++raises > MAX_RAISES) {
       raises = 0;
       failed(new IllegalStateException("generation id " + id));
       return;
     }
-    LOG.info("Switch {} has seen generation id {}; raising ours", dpid, id);
+    LOG.info("Switch {} has seen generation ID {}, so ours is raised above it", dpid, id);
     context.whenDone(
-        context.commit(new NetworkCommand.RaiseGeneration(dpid, shown)),
+        context.commit(new NetworkCommand.RaiseGeneration(dpid, reported)),
         applied -> done(),
         this::failed);
   }
@@ -265,7 +265,7 @@ public final class RoleKeeper {
       return;
     }
     if (held != Role.MASTER) {
-      askSlave();
+      requestSlave();
     } else if (!demoting) {
       demoting = true;
       context.after(DEMOTION_DELAY, this::demote);
@@ -275,15 +275,15 @@ public final class RoleKeeper {
   private void demote() {
     demoting = false;
     if (held == Role.MASTER && !busy && mastership.own(dpid).isEmpty()) {
-      askSlave();
+      requestSlave();
     }
   }
 
-  private void askSlave() {
+  private void requestSlave() {
     request(Role.NO_CHANGE, 0, reply -> stepDown(reply.generation()));
   }
 
-  private void stepDown(long shown) {
+  private void stepDown(long reported) {
     Optional<Leadership> leadership = mastership.leadership(dpid);
     if (leadership.isEmpty() || mastership.own(dpid).isPresent()) {
       done();
@@ -291,7 +291,7 @@ public final class RoleKeeper {
     }
     request(
         Role.SLAVE,
-        shown == UNDEFINED ? generation(leadership.get()) : shown,
+        reported == UNDEFINED ? generation(leadership.get()) : reported,
         reply -> {
           held = Role.SLAVE; // whatever a switch without slaves answers
           slaveless = reply.role() != Role.SLAVE;
@@ -330,7 +330,7 @@ public final class RoleKeeper {
     }
     boolean refused = error instanceof SwitchRefusedException;
     if (refused && ((SwitchRefusedException) error).error().kind() != Kind.STALE_GENERATION) {
-      doWithoutRoles();
+      continueWithoutRoles();
       return;
     }
     Duration pause = backoff.next();

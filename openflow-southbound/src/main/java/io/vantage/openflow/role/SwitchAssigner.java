@@ -23,13 +23,13 @@ final class SwitchAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchAssigner.class);
 
   /** After this time, a switch is assigned by what is known, whichever replicas are silent. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   /**
    * By then, every replica that is as near as this one, or nearer, has connected and measured; a
    * farther one does not change the choice.
    */
-  private static final Duration LEAST_PATIENCE = Duration.ofMillis(300);
+  private static final Duration MIN_WAIT = Duration.ofMillis(300);
 
   private static final int ROUND_TRIPS = 20;
 
@@ -87,7 +87,7 @@ final class SwitchAssigner {
   private void measure() {
     if (!measuring) {
       measuring = true;
-      context.after(PATIENCE, () -> await(nobody -> false));
+      context.after(MAX_WAIT, () -> await(nobody -> false));
       echo(ECHOES, Duration.ofDays(1));
     }
   }
@@ -98,11 +98,12 @@ final class SwitchAssigner {
       context.whenDone(
           context.channel().echo(),
           rtt -> echo(left - 1, Collections.min(List.of(rtt, shortest))),
-          failed -> LOG.debug("Switch {} gave no echo: {}", dpid, failed.toString()));
+          failed ->
+              LOG.debug("Switch {} did not answer an echo request: {}", dpid, failed.toString()));
       return;
     }
     context.after(
-        Collections.max(List.of(shortest.multipliedBy(ROUND_TRIPS), LEAST_PATIENCE)),
+        Collections.max(List.of(shortest.multipliedBy(ROUND_TRIPS), MIN_WAIT)),
         () -> await(id -> mastership.reachability().of(dpid).contains(id)));
     mastership.reachability().measured(dpid, shortest);
   }

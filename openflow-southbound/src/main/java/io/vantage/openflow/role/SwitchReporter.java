@@ -36,7 +36,7 @@ public final class SwitchReporter {
   private static final int PORTS_PER_COMMAND = 500;
 
   /** Maximum number of proposals in flight. */
-  private static final int AT_ONCE = 100;
+  private static final int MAX_IN_FLIGHT = 100;
 
   private static final int LARGE_AT_ONCE = 4;
 
@@ -47,7 +47,7 @@ public final class SwitchReporter {
   private final Map<Integer, Port> ports = new TreeMap<>(Integer::compareUnsigned);
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  private boolean whole;
+  private boolean reportAll;
   private boolean busy;
   private boolean due;
 
@@ -62,7 +62,7 @@ public final class SwitchReporter {
 
   /** Starts a mastership: reports the switch with all ports. */
   public void start() {
-    whole = true;
+    reportAll = true;
     check();
   }
 
@@ -110,11 +110,11 @@ public final class SwitchReporter {
       return;
     }
     busy = true;
-    whole = false;
+    reportAll = false;
     context.whenDone(
         Async.allOf(
             changes.stream()
-                .limit(changes.get(0) instanceof UpdatePorts ? LARGE_AT_ONCE : AT_ONCE)
+                .limit(changes.get(0) instanceof UpdatePorts ? LARGE_AT_ONCE : MAX_IN_FLIGHT)
                 .map(context::commit)
                 .toList()),
         applied -> {
@@ -123,7 +123,7 @@ public final class SwitchReporter {
         },
         error -> {
           LOG.warn("Report of switch {} failed: {}", sw.id(), error.toString());
-          whole = true;
+          reportAll = true;
           context.after(backoff.next(), this::proceed);
         });
   }
@@ -138,7 +138,7 @@ public final class SwitchReporter {
     List<NetworkCommand> changes = new ArrayList<>();
     boolean known = sw.equals(topology.switches().get(id));
     boolean large = ports.size() > PORTS_PER_COMMAND;
-    if (!known || (whole && !large)) {
+    if (!known || (reportAll && !large)) {
       // The list replaces all ports; without one they stay as they were, until each is reported.
       changes.add(new NetworkCommand.ConnectSwitch(sw, large ? List.of() : ports()));
     }
@@ -149,18 +149,16 @@ public final class SwitchReporter {
     if (!changes.isEmpty()) {
       return changes;
     }
-    Map<Integer, Port> surplus = new TreeMap<>();
-    topology.portsOf(id).forEach(port -> surplus.put(port.number(), port));
+    Map<Integer, Port> stored = new TreeMap<>();
+    topology.portsOf(id).forEach(port -> stored.put(port.number(), port));
     List<Port> changed = new ArrayList<>(ports.values());
-    changed.removeIf(port -> port.equals(surplus.get(port.number())));
-    surplus.keySet().removeAll(ports.keySet());
-    List<Integer> removed = List.copyOf(surplus.keySet());
-
+    changed.removeIf(port -> port.equals(stored.get(port.number())));
+    stored.keySet().removeAll(ports.keySet());
+    List<Integer> removed = List.copyOf(stored.keySet());
     Lists.partition(changed, PORTS_PER_COMMAND)
         .forEach(part -> changes.add(new UpdatePorts(id, part, List.of())));
     Lists.partition(removed, PORTS_PER_COMMAND)
         .forEach(part -> changes.add(new UpdatePorts(id, List.of(), part)));
-
     return changes;
   }
 }

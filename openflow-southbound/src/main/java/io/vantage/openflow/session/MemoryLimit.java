@@ -41,15 +41,15 @@ public final class MemoryLimit {
     } else {
       holders.add(share);
     }
-    List<Share> losers = new ArrayList<>();
+    List<Share> evictedShares = new ArrayList<>();
     while (usedBytes > limitBytes) {
       Share largest = Collections.max(holders, Comparator.comparingLong(each -> each.bytes));
       holders.remove(largest);
       usedBytes -= largest.bytes;
       largest.bytes = 0;
-      losers.add(largest);
+      evictedShares.add(largest);
     }
-    return losers;
+    return evictedShares;
   }
 
   /** What one reply, queue or list holds. */
@@ -64,7 +64,7 @@ public final class MemoryLimit {
     /** Records its size, which must be 0 in the end; takes no lock if that is unchanged. */
     public void set(long now) {
       if (now != bytes) {
-        resize(this, now).forEach(loser -> loser.evicted.run());
+        resize(this, now).forEach(each -> each.evicted.run());
       }
     }
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A switch that is connected to r1, and r2 that borrows the connection, over real sockets. */
+/** A switch that is connected to r1, and r2 that uses the connection, over real sockets. */
 class ConnectionRelaysTest {
   private static final ReplicaId R1 = new ReplicaId("r1");
   private static final ReplicaId R2 = new ReplicaId("r2");
@@ -98,15 +98,15 @@ class ConnectionRelaysTest {
     borrower.server.close();
   }
 
-  private SwitchChannel borrow() throws Exception {
-    var unused = borrower.relays.borrow(DPID, R1);
+  private SwitchChannel open() throws Exception {
+    var unused = borrower.relays.open(DPID, R1);
     sw.handshake13(DPID.value());
     return borrower.listener.connected();
   }
 
   @Test
   void shouldServeASwitchByTheConnectionOfAnotherReplica() throws Exception {
-    SwitchChannel channel = borrow();
+    SwitchChannel channel = open();
 
     assertThat(owner.listener.next().detail()).asString().startsWith("r2 controls it");
     assertThat(channel.isRelayed()).isTrue();
@@ -120,11 +120,11 @@ class ConnectionRelaysTest {
   }
 
   @Test
-  void shouldNotTearAMessageThatIsHalfReadWhenTheConnectionIsLent() throws Exception {
+  void shouldNotTearAMessageThatIsHalfReadWhenTheConnectionIsRelayed() throws Exception {
     byte[] packet =
         RawSwitch.message(4, MessageType.PACKET_IN, 0, RawSwitch.packetIn13("", "00".repeat(60)));
     sw.raw(Arrays.copyOf(packet, 20));
-    var unused = borrower.relays.borrow(DPID, R1);
+    var unused = borrower.relays.open(DPID, R1);
     owner.listener.next();
     sw.raw(Arrays.copyOfRange(packet, 20, packet.length));
     sw.handshake13(DPID.value());
@@ -136,7 +136,7 @@ class ConnectionRelaysTest {
 
   @Test
   void shouldServeItsConnectionAgainWhenItIsGivenBack() throws Exception {
-    SwitchChannel channel = borrow();
+    SwitchChannel channel = open();
     owner.listener.next();
 
     channel.close("given back");
@@ -147,22 +147,22 @@ class ConnectionRelaysTest {
   }
 
   @Test
-  void shouldLendAConnectionForLongerThanItsOwnSwitchesMayBeSilent() throws Exception {
+  void shouldRelayAConnectionForLongerThanItsOwnSwitchesMayBeSilent() throws Exception {
     sw.close();
     owner.server.close();
     Duration patience = Duration.ofMillis(500);
     owner = new Side(R1, ServerTest.echoAfter(patience, patience));
     connect();
-    borrow();
+    open();
 
     assertThat(borrower.listener.events.poll(2, TimeUnit.SECONDS)).isNull();
   }
 
   /** As the deadline of a switch whose datapath ID was in use does, if it comes late. */
   @Test
-  void shouldNotCloseAConnectionThatItHasLent() throws Exception {
+  void shouldNotCloseAConnectionThatItHasRelayed() throws Exception {
     Connection own = owner.server.ownConnection(DPID).orElseThrow();
-    borrow();
+    open();
 
     own.close("another switch has its datapath id");
 
@@ -170,9 +170,9 @@ class ConnectionRelaysTest {
   }
 
   @Test
-  void shouldKnowASwitchThatConnectsAgainWhileItsOldConnectionIsLent() throws Exception {
+  void shouldKnowASwitchThatConnectsAgainWhileItsOldConnectionIsRelayed() throws Exception {
     owner.reachability.connected(DPID);
-    borrow();
+    open();
     owner.listener.next();
 
     try (RawSwitch again = new RawSwitch((InetSocketAddress) sw.socket.getRemoteSocketAddress())) {
@@ -187,8 +187,8 @@ class ConnectionRelaysTest {
   }
 
   @Test
-  void shouldContinueTheLoanWhileTheSwitchIsSlowToReadButNotBeyondItsEnd() throws Exception {
-    SwitchChannel channel = borrow();
+  void shouldContinueTheRelayWhileTheSwitchIsSlowToReadButNotBeyondItsEnd() throws Exception {
+    SwitchChannel channel = open();
     haste = 10;
     fill(channel);
     assertThat(borrower.listener.events.poll(1, TimeUnit.SECONDS)).isNull();
@@ -209,12 +209,12 @@ class ConnectionRelaysTest {
   }
 
   @Test
-  void shouldShowAConnectionAsLentThoughAnotherRequestForItCameTooLate() throws Exception {
+  void shouldShowAConnectionAsRelayedThoughAnotherRequestForItCameTooLate() throws Exception {
     owner.reachability.connected(DPID);
     Runnable twoAtOnce =
         () -> {
-          var unused = borrower.relays.borrow(DPID, R1);
-          unused = borrower.relays.borrow(DPID, R1);
+          var unused = borrower.relays.open(DPID, R1);
+          unused = borrower.relays.open(DPID, R1);
         };
     owner.server.ownConnection(DPID).orElseThrow().eventLoop().execute(twoAtOnce);
     sw.handshake13(DPID.value());
@@ -224,8 +224,8 @@ class ConnectionRelaysTest {
   }
 
   @Test
-  void shouldEndTheLoanWithTheConnection() throws Exception {
-    borrow();
+  void shouldEndTheRelayWithTheConnection() throws Exception {
+    open();
 
     sw.close();
 

@@ -247,7 +247,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @Test
-  void shouldKeepASwitchThatAnswersWhenATwinConnects() throws Exception {
+  void shouldKeepASwitchThatAnswersWhenADuplicateConnects() throws Exception {
     try (RawSwitch older = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
       try (RawSwitch twin = new RawSwitch(address()).handshake13(1)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A lent connection whose switch is silent or slow, in virtual time. */
+/** A relayed connection whose switch is silent or slow, in virtual time. */
 class RelayHandlerTest {
   private final ClusterMessaging messages =
       new FakeCluster(new VirtualTime(), 2, 1).member(1).messaging();
@@ -78,7 +78,7 @@ class RelayHandlerTest {
   }
 
   @Test
-  void shouldKeepTheConnectionWhileTheSwitchAnswersTheBorrower() {
+  void shouldKeepTheConnectionWhileTheSwitchAnswersTheLeader() {
     for (int round = 0; round < 5; round++) {
       pass(8);
       answer(MessageType.BARRIER_REPLY, 5);
@@ -89,7 +89,7 @@ class RelayHandlerTest {
 
   @Test
   void shouldCloseAReplacedConnectionSoonUnlessItsSwitchAnswers() {
-    replaced = true; // or a twin has connected
+    replaced = true; // or a duplicate has connected
     for (int second = 0; second < 20; second++) {
       pass(1);
       answer(MessageType.ECHO_REPLY, -1);

@@ -259,7 +259,7 @@ class RequestTest extends ServerTest {
         xid = modest.read(18).xid();
         modest.send(4, 19, xid, part);
 
-        assertThatThrownBy(() -> get(large)).hasMessageContaining("memory is short");
+        assertThatThrownBy(() -> get(large)).hasMessageContaining("memory is low");
         modest.send(4, 19, xid, "0004 0000 00000000");
         get(small);
       }

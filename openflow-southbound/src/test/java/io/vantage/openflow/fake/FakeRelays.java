@@ -30,7 +30,7 @@ final class FakeRelays {
       Southbound owner = scenario.replica(Integer.parseInt(relay.name().substring(1)));
       SimulatedChannel before = lent.remove(id);
       if (before != null) {
-        before.close("lent to another one");
+        before.close("relayed to another replica");
       } else if (!sw.isConnectedTo(owner)) {
         return CompletableFuture.failedFuture(new IllegalStateException("not connected"));
       }
@@ -54,13 +54,13 @@ final class FakeRelays {
                 over.complete(null);
                 return;
               }
-              owner.reachability().lent(sw.id(), true);
+              owner.reachability().relayed(sw.id(), true);
               sw.disconnect(owner);
               SimulatedChannel channel = sw.connect(borrower);
               lent.put(sw.id(), channel);
-              channel.borrow(
+              channel.open(
                   () -> {
-                    owner.reachability().lent(sw.id(), false);
+                    owner.reachability().relayed(sw.id(), false);
                     sw.connect(owner);
                     over.complete(null);
                   });

@@ -19,7 +19,7 @@ class SwitchFingerprintTest {
   }
 
   @Test
-  void shouldNotTakeASwitchWhosePortsWereReplacedForItsTwin() {
+  void shouldNotTakeASwitchWhosePortsWereReplacedForItsDuplicate() {
     SwitchFingerprint before = with(port(1, 0xa1));
     SwitchFingerprint now = with(port(2, 0xb2));
 

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A connection to a {@link SimulatedSwitch} that tests can make slow, full or borrowed. */
+/** A connection to a {@link SimulatedSwitch} that tests can make slow, full or relayed. */
 public final class SimulatedChannel extends PlainChannel {
   /** Maximum number of messages in flight to the switch. */
   public static final int QUEUE = 1000;
@@ -31,7 +31,7 @@ public final class SimulatedChannel extends PlainChannel {
   private Duration distance = Duration.ZERO;
   private CompletableFuture<Void> barriersHeard = CompletableFuture.completedFuture(null);
   private String address = "";
-  private boolean borrowed;
+  private boolean relayed;
   private Runnable whenClosed = () -> {};
 
   SimulatedChannel(SimulatedSwitch sw, SwitchListener listener, ScheduledExecutorService loop) {
@@ -65,9 +65,9 @@ public final class SimulatedChannel extends PlainChannel {
     roleFailure = Optional.empty();
   }
 
-  /** Marks the connection as borrowed from another replica, which gets it back at the end. */
-  public void borrow(Runnable giveBack) {
-    borrowed = true;
+  /** Marks the connection as relayed from another replica, which gets it back at the end. */
+  public void open(Runnable giveBack) {
+    relayed = true;
     whenClosed = giveBack;
   }
 
@@ -78,7 +78,7 @@ public final class SimulatedChannel extends PlainChannel {
 
   @Override
   public boolean isRelayed() {
-    return borrowed;
+    return relayed;
   }
 
   /** Adds to the round-trip time of echoes. */

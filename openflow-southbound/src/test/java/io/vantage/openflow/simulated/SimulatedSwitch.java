@@ -80,7 +80,7 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Sets the number of groups that the switch has room for. */
   public void limitGroups(int number) {
-    mostGroups = number;
+    maxGroups = number;
   }
 
   /** Breaks one direction of a cable: frames sent out of the port are lost. */
@@ -180,7 +180,7 @@ public final class SimulatedSwitch extends PlainSwitch {
   public void deleteAllFlows() {
     List<FlowRule> gone = List.copyOf(flows.values());
     flows.clear();
-    gone.forEach(rule -> tellRemoved(rule, FlowRemoved.Reason.DELETE));
+    gone.forEach(rule -> notifyRemoved(rule, FlowRemoved.Reason.DELETE));
   }
 
   /** Loses a rule without notifying any controller. */
@@ -194,7 +194,7 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Removes a rule, if it is there, and claims this reason. */
   public void remove(FlowKey key, FlowRemoved.Reason reason) {
-    Optional.ofNullable(flows.remove(key)).ifPresent(rule -> tellRemoved(rule, reason));
+    Optional.ofNullable(flows.remove(key)).ifPresent(rule -> notifyRemoved(rule, reason));
   }
 
   public void putForeign(FlowRule rule) {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  */
 final class ElectorReachability {
   private static final double HEARD_MILLIS = 2_000;
-  private static final double PATIENCE_MILLIS = 5_000;
+  private static final double HANDOVER_DELAY_MILLIS = 5_000;
 
   private final ReplicaId local;
 
@@ -46,7 +46,7 @@ final class ElectorReachability {
             .filter(mayLead::contains)
             .findFirst();
     since = better.isEmpty() ? Double.POSITIVE_INFINITY : Math.min(since, nowMillis);
-    if (nowMillis - since < PATIENCE_MILLIS) {
+    if (nowMillis - since < HANDOVER_DELAY_MILLIS) {
       return Optional.empty();
     }
     since = nowMillis;

@@ -30,10 +30,10 @@ final class Handover {
   private volatile Received newest = NOTHING;
 
   /** Latest term in which this replica was the elector. Elector thread only. */
-  private long office = -1;
+  private long lastTerm = -1;
 
-  private double toldAt = Double.NEGATIVE_INFINITY;
-  private long toldMoves;
+  private double sentAt = Double.NEGATIVE_INFINITY;
+  private long sentMoves;
 
   /**
    * The state sent by an elector.
@@ -55,10 +55,10 @@ final class Handover {
   /** Takes the state of an elector. Thread-safe. */
   synchronized CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
     try {
-      ElectorState told = Seer.CODEC.decode(message, ElectorState.class);
-      if (told.term >= newest.state.term) {
-        newest = new Received(told, Seer.nowMillis());
-        prefer(told.successors());
+      ElectorState latest = Seer.CODEC.decode(message, ElectorState.class);
+      if (latest.term >= newest.state.term) {
+        newest = new Received(latest, Seer.nowMillis());
+        prefer(latest.successors());
       }
     } catch (RuntimeException e) {
       failures.caught("a record of " + from, e);
@@ -70,9 +70,9 @@ final class Handover {
    * Makes the placement continue the track record of the electors since this replica's last term.
    */
   void follow() {
-    Received told = newest;
-    if (told.state.term > office) {
-      placement.goOnWith(told.state.record(), told.atMillis);
+    Received latest = newest;
+    if (latest.state.term > lastTerm) {
+      placement.continueRecord(latest.state.record(), latest.atMillis);
     }
   }
 
@@ -84,21 +84,21 @@ final class Handover {
   }
 
   /** Sends the state if it is due. Must be called at every decision. */
-  void tell(long term, double nowMillis) {
-    office = term;
+  void broadcast(long term, double nowMillis) {
+    lastTerm = term;
     TrackRecord record = placement.trackRecord(nowMillis);
-    if (nowMillis - toldAt < PERIOD_MILLIS && record.moves() == toldMoves) {
+    if (nowMillis - sentAt < PERIOD_MILLIS && record.moves() == sentMoves) {
       return;
     }
-    toldAt = nowMillis;
-    toldMoves = record.moves();
-    for (Replica member : cluster.members()) {
-      Map<PartitionId, List<ReplicaId>> successors = placement.successors(member.id());
-      if (member.id().equals(cluster.local())) {
+    sentAt = nowMillis;
+    sentMoves = record.moves();
+    for (Replica replica : cluster.members()) {
+      Map<PartitionId, List<ReplicaId>> successors = placement.successors(replica.id());
+      if (replica.id().equals(cluster.local())) {
         prefer(successors);
       } else {
         ElectorState state = new ElectorState(term, record, successors);
-        cluster.messaging().request(member.id(), SUBJECT, Seer.CODEC.encode(state), DEADLINE);
+        cluster.messaging().request(replica.id(), SUBJECT, Seer.CODEC.encode(state), DEADLINE);
       }
     }
   }

@@ -26,7 +26,7 @@ public final class ManualTransfers {
   public static final String KEY = "seer.manual.";
 
   private final Map<String, Learned> learned = new HashMap<>();
-  private boolean knowsThePast;
+  private boolean caughtUp;
 
   /** A manual transfer, which the configuration shows as {@code term 7 at 2026-01-31T12:00:00Z}. */
   private record Transfer(long term, Instant at) {
@@ -85,11 +85,11 @@ public final class ManualTransfers {
             learned.remove(key);
           } else if (latest == null || !latest.transfer.equals(transfer.get())) {
             long age =
-                knowsThePast ? 0 : Math.max(0, Duration.between(transfer.get().at, now).toMillis());
+                caughtUp ? 0 : Math.max(0, Duration.between(transfer.get().at, now).toMillis());
             learned.put(key, new Learned(transfer.get(), nowMillis - age));
           }
         });
-    knowsThePast |= upToDate;
+    caughtUp |= upToDate;
   }
 
   /** Returns whether SEER must leave a leader in place. */

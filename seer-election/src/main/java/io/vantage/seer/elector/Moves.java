@@ -29,7 +29,7 @@ final class Moves {
   private static final Logger LOG = LoggerFactory.getLogger(Moves.class);
 
   /** Number of changes remembered for each partition. */
-  private static final int MOST = 20;
+  private static final int MAX_HISTORY = 20;
 
   private static final String BY_OTHERS = "not by SEER: an election, a drain or a transfer by hand";
   private static final String UNKNOWN = "not known: another replica was the elector";
@@ -41,7 +41,7 @@ final class Moves {
   private final Executor elector;
   private final Map<PartitionId, Leadership> leaders = new HashMap<>();
   private final Map<PartitionId, List<MoveReview>> changes = new HashMap<>();
-  private final Map<PartitionId, Order> underWay = new HashMap<>();
+  private final Map<PartitionId, Order> inFlight = new HashMap<>();
 
   /**
    * An order to move a leader.
@@ -78,8 +78,8 @@ final class Moves {
     if (partition.isSystem() || now.leader().isEmpty()) {
       return;
     }
-    Optional<Order> order = Optional.ofNullable(underWay.get(partition));
-    if (note(now, order, informed ? BY_OTHERS : UNKNOWN) && order.isEmpty()) {
+    Optional<Order> order = Optional.ofNullable(inFlight.get(partition));
+    if (recordLeader(now, order, informed ? BY_OTHERS : UNKNOWN) && order.isEmpty()) {
       placement.moved(partition, now.leader().get(), Seer.nowMillis(), Double.NaN);
     }
   }
@@ -89,7 +89,7 @@ final class Moves {
    *
    * @param otherwise reason for the change if the order does not explain it
    */
-  private boolean note(Leadership now, Optional<Order> order, String otherwise) {
+  private boolean recordLeader(Leadership now, Optional<Order> order, String otherwise) {
     PartitionId partition = now.partition();
     Leadership before = leaders.getOrDefault(partition, now);
     if (now.term() < before.term()) {
@@ -108,8 +108,8 @@ final class Moves {
             .filter(each -> each.explains(before, now))
             .map(Order::review)
             .orElseGet(() -> review(new Move(partition, from, to, Double.NaN, otherwise))));
-    if (all.size() > MOST) {
-      all.remove(MOST);
+    if (all.size() > MAX_HISTORY) {
+      all.remove(MAX_HISTORY);
     }
     return true;
   }
@@ -131,13 +131,13 @@ final class Moves {
   void request(long term, Decision decision, ReplicaId to) {
     PartitionId partition = decision.partition();
     Leadership now = cluster.partition(partition).leadership();
-    if (now.leader().isEmpty() || underWay.containsKey(partition)) {
+    if (now.leader().isEmpty() || inFlight.containsKey(partition)) {
       placement.failed(partition, to);
       return;
     }
     ReplicaId leader = now.leader().get();
     Order order = new Order(now, to, review(decision));
-    underWay.put(partition, order);
+    inFlight.put(partition, order);
     LOG.info("SEER: {} from {} to {}: {}", partition, leader, to, decision.reason());
     long limit = settings.transferTimeout().toMillis();
     CompletableFuture<TransferOutcome> result;
@@ -152,13 +152,13 @@ final class Moves {
 
   private void ended(Order order, Optional<TransferOutcome> result) {
     PartitionId partition = order.from.partition();
-    underWay.remove(partition);
+    inFlight.remove(partition);
     Leadership expected = order.from;
     if (result.orElse(null) instanceof TransferOutcome.Moved moved) {
       double pause = moved.pauseNanos() / 1e6;
       // The answer may come before this replica hears of the new leader, or after the next one.
       expected = new Leadership(partition, order.from.term() + 1, Optional.of(order.to));
-      note(expected, Optional.of(order), BY_OTHERS);
+      recordLeader(expected, Optional.of(order), BY_OTHERS);
       MoveReview review = order.review;
       Collections.replaceAll(
           changes.getOrDefault(partition, List.of()),
@@ -180,6 +180,8 @@ final class Moves {
   }
 
   private static String why(TransferOutcome end) {
-    return end instanceof TransferOutcome.Aborted aborted ? aborted.detail() : "it leads already";
+    return end instanceof TransferOutcome.Aborted aborted
+        ? aborted.detail()
+        : "it is already the leader";
   }
 }

@@ -86,7 +86,7 @@ public final class Seer implements AutoCloseable {
   private OptionalLong latestTerm = OptionalLong.empty();
   private double listeningSince;
   private String refusedStrategy = "";
-  private List<ReplicaId> members = List.of();
+  private List<ReplicaId> replicas = List.of();
   private volatile String strategy = SeerSettings.OFF;
 
   /**
@@ -130,7 +130,7 @@ public final class Seer implements AutoCloseable {
   }
 
   private void leadershipChanged(Leadership now) {
-    moves.leadershipChanged(now, isOff() || office().isPresent());
+    moves.leadershipChanged(now, isOff() || electorTerm().isPresent());
   }
 
   private boolean isOff() {
@@ -176,7 +176,7 @@ public final class Seer implements AutoCloseable {
     // In this order: once it is up to date, the configuration has all transfers before the start.
     boolean upToDate = cluster.isUpToDate();
     manualTransfers.learn(view.configuration(), upToDate, nowMillis(), Instant.now());
-    OptionalLong term = office();
+    OptionalLong term = electorTerm();
     if (!term.equals(latestTerm)) {
       latestTerm = term;
       listeningSince = nowMillis();
@@ -196,60 +196,60 @@ public final class Seer implements AutoCloseable {
     for (Decision decision : placement.decide(situation())) {
       Placement.targetOf(decision).ifPresent(to -> moves.request(term.getAsLong(), decision, to));
     }
-    handover.tell(term.getAsLong(), nowMillis());
+    handover.broadcast(term.getAsLong(), nowMillis());
     reachability
         .betterElector(placement.observations(), Drain.mayLead(cluster, view), nowMillis())
-        .ifPresent(this::leaveOfficeTo);
+        .ifPresent(this::handOverTo);
   }
 
-  private void leaveOfficeTo(ReplicaId other) {
+  private void handOverTo(ReplicaId other) {
     LOG.info("SEER: {} decides from now on, since it reaches more replicas", other);
     var unused = cluster.partition(PartitionId.SYSTEM).transfer(other, settings.transferTimeout());
   }
 
   /** Applies the strategy set in the cluster configuration, or else in the node's own settings. */
   private void followConfiguration() {
-    String wanted =
+    String configured =
         view.configuration().getOrDefault(SeerSettings.STRATEGY_KEY, settings.strategy());
-    if (!members.equals(cluster.ids())) {
-      followMembers();
+    if (!replicas.equals(cluster.ids())) {
+      followReplicas();
     }
-    if (wanted.equals(strategy) || wanted.equals(refusedStrategy)) {
+    if (configured.equals(strategy) || configured.equals(refusedStrategy)) {
       return;
     }
     try {
-      if (wanted.equals(SeerSettings.OFF)) {
+      if (configured.equals(SeerSettings.OFF)) {
         handover.prefer(Map.of()); // They would soon be obsolete.
-        placement.beginAgain();
+        placement.reset();
         placement.use(situation -> List.of());
       } else {
-        Strategy made = strategies.apply(wanted);
+        Strategy made = strategies.apply(configured);
         if (isOff()) {
           listeningSince = nowMillis(); // Replicas that have not reported yet would pass for dead.
         }
         placement.use(made);
       }
       refusedStrategy = "";
-      strategy = wanted;
-      LOG.info("SEER: strategy {}", wanted);
+      strategy = configured;
+      LOG.info("SEER: strategy {}", configured);
     } catch (IllegalArgumentException e) {
-      refusedStrategy = wanted;
-      LOG.warn("SEER: {}; {} goes on", e.getMessage(), strategy);
+      refusedStrategy = configured;
+      LOG.warn("SEER: {}. Strategy {} stays in use", e.getMessage(), strategy);
     }
   }
 
   /** Begins anew with the same strategy: each is made for certain members. */
-  private void followMembers() {
-    members = cluster.ids();
-    inbox.setMembers(Set.copyOf(members));
-    placement.retain(members);
+  private void followReplicas() {
+    replicas = cluster.ids();
+    inbox.setReplicas(Set.copyOf(replicas));
+    placement.retain(replicas);
     if (!isOff()) {
       placement.use(strategies.apply(strategy));
     }
   }
 
   /** Returns the current term if this replica is the elector. */
-  private OptionalLong office() {
+  private OptionalLong electorTerm() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     Leadership now = system.leadership();
     boolean mine = now.isLedBy(cluster.local()) && system.leadsIn(now.term());
@@ -291,7 +291,7 @@ public final class Seer implements AutoCloseable {
   private SeerStatus describe() {
     followConfiguration(); // Whoever has just set the strategy expects to see it.
     double now = nowMillis();
-    OptionalLong term = office();
+    OptionalLong term = electorTerm();
     if (term.isEmpty() && !isOff()) { // The elector decides whenever it reads.
       readAll();
     }

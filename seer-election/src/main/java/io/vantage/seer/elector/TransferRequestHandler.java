@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class TransferRequestHandler {
   static final String SUBJECT = "seer/transfer";
-  private static final long LONGEST_MILLIS = 60_000;
+  private static final long MAX_MILLIS = 60_000;
 
   private final Cluster cluster;
   private final Failures failures;
@@ -43,7 +43,7 @@ final class TransferRequestHandler {
   /** Takes a request of another replica. */
   CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
     try {
-      return take(from, Seer.CODEC.decode(message, TransferRequest.class))
+      return handle(from, Seer.CODEC.decode(message, TransferRequest.class))
           .thenApply(Seer.CODEC::encode);
     } catch (RuntimeException e) {
       failures.caught("a request of " + from, e);
@@ -51,7 +51,7 @@ final class TransferRequestHandler {
     }
   }
 
-  private CompletableFuture<TransferOutcome> take(ReplicaId from, TransferRequest request) {
+  private CompletableFuture<TransferOutcome> handle(ReplicaId from, TransferRequest request) {
     Leadership system = cluster.partition(PartitionId.SYSTEM).leadership();
     long newest =
         newestTerm.accumulateAndGet(Math.max(system.term(), request.electorTerm()), Math::max);
@@ -60,18 +60,19 @@ final class TransferRequestHandler {
           request,
           "term " + request.electorTerm() + " of the elector is over, " + newest + " runs");
     }
-    boolean usurped = system.term() == newest && !system.leader().map(from::equals).orElse(true);
-    if (usurped) {
+    boolean wrongSender =
+        system.term() == newest && !system.leader().map(from::equals).orElse(true);
+    if (wrongSender) {
       return refuse(request, from + " is not the elector of term " + newest);
     }
     PartitionLog log = cluster.partitions().get(request.partition());
     if (log == null || request.partition().isSystem()) {
-      return refuse(request, "partition " + request.partition() + " is not SEER's to move");
+      return refuse(request, "partition " + request.partition() + " cannot be moved by SEER");
     }
     if (!log.leadership().isLedBy(cluster.local())) {
       return refuse(request, cluster.local() + " does not lead " + request.partition());
     }
-    long limit = Math.max(1, Math.min(LONGEST_MILLIS, request.limitMillis()));
+    long limit = Math.max(1, Math.min(MAX_MILLIS, request.limitMillis()));
     return log.transfer(request.to(), Duration.ofMillis(limit));
   }
 

@@ -33,15 +33,15 @@ public final class Agent {
   public static final String SUBJECT = "seer/telemetry";
 
   /** Interval of telemetry while there are no requests: there is little to gain. */
-  private static final Duration IDLE = Duration.ofMillis(500);
+  private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
 
   /** The same on a replica whose requests need its whole CPU. */
-  private static final Duration STARVED = Duration.ofMillis(300);
+  private static final Duration STARVED_INTERVAL = Duration.ofMillis(300);
 
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   /** Limit on telemetry messages in flight to a replica; further ones are skipped. */
-  private static final int MOST_UNDER_WAY = 20;
+  private static final int MAX_IN_FLIGHT = 20;
 
   private final Cluster cluster;
   private final RequestCounters traffic;
@@ -57,13 +57,13 @@ public final class Agent {
 
   private final Map<ReplicaId, Peer> peers = new HashMap<>();
   private Optional<Leadership> elector = Optional.empty();
-  private long sentNanos = System.nanoTime() - IDLE.toNanos();
+  private long sentNanos = System.nanoTime() - IDLE_INTERVAL.toNanos();
 
   private static final class Peer {
     /** Send times of the unanswered telemetry messages, oldest first. */
     private final Deque<Long> unanswered = new ArrayDeque<>();
 
-    private int underWay;
+    private int inFlight;
   }
 
   /**
@@ -123,7 +123,9 @@ public final class Agent {
       return;
     }
     Duration pause =
-        traffic.isQuiet() ? IDLE : measurements.load().isStarved() ? STARVED : Duration.ZERO;
+        traffic.isQuiet()
+            ? IDLE_INTERVAL
+            : measurements.load().isStarved() ? STARVED_INTERVAL : Duration.ZERO;
     long ticks = Math.max(1, pause.dividedBy(period)); // longer pauses would count as silence
     if (now - sentNanos < (ticks - 0.5) * period.toNanos()) {
       return;
@@ -134,26 +136,26 @@ public final class Agent {
     others.forEach(id -> peers.computeIfAbsent(id, added -> new Peer()));
     peers.keySet().retainAll(others);
     measurements.retain(others);
-    noteWaiting(now);
-    noteElector();
+    recordWaiting(now);
+    checkElector();
     byte[] telemetry = codec.encode(measurements.take(now / 1e6));
     cluster.messaging().request(cluster.local(), SUBJECT, telemetry, DEADLINE);
     peers.forEach(
         (id, peer) -> {
-          if (peer.underWay < MOST_UNDER_WAY) {
+          if (peer.inFlight < MAX_IN_FLIGHT) {
             send(id, peer, telemetry);
           }
         });
   }
 
   /** Records how long the oldest unanswered message to each replica has been waiting. */
-  private void noteWaiting(long nowNanos) {
+  private void recordWaiting(long nowNanos) {
     peers.forEach(
         (id, peer) -> {
           if (!peer.unanswered.isEmpty()) {
             // A dead replica counts as this far away; a larger value would be dropped as an error.
             double waited =
-                Math.min(Observation.LONGEST_MILLIS, (nowNanos - peer.unanswered.getFirst()) / 1e6);
+                Math.min(Observation.MAX_MILLIS, (nowNanos - peer.unanswered.getFirst()) / 1e6);
             measurements.replicaWaiting(id, nowNanos / 1e6, waited);
           }
         });
@@ -161,10 +163,10 @@ public final class Agent {
 
   private void send(ReplicaId id, Peer peer, byte[] telemetry) {
     long at = System.nanoTime();
-    if (peer.unanswered.size() < MOST_UNDER_WAY) {
+    if (peer.unanswered.size() < MAX_IN_FLIGHT) {
       peer.unanswered.addLast(at);
     }
-    peer.underWay++;
+    peer.inFlight++;
     cluster
         .messaging()
         .request(id, SUBJECT, telemetry, DEADLINE)
@@ -177,7 +179,7 @@ public final class Agent {
 
   /** A failed request stays unanswered, so that an unreachable replica counts as a distant one. */
   private void ended(ReplicaId id, Peer peer, long at, long end, boolean answered) {
-    peer.underWay--;
+    peer.inFlight--;
     if (answered) {
       peer.unanswered.removeIf(sent -> sent - at <= 0);
       measurements.replicaRtt(id, end / 1e6, (end - at) / 1e6);
@@ -185,7 +187,7 @@ public final class Agent {
   }
 
   /** Tells a new elector, who knows no switches, of all of them. */
-  private void noteElector() {
+  private void checkElector() {
     Optional<Leadership> now = Optional.of(cluster.partition(PartitionId.SYSTEM).leadership());
     if (!now.equals(elector)) {
       elector = now;

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class CommonStep {
   /** Samples at most this far apart may show the same step. */
-  private static final double TOGETHER_MILLIS = 300;
+  private static final double WINDOW_MILLIS = 300;
 
   private static final double ALIKE_MILLIS = 1;
   private static final double ALIKE_SHARE = 0.1;
@@ -27,14 +27,14 @@ final class CommonStep {
    * since.
    */
   static void apply(Collection<PathRtt> paths, double nowMillis) {
-    int most = Math.max(2, (paths.size() + 1) / 2);
-    if (paths.size() < most) {
+    int required = Math.max(2, (paths.size() + 1) / 2);
+    if (paths.size() < required) {
       return;
     }
     List<PathRtt> deviating = new ArrayList<>();
     double sum = 0;
     for (PathRtt path : paths) {
-      if (path.shift() != 0 && path.sampledAt() >= nowMillis - TOGETHER_MILLIS) {
+      if (path.shift() != 0 && path.sampledAt() >= nowMillis - WINDOW_MILLIS) {
         deviating.add(path);
         sum += path.shift();
       }
@@ -42,9 +42,9 @@ final class CommonStep {
     double mean = sum / deviating.size();
     double limit = Math.max(ALIKE_MILLIS, ALIKE_SHARE * Math.abs(mean));
     deviating.removeIf(path -> Math.abs(path.shift() - mean) > limit);
-    if (deviating.size() >= most
+    if (deviating.size() >= required
         && (mean < 0 || areDistinct(deviating))
-        && !isDenied(paths, deviating)) {
+        && !isContradicted(paths, deviating)) {
       double first = deviating.stream().mapToDouble(PathRtt::sampledAt).min().orElseThrow();
       deviating.forEach(PathRtt::step);
       paths.stream().filter(path -> path.sampledAt() < first).forEach(path -> path.presume(mean));
@@ -52,7 +52,7 @@ final class CommonStep {
   }
 
   /** Returns whether a path has shown no step although its probe left as late as the others'. */
-  private static boolean isDenied(Collection<PathRtt> paths, List<PathRtt> deviating) {
+  private static boolean isContradicted(Collection<PathRtt> paths, List<PathRtt> deviating) {
     double first =
         deviating.stream().mapToDouble(CommonStep::probedAt).min().orElse(Double.POSITIVE_INFINITY);
     return paths.stream().anyMatch(path -> path.shift() == 0 && probedAt(path) >= first - 1);

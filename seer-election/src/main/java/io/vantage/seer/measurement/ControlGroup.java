@@ -30,7 +30,7 @@ record ControlGroup(Path proc, Path groups) {
    * @param cores number of cores that the group may use at a time
    * @param accounting directory that holds the CPU time used
    */
-  record Budget(Path group, double cores, Path accounting) {
+  record CpuLimit(Path group, double cores, Path accounting) {
     /** Returns the total CPU time used by the group and the groups below it. */
     double usedNanos() {
       return ControlGroup.usedNanos(accounting);
@@ -38,17 +38,17 @@ record ControlGroup(Path proc, Path groups) {
   }
 
   /** Returns the CPU limits from the process's own group upwards; empty if there are none. */
-  List<Budget> budgets() {
+  List<CpuLimit> cpuLimits() {
     Path mount = mount("cpu");
     Path accounting = mount("cpuacct");
     List<Path> levels = levels("cpu");
-    List<Budget> found = new ArrayList<>();
+    List<CpuLimit> found = new ArrayList<>();
     for (Path level : levels) {
       double cores = cores(level);
       if (cores > 0) {
         Path own = accounting.resolve(mount.relativize(level));
         Path lowest = accounting.resolve(mount.relativize(levels.get(0)));
-        found.add(new Budget(level, cores, Double.isNaN(usedNanos(own)) ? lowest : own));
+        found.add(new CpuLimit(level, cores, Double.isNaN(usedNanos(own)) ? lowest : own));
       }
     }
     return found;

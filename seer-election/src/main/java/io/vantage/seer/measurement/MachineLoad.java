@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
  */
 public final class MachineLoad implements Load.Probe {
   /** Limits, cores and memory change rarely and take a dozen files to read; CPU usage takes two. */
-  private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path proc;
   private final ControlGroup group;
   private final LongSupplier processNanos;
   private final LongSupplier nanoTime;
   private BitSet cores = new BitSet();
-  private List<ControlGroup.Budget> budgets = List.of();
+  private List<ControlGroup.CpuLimit> cpuLimits = List.of();
   private double memory;
-  private long surveyNanos;
+  private long refreshedNanos;
   private long lastNanos;
   private long lastProcessNanos;
   private Map<Path, Double> lastUsedNanos = Map.of();
@@ -59,27 +59,28 @@ public final class MachineLoad implements Load.Probe {
   public Load sample() {
     long now = nanoTime.getAsLong();
     long process = processNanos.getAsLong();
-    if (cores.isEmpty() || now - surveyNanos >= SURVEY_NANOS) {
+    if (cores.isEmpty() || now - refreshedNanos >= REFRESH_NANOS) {
       cores = cores();
-      budgets = group.budgets();
+      cpuLimits = group.cpuLimits();
       memory = memory();
-      surveyNanos = now;
+      refreshedNanos = now;
     }
     Map<Path, Double> usedNanos =
-        budgets.stream()
-            .collect(Collectors.toMap(ControlGroup.Budget::group, ControlGroup.Budget::usedNanos));
-    double may =
-        budgets.stream()
-            .mapToDouble(ControlGroup.Budget::cores)
+        cpuLimits.stream()
+            .collect(
+                Collectors.toMap(ControlGroup.CpuLimit::group, ControlGroup.CpuLimit::usedNanos));
+    double allowedCores =
+        cpuLimits.stream()
+            .mapToDouble(ControlGroup.CpuLimit::cores)
             .min()
             .orElse((double) cores.cardinality());
     double idle = cores.cardinality() * (1 - busyShare());
     double elapsed = now - lastNanos;
     if (elapsed > 0) {
-      double own = (process - lastProcessNanos) / may;
+      double own = (process - lastProcessNanos) / allowedCores;
       double used = Math.max(own, usedOfLimits(usedNanos));
       // Cores kept busy by others do no harm while the CPU time available to the replica is idle.
-      cpu = Math.min(1, Math.max(used / elapsed, 1 - idle / may));
+      cpu = Math.min(1, Math.max(used / elapsed, 1 - idle / allowedCores));
       ownCpu = Math.min(cpu, own / elapsed);
     }
     lastNanos = now;
@@ -93,13 +94,13 @@ public final class MachineLoad implements Load.Probe {
    * that the process has joined since then counts as 0.
    */
   private double usedOfLimits(Map<Path, Double> usedNanos) {
-    double most = 0;
-    for (ControlGroup.Budget budget : budgets) {
-      double before = lastUsedNanos.getOrDefault(budget.group(), Double.NaN);
-      double used = (usedNanos.get(budget.group()) - before) / budget.cores();
-      most = used > most ? used : most; // false if either is unknown
+    double max = 0;
+    for (ControlGroup.CpuLimit cpuLimit : cpuLimits) {
+      double before = lastUsedNanos.getOrDefault(cpuLimit.group(), Double.NaN);
+      double used = (usedNanos.get(cpuLimit.group()) - before) / cpuLimit.cores();
+      max = used > max ? used : max; // false if either is unknown
     }
-    return most;
+    return max;
   }
 
   /** Returns the busy share of this process's cores since the last call; 0 if unknown. */

@@ -23,8 +23,8 @@ final class Measurements {
   /** The load is the mean over this time. The latest sample counts however old it is. */
   private static final double LOAD_MILLIS = 1_000;
 
-  private static final int MOST_LOADS = 256;
-  private static final int MOST_REPORTS = 128;
+  private static final int MAX_LOADS = 256;
+  private static final int MAX_REPORTS = 128;
 
   private final Map<ReplicaId, PathRtt> replicaRtts = new HashMap<>();
   private final Map<DatapathId, PathRtt> switchRtts = new HashMap<>();
@@ -82,7 +82,7 @@ final class Measurements {
   /** Records a sample of the load of this replica. */
   void load(double nowMillis, Load load) {
     loads.addLast(new LoadSample(nowMillis, load));
-    while (loads.size() > MOST_LOADS || nowMillis - loads.getFirst().atMillis >= LOAD_MILLIS) {
+    while (loads.size() > MAX_LOADS || nowMillis - loads.getFirst().atMillis >= LOAD_MILLIS) {
       loads.removeFirst();
     }
   }
@@ -110,7 +110,7 @@ final class Measurements {
         requests.commits.perSecond(nowMillis, led),
         switches.of(distances, requests.packetIns.perSecond(nowMillis)),
         requests.takeReports().stream()
-            .limit(MOST_REPORTS)
+            .limit(MAX_REPORTS)
             .map(report -> report.converted(nowMillis))
             .toList());
   }
@@ -124,7 +124,7 @@ final class Measurements {
     paths.values().removeIf(path -> path.isForgotten(nowMillis));
     Map<K, Double> values = new HashMap<>();
     paths.forEach((key, path) -> path.value(starved).ifPresent(value -> values.put(key, value)));
-    values.values().removeIf(millis -> millis > Observation.LONGEST_MILLIS);
+    values.values().removeIf(millis -> millis > Observation.MAX_MILLIS);
     return values;
   }
 }

@@ -32,7 +32,7 @@ final class PathRtt {
   private static final int SPIKES = 1;
 
   /** An answer that is overdue for this long makes the path slower before it arrives. */
-  private static final double PATIENCE_MILLIS = 700;
+  private static final double OVERDUE_MILLIS = 700;
 
   /** Samples of a new path that a starved replica waits for: the first ones tell of its queues. */
   private static final int FIRST_SAMPLES = 5;
@@ -40,7 +40,7 @@ final class PathRtt {
   /** Samples after which those of a starved time no longer count. */
   private static final int CLEAN_SAMPLES = 2 * STEP;
 
-  private static final double BELIEVED_MILLIS = 60_000;
+  private static final double UNLOADED_VALID_MILLIS = 60_000;
 
   private static final double KEPT_MILLIS = 60_000;
 
@@ -122,9 +122,9 @@ final class PathRtt {
   }
 
   /** Samples of a new level are similar to each other; those of a burst of spikes are not. */
-  private boolean isIncrease(int step, int latest, double least) {
+  private boolean isIncrease(int step, int latest, double minIncrease) {
     return step < latest
-        && lowest(step) - low > least
+        && lowest(step) - low > minIncrease
         && highest(step) - lowest(step) <= Math.max(TOLERANCE_MILLIS, noise);
   }
 
@@ -171,7 +171,7 @@ final class PathRtt {
   void waiting(double nowMillis, double waitingMillis) {
     heardAt = nowMillis;
     double expected = Double.isNaN(low) ? 0 : low + tolerance;
-    if (waitingMillis > expected + PATIENCE_MILLIS) {
+    if (waitingMillis > expected + OVERDUE_MILLIS) {
       overdue = waitingMillis;
     }
   }
@@ -204,7 +204,7 @@ final class PathRtt {
       return OptionalDouble.empty();
     }
     double shortest = lowest(isNew ? count : fresh);
-    if (isNew || sampledAt - unloadedAt > BELIEVED_MILLIS) {
+    if (isNew || sampledAt - unloadedAt > UNLOADED_VALID_MILLIS) {
       unloaded = shortest;
       unloadedAt = sampledAt;
     } else if (shortest <= unloaded + TOLERANCE_MILLIS) {

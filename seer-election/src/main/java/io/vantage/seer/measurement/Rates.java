@@ -12,8 +12,8 @@ import java.util.function.Predicate;
  * same. {@link #count} is thread-safe; all other methods belong to one thread.
  */
 final class Rates<K> {
-  private static final double CONSTANT_MILLIS = 5_000;
-  private static final double NOTHING = 1e-3;
+  private static final double TIME_CONSTANT_MILLIS = 5_000;
+  private static final double MIN_RATE = 1e-3;
 
   private final Map<K, LongAdder> counts = new ConcurrentHashMap<>();
   private final Map<K, Double> averages = new HashMap<>();
@@ -54,7 +54,7 @@ final class Rates<K> {
       counts.clear();
       takenAt = nowMillis;
     } else if (elapsed > 0) {
-      double kept = Math.exp(-elapsed / CONSTANT_MILLIS);
+      double kept = Math.exp(-elapsed / TIME_CONSTANT_MILLIS);
       weight = kept * weight + 1 - kept;
       averages.replaceAll((key, average) -> kept * average);
       counts.forEach(
@@ -64,7 +64,7 @@ final class Rates<K> {
               averages.merge(key, (1 - kept) * events * 1_000 / elapsed, Double::sum);
             }
           });
-      averages.values().removeIf(average -> average < NOTHING);
+      averages.values().removeIf(average -> average < MIN_RATE);
       takenAt = nowMillis;
     }
     Map<K, Double> rates = new HashMap<>();

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  */
 public final class RequestCounters {
   /** Number of commits timed per partition and period; any others are not timed. */
-  private static final int CREDIT = 8;
+  private static final int TIMED_PER_PERIOD = 8;
 
   /** Commands that entered the cluster at this replica from outside. */
   final Rates<PartitionId> commands = new Rates<>();
@@ -52,17 +52,17 @@ public final class RequestCounters {
 
   /** Wraps a state machine to count its commits. */
   public StateMachine counted(PartitionId partition, StateMachine machine) {
-    return new Counted(machine, () -> commits.count(partition));
+    return new CountingStateMachine(machine, () -> commits.count(partition));
   }
 
   /** Wraps the network for commands from outside, which are counted and timed. */
   public Network fromOutside(Network network, Cluster cluster) {
-    return new Timed(this, network, cluster, true);
+    return new TimingNetwork(this, network, cluster, true);
   }
 
   /** Wraps the network for this replica's own components, such as apps; commands are only timed. */
   public Network fromInside(Network network, Cluster cluster) {
-    return new Timed(this, network, cluster, false);
+    return new TimingNetwork(this, network, cluster, false);
   }
 
   /** Returns whether there was no request since the rates were last read. */
@@ -74,14 +74,14 @@ public final class RequestCounters {
   List<CommitReport> takeReports() {
     List<CommitReport> taken = new ArrayList<>();
     reports.drainTo(taken);
-    credits.values().forEach(credit -> credit.set(CREDIT));
+    credits.values().forEach(credit -> credit.set(TIMED_PER_PERIOD));
     return taken;
   }
 
   private boolean spendCredit(PartitionId partition) {
     AtomicInteger credit = credits.get(partition);
     if (credit == null) {
-      credit = credits.computeIfAbsent(partition, id -> new AtomicInteger(CREDIT));
+      credit = credits.computeIfAbsent(partition, id -> new AtomicInteger(TIMED_PER_PERIOD));
     }
     return credit.get() > 0 && credit.decrementAndGet() >= 0;
   }
@@ -95,7 +95,8 @@ public final class RequestCounters {
             (end - start) / 1e6));
   }
 
-  private record Timed(RequestCounters counters, Network network, Cluster cluster, boolean outside)
+  private record TimingNetwork(
+      RequestCounters counters, Network network, Cluster cluster, boolean outside)
       implements Network {
     @Override
     public NetworkView view() {
@@ -134,13 +135,13 @@ public final class RequestCounters {
     private CompletableFuture<Receipt> timed(PartitionId partition, NetworkCommand command) {
       Leadership before = cluster.partition(partition).leadership();
       long start = System.nanoTime();
-      CompletableFuture<Receipt> answer = new CompletableFuture<>();
+      CompletableFuture<Receipt> result = new CompletableFuture<>();
       network
           .submit(command)
           .whenComplete(
               (receipt, error) -> {
                 if (error != null) {
-                  answer.completeExceptionally(error);
+                  result.completeExceptionally(error);
                   return;
                 }
                 long end = System.nanoTime();
@@ -149,13 +150,14 @@ public final class RequestCounters {
                 if (after.term() == before.term() && receipt.partition().equals(partition)) {
                   after.leader().ifPresent(leader -> counters.report(after, start, end));
                 }
-                answer.complete(receipt);
+                result.complete(receipt);
               });
-      return answer;
+      return result;
     }
   }
 
-  private record Counted(StateMachine machine, Runnable counter) implements StateMachine {
+  private record CountingStateMachine(StateMachine machine, Runnable counter)
+      implements StateMachine {
     @Override
     public byte[] apply(long index, long term, long timeMillis, byte[] update) {
       counter.run();

@@ -15,22 +15,22 @@ import java.util.TreeSet;
  */
 final class SwitchReportSelector {
   /** Keeps a telemetry message below about 12 KB. */
-  static final int MOST = 256;
+  static final int MAX_SWITCHES = 256;
 
   /** Every switch is reported at least once in this many messages, if they have room for all. */
-  static final int TURNS = 10;
+  static final int MESSAGES_PER_CYCLE = 10;
 
   /** Smaller changes, in milliseconds or packet-ins per second, are not reported. */
-  private static final double LEAST_NEWS = 0.5;
+  private static final double MIN_CHANGE = 0.5;
 
-  private static final double NEWS_SHARE = 0.05;
+  private static final double MIN_CHANGE_SHARE = 0.05;
 
-  private final Map<DatapathId, SwitchReading> told = new HashMap<>();
+  private final Map<DatapathId, SwitchReading> reported = new HashMap<>();
   private int nextSwitch;
 
   /** Reports all switches again, for a reader who knows none. */
   void repeat() {
-    told.clear();
+    reported.clear();
   }
 
   /**
@@ -43,31 +43,31 @@ final class SwitchReportSelector {
     TreeSet<DatapathId> ids = new TreeSet<>(rtts.keySet());
     ids.addAll(packetIns.keySet());
     List<DatapathId> all = List.copyOf(ids);
-    told.keySet().retainAll(ids);
-    int inTurn = Math.min(MOST, (all.size() + TURNS - 1) / TURNS);
+    reported.keySet().retainAll(ids);
+    int inTurn = Math.min(MAX_SWITCHES, (all.size() + MESSAGES_PER_CYCLE - 1) / MESSAGES_PER_CYCLE);
     List<SwitchReading> some = new ArrayList<>();
-    for (int i = 0; i < all.size() && some.size() < MOST; i++) {
+    for (int i = 0; i < all.size() && some.size() < MAX_SWITCHES; i++) {
       DatapathId dpid = all.get((nextSwitch + i) % all.size());
       SwitchReading now =
           new SwitchReading(
               dpid, rtts.getOrDefault(dpid, Double.NaN), packetIns.getOrDefault(dpid, 0.0));
-      if (i < inTurn || isNews(now, told.get(dpid))) {
+      if (i < inTurn || hasChanged(now, reported.get(dpid))) {
         some.add(now);
-        told.put(dpid, now);
+        reported.put(dpid, now);
       }
     }
     nextSwitch = all.isEmpty() ? 0 : (nextSwitch + inTurn) % all.size();
     return some;
   }
 
-  private static boolean isNews(SwitchReading now, SwitchReading before) {
+  private static boolean hasChanged(SwitchReading now, SwitchReading before) {
     return before == null
         || differ(now.rttMillis(), before.rttMillis())
         || differ(now.packetInsPerSecond(), before.packetInsPerSecond());
   }
 
   private static boolean differ(double now, double before) {
-    double tolerance = Math.max(LEAST_NEWS, NEWS_SHARE * Math.abs(before));
+    double tolerance = Math.max(MIN_CHANGE, MIN_CHANGE_SHARE * Math.abs(before));
     return Double.isNaN(now) != Double.isNaN(before) || Math.abs(now - before) > tolerance;
   }
 }

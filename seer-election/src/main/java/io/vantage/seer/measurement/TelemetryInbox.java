@@ -27,26 +27,26 @@ public final class TelemetryInbox {
   private static final double KEPT_MILLIS = 7_000;
 
   /** Unread messages per replica: ten seconds of them, at the usual rate. */
-  private static final int MOST = 100;
+  private static final int MAX_UNREAD = 100;
 
-  private Set<ReplicaId> members;
+  private Set<ReplicaId> replicas;
   private final Set<PartitionId> partitions;
-  private final Map<ReplicaId, Map<DatapathId, Posted>> switches = new HashMap<>();
+  private final Map<ReplicaId, Map<DatapathId, TimedReading>> switches = new HashMap<>();
   private final ListMultimap<ReplicaId, TelemetryMessage> bySender = LinkedListMultimap.create();
   private long lost;
 
-  public TelemetryInbox(Set<ReplicaId> members, Set<PartitionId> partitions) {
-    this.members = members;
+  public TelemetryInbox(Set<ReplicaId> replicas, Set<PartitionId> partitions) {
+    this.replicas = replicas;
     this.partitions = partitions;
   }
 
   /** Sets the members; on the thread that reads. */
-  public void setMembers(Set<ReplicaId> now) {
-    members = now;
+  public void setReplicas(Set<ReplicaId> now) {
+    replicas = now;
     switches.keySet().retainAll(now);
   }
 
-  private record Posted(SwitchReading reading, double atMillis) {}
+  private record TimedReading(SwitchReading reading, double atMillis) {}
 
   /**
    * A telemetry message.
@@ -61,7 +61,7 @@ public final class TelemetryInbox {
   public synchronized void add(TelemetryMessage message, boolean all) {
     List<TelemetryMessage> kept = bySender.get(message.from);
     kept.add(message);
-    while (kept.size() > (all ? MOST : 1)) {
+    while (kept.size() > (all ? MAX_UNREAD : 1)) {
       kept.remove(0);
       lost += all ? 1 : 0;
     }
@@ -81,28 +81,28 @@ public final class TelemetryInbox {
 
   /** Reads a telemetry message and returns the complete observation of its sender. */
   public Observation arrived(ReplicaId from, Telemetry telemetry, double nowMillis) {
-    Map<DatapathId, Posted> known = switches.computeIfAbsent(from, id -> new HashMap<>());
+    Map<DatapathId, TimedReading> known = switches.computeIfAbsent(from, id -> new HashMap<>());
     for (SwitchReading reading : telemetry.switches()) {
-      known.put(reading.dpid(), new Posted(reading, nowMillis));
+      known.put(reading.dpid(), new TimedReading(reading, nowMillis));
     }
-    known.values().removeIf(posted -> nowMillis - posted.atMillis > KEPT_MILLIS);
+    known.values().removeIf(timed -> nowMillis - timed.atMillis > KEPT_MILLIS);
     return new Observation(
         from,
         nowMillis,
         telemetry.load(),
-        Maps.filterKeys(telemetry.replicaRtts(), members::contains),
-        Maps.transformValues(known, posted -> posted.reading.rttMillis()),
+        Maps.filterKeys(telemetry.replicaRtts(), replicas::contains),
+        Maps.transformValues(known, timed -> timed.reading.rttMillis()),
         Maps.filterKeys(telemetry.commandRates(), partitions::contains),
         Maps.filterKeys(telemetry.commitRates(), partitions::contains),
         Maps.filterValues(
-            Maps.transformValues(known, posted -> posted.reading.packetInsPerSecond()),
+            Maps.transformValues(known, timed -> timed.reading.packetInsPerSecond()),
             rate -> rate != 0));
   }
 
   /** Returns the commit delays in a telemetry message. */
   public List<CommitReport> reports(Telemetry telemetry, double nowMillis) {
     return telemetry.reports().stream()
-        .filter(report -> members.contains(report.leader()))
+        .filter(report -> replicas.contains(report.leader()))
         .filter(report -> partitions.contains(report.partition()))
         .map(report -> report.converted(nowMillis))
         .toList();

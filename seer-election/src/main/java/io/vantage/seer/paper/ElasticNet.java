@@ -156,7 +156,7 @@ public final class ElasticNet extends Predictor {
   }
 
   @Override
-  double[] answer(double[] x) {
+  double[] evaluate(double[] x) {
     double[] terms = terms(x);
     double[] y = intercepts.clone();
     for (int k = 0; k < y.length; k++) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 final class LeaderModel {
   /** Latest samples that are kept for the next fit, and as many old ones. */
-  static final int MOST_SAMPLES = 125;
+  static final int MAX_SAMPLES = 125;
 
   private final Predictor predictor;
   private final Rehearsal rehearsal;
@@ -45,7 +45,7 @@ final class LeaderModel {
   void add(Sample sample) {
     newest.addLast(sample);
     fresh++;
-    if (newest.size() > MOST_SAMPLES) {
+    if (newest.size() > MAX_SAMPLES) {
       rehearsal.remember(List.of(newest.removeFirst()));
     }
   }

@@ -8,7 +8,7 @@ package io.vantage.seer.paper;
  * r))}; a sweep limit bounds the time.
  */
 final class LeastSquares {
-  private static final int MOST_SWEEPS = 5000;
+  private static final int MAX_SWEEPS = 5000;
 
   private final double[] meanX;
   private final double[] meanY;
@@ -73,7 +73,7 @@ final class LeastSquares {
           w[j] = updated;
         }
       }
-    } while (violation(gradient, l1, l2, w) > tolerance && ++sweeps < MOST_SWEEPS);
+    } while (violation(gradient, l1, l2, w) > tolerance && ++sweeps < MAX_SWEEPS);
     return meanY[target] - dot(w, meanX);
   }
 

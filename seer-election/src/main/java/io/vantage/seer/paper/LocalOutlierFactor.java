@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  */
 final class LocalOutlierFactor {
   /** As in scikit-learn: keeps the density of many equal points finite. */
-  private static final double LEAST_REACH = 1e-10;
+  private static final double MIN_REACH = 1e-10;
 
   private final double[][] points;
   private final int neighbours;
@@ -76,7 +76,7 @@ final class LocalOutlierFactor {
             .mapToDouble(each -> Math.max(each.distance, reach(own.get(each.index))))
             .average()
             .orElseThrow();
-    return 1 / (mean + LEAST_REACH);
+    return 1 / (mean + MIN_REACH);
   }
 
   /** Returns the neighbours of a point, nearest first. */

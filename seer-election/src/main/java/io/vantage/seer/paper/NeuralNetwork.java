@@ -16,7 +16,7 @@ public final class NeuralNetwork extends Predictor {
   private static final int BATCH = 32;
 
   /** Longer gradients are clipped to this norm. */
-  private static final double LONGEST_GRADIENT = 5;
+  private static final double MAX_GRADIENT = 5;
 
   /** Constants of ADAM (Kingma and Ba 2015). */
   private static final double DECAY_1 = 0.9;
@@ -138,7 +138,7 @@ public final class NeuralNetwork extends Predictor {
       CommonOps_DDRM.elementMult(back, states[l]);
       slope = CommonOps_DDRM.extract(back, 0, back.numRows, 0, back.numCols - 1);
     }
-    double factor = Math.min(1, LONGEST_GRADIENT / Math.sqrt(square + 1e-30));
+    double factor = Math.min(1, MAX_GRADIENT / Math.sqrt(square + 1e-30));
     for (DMatrixRMaj gradient : gradients) {
       CommonOps_DDRM.scale(factor, gradient);
     }
@@ -169,7 +169,7 @@ public final class NeuralNetwork extends Predictor {
   }
 
   @Override
-  double[] answer(double[] x) {
+  double[] evaluate(double[] x) {
     return forward(new double[][] {x})[weights.length].data;
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  */
 final class NoveltyDetector {
   /** A window with fewer samples is not examined. */
-  private static final int FEWEST = 5;
+  private static final int MIN_SAMPLES = 5;
 
   /** k of the Local Outlier Factor, and the share of deviating samples that makes a state novel. */
   private static final int NEIGHBOURS = 20;
@@ -28,17 +28,17 @@ final class NoveltyDetector {
   private static final double NOVEL_SHARE = 0.985;
 
   /** Local Outlier Factor above which a sample deviates, as in scikit-learn. */
-  private static final double LARGEST_FACTOR = 1.5;
+  private static final double MAX_FACTOR = 1.5;
 
   /** Smallest distance to the k-th neighbour, in units, of a deviating sample. */
-  private static final double LEAST_REACH = 0.5;
+  private static final double MIN_REACH = 0.5;
 
   /**
    * A feature's unit is at least this share of its mean, so that its mere jitter does not count.
    */
-  private static final double LEAST_UNIT = 0.1;
+  private static final double MIN_UNIT = 0.1;
 
-  private static final int MOST_SAMPLES = 400;
+  private static final int MAX_SAMPLES = 400;
 
   private Scaling scale;
 
@@ -53,7 +53,7 @@ final class NoveltyDetector {
    * @return whether the state is novel
    */
   boolean examine(List<double[]> window) {
-    if (window.size() < FEWEST) {
+    if (window.size() < MIN_SAMPLES) {
       return false;
     }
     double[][] rest = withoutOutliers(thinned(window));
@@ -63,14 +63,14 @@ final class NoveltyDetector {
             .count();
     boolean novel = (double) deviating / rest.length > NOVEL_SHARE;
     if (novel) {
-      scale = Scaling.of(rest, LEAST_UNIT);
+      scale = Scaling.of(rest, MIN_UNIT);
       model = new LocalOutlierFactor(scale.apply(rest), NEIGHBOURS);
     }
     return novel;
   }
 
   private static double[][] thinned(List<double[]> window) {
-    int count = Math.min(window.size(), MOST_SAMPLES);
+    int count = Math.min(window.size(), MAX_SAMPLES);
     return IntStream.range(0, count)
         .mapToObj(i -> window.get((int) ((long) i * window.size() / count)))
         .toArray(double[][]::new);
@@ -78,7 +78,7 @@ final class NoveltyDetector {
 
   private static double[][] withoutOutliers(double[][] samples) {
     LocalOutlierFactor own =
-        new LocalOutlierFactor(Scaling.of(samples, LEAST_UNIT).apply(samples), NEIGHBOURS);
+        new LocalOutlierFactor(Scaling.of(samples, MIN_UNIT).apply(samples), NEIGHBOURS);
     return IntStream.range(0, samples.length)
         .filter(i -> !deviates(own.score(i)))
         .mapToObj(i -> samples[i])
@@ -86,6 +86,6 @@ final class NoveltyDetector {
   }
 
   private static boolean deviates(LocalOutlierFactor.Score score) {
-    return score.factor() > LARGEST_FACTOR && score.reach() >= LEAST_REACH;
+    return score.factor() > MAX_FACTOR && score.reach() >= MIN_REACH;
   }
 }

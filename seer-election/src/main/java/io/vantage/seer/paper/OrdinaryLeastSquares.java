@@ -33,7 +33,7 @@ public final class OrdinaryLeastSquares extends Predictor {
   }
 
   @Override
-  double[] answer(double[] x) {
+  double[] evaluate(double[] x) {
     DMatrixRMaj y = new DMatrixRMaj(1, coefficients.numCols);
     CommonOps_DDRM.mult(new DMatrixRMaj(new double[][] {x}), coefficients, y);
     return y.data;

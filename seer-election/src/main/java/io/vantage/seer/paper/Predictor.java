@@ -40,7 +40,7 @@ public abstract class Predictor {
    * @param x features, as many as in the samples
    */
   public final double[] predict(double[] x) {
-    return outputs.restore(answer(inputs.apply(x)));
+    return outputs.restore(evaluate(inputs.apply(x)));
   }
 
   /**
@@ -52,5 +52,5 @@ public abstract class Predictor {
   abstract void learn(double[][] x, double[][] y);
 
   /** Returns the standardised outputs for standardised features. */
-  abstract double[] answer(double[] x);
+  abstract double[] evaluate(double[] x);
 }

@@ -27,12 +27,12 @@ final class Rehearsal {
    * of them if there are fewer). Does not add the new ones to the memory.
    */
   List<Sample> mix(List<Sample> fresh) {
-    int wanted = Math.min(fresh.size(), memory.size());
-    for (int i = 0; i < wanted; i++) {
+    int count = Math.min(fresh.size(), memory.size());
+    for (int i = 0; i < count; i++) {
       Collections.swap(memory, i, random.nextInt(i, memory.size()));
     }
     List<Sample> mixed = new ArrayList<>(fresh);
-    mixed.addAll(memory.subList(0, wanted));
+    mixed.addAll(memory.subList(0, count));
     return mixed;
   }
 
@@ -43,9 +43,9 @@ final class Rehearsal {
       if (memory.size() < capacity) {
         memory.add(sample);
       } else {
-        long place = random.nextLong(seen);
-        if (place < capacity) {
-          memory.set((int) place, sample);
+        long slot = random.nextLong(seen);
+        if (slot < capacity) {
+          memory.set((int) slot, sample);
         }
       }
     }

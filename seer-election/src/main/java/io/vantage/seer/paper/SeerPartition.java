@@ -22,7 +22,7 @@ final class SeerPartition {
   static final int TERM_SAMPLES = 3;
 
   /** Number of terms after which an exploration ends even without enough samples. */
-  private static final int PATIENCE = 3;
+  private static final int MAX_EXPLORATION_TERMS = 3;
 
   private final PartitionId id;
   private final SeerStrategy strategy;
@@ -31,7 +31,7 @@ final class SeerPartition {
   private final Deque<ReplicaId> unexplored = new ArrayDeque<>();
   private Optional<ReplicaId> led = Optional.empty();
   private double termBegan;
-  private double wantedSince = Double.NaN;
+  private double requestedAt = Double.NaN;
   private double predictedAt = Double.NEGATIVE_INFINITY;
   private boolean due;
 
@@ -55,7 +55,7 @@ final class SeerPartition {
         .filter(each -> present.targets().contains(each) && !unexplored.contains(each))
         .forEach(unexplored::addLast);
     present.leader().filter(unexplored::remove).ifPresent(unexplored::addFirst);
-    wantedSince = Double.NaN;
+    requestedAt = Double.NaN;
     due = true;
   }
 
@@ -73,16 +73,16 @@ final class SeerPartition {
       return new Decision.Stay(id, "the term of " + leader + " has just begun");
     }
     if (leader.equals(unexplored.peekFirst())) {
-      if (models.get(leader).fresh() < TERM_SAMPLES && term < PATIENCE * TERM_MILLIS) {
+      if (models.get(leader).fresh() < TERM_SAMPLES && term < MAX_EXPLORATION_TERMS * TERM_MILLIS) {
         return new Decision.Stay(id, leader + " is being explored");
       }
       explored();
     }
-    if (now - wantedSince > PATIENCE * TERM_MILLIS) {
+    if (now - requestedAt > MAX_EXPLORATION_TERMS * TERM_MILLIS) {
       explored(); // It has not become the leader.
     }
     if (!unexplored.isEmpty()) {
-      wantedSince = Double.isNaN(wantedSince) ? now : wantedSince;
+      requestedAt = Double.isNaN(requestedAt) ? now : requestedAt;
       ReplicaId next = unexplored.getFirst();
       return new Decision.Explore(
           id, leader, next, next + " is in a state that was not seen before");
@@ -98,7 +98,7 @@ final class SeerPartition {
 
   private void explored() {
     unexplored.removeFirst();
-    wantedSince = Double.NaN;
+    requestedAt = Double.NaN;
     due = true;
   }
 
@@ -108,18 +108,18 @@ final class SeerPartition {
       return new Decision.Stay(id, leader + " has no model yet");
     }
     ReplicaId best = leader;
-    double least = present;
+    double bestScore = present;
     for (ReplicaId replica : mayLead) {
       double score = score(replica);
-      if (score < least) { // false for NaN
-        least = score;
+      if (score < bestScore) { // false for NaN
+        bestScore = score;
         best = replica;
       }
     }
     if (best.equals(leader)) {
       return new Decision.Stay(id, leader + " has the least predicted delay");
     }
-    double gain = present - least;
+    double gain = present - bestScore;
     return new Decision.Move(
         id, leader, best, gain, "%s is predicted to save %.1f ms".formatted(best, gain));
   }

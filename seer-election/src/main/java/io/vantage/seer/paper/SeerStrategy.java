@@ -86,7 +86,7 @@ public final class SeerStrategy implements Strategy {
   LeaderModel newModel() {
     return new LeaderModel(
         predictor.apply(random.split()),
-        new Rehearsal(parts.rehearsal ? LeaderModel.MOST_SAMPLES : 0, random.split()));
+        new Rehearsal(parts.rehearsal ? LeaderModel.MAX_SAMPLES : 0, random.split()));
   }
 
   @Override
@@ -158,9 +158,9 @@ public final class SeerStrategy implements Strategy {
 
   @Override
   public double commitDelay(PartitionId partition, ReplicaId source, ReplicaId leader) {
-    int place = replicas.indexOf(source);
-    return place < 0 || !replicas.contains(leader)
+    int index = replicas.indexOf(source);
+    return index < 0 || !replicas.contains(leader)
         ? Double.NaN
-        : partition(partition).predict(leader).map(delays -> delays[place]).orElse(Double.NaN);
+        : partition(partition).predict(leader).map(delays -> delays[index]).orElse(Double.NaN);
   }
 }

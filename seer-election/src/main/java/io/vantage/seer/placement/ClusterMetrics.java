@@ -30,13 +30,13 @@ final class ClusterMetrics {
   static final double SILENT_MILLIS = 600;
 
   /** Index of a replica that is no member, or of none. */
-  static final int NOBODY = -1;
+  static final int NO_REPLICA = -1;
 
   /** Upper bound on the distance assumed between a switch and a replica that does not reach it. */
   private static final double UNREACHED_MILLIS = 1_000;
 
   /** CPU load above which a replica has little time to spare. */
-  private static final double CROWDED = 0.85;
+  private static final double BUSY_LOAD = 0.85;
 
   /** Replicas that share an overloaded machine seem to be up to this far apart. */
   private static final double FAR_MILLIS = 10;
@@ -83,8 +83,8 @@ final class ClusterMetrics {
     return replicas.size();
   }
 
-  /** Returns the index of a replica; {@link #NOBODY} if it is not a member. */
-  int place(ReplicaId replica) {
+  /** Returns the index of a replica; {@link #NO_REPLICA} if it is not a member. */
+  int indexOf(ReplicaId replica) {
     return replicas.indexOf(replica);
   }
 
@@ -101,36 +101,36 @@ final class ClusterMetrics {
   }
 
   void observe(Observation observation) {
-    int place = place(observation.replica());
-    if (place == NOBODY) {
+    int index = indexOf(observation.replica());
+    if (index == NO_REPLICA) {
       return;
     }
-    note(place, observation);
-    Observation before = newest[place];
-    newest[place] = observation;
+    recordSteps(index, observation);
+    Observation before = newest[index];
+    newest[index] = observation;
     newestAt = Math.max(newestAt, observation.atMillis());
     double elapsed = before == null ? 0 : observation.atMillis() - before.atMillis();
-    movedCpu[place] *= Math.exp(-elapsed / CPU_LAG_MILLIS);
-    noteSwitches(before, observation);
+    movedCpu[index] *= Math.exp(-elapsed / CPU_LAG_MILLIS);
+    recordSwitches(before, observation);
     for (int other = 0; other < newest.length; other++) {
-      if (other != place) {
-        rtts[place][other] = join(place, other);
-        rtts[other][place] = rtts[place][other];
+      if (other != index) {
+        rtts[index][other] = join(index, other);
+        rtts[other][index] = rtts[index][other];
       }
     }
   }
 
-  private void note(int place, Observation observation) {
+  private void recordSteps(int index, Observation observation) {
     for (int other = 0; other < newest.length; other++) {
-      double before = measured(place, other);
+      double before = measured(index, other);
       double now = observation.replicaRtts().getOrDefault(replicas.get(other), Double.NaN);
       if (isStep(before, now)) {
-        steppedAt[place][other] = observation.atMillis();
+        steppedAt[index][other] = observation.atMillis();
       }
     }
   }
 
-  private void noteSwitches(Observation before, Observation now) {
+  private void recordSwitches(Observation before, Observation now) {
     now.switchRtts().keySet().forEach(dpid -> switchesSince.putIfAbsent(dpid, now.atMillis()));
     if (before != null) {
       for (DatapathId dpid : before.switchRtts().keySet()) {
@@ -190,7 +190,7 @@ final class ClusterMetrics {
 
   /** Returns whether a replica has ever been heard from. */
   boolean isKnown(int replica) {
-    return replica != NOBODY && newest[replica] != null;
+    return replica != NO_REPLICA && newest[replica] != null;
   }
 
   /** Returns the round-trip time between two replicas in milliseconds. */
@@ -209,15 +209,15 @@ final class ClusterMetrics {
    * Returns the same, through another replica if there is no direct path; at most {@link
    * #UNREACHED_MILLIS}.
    */
-  double way(int replica, DatapathId dpid) {
+  double pathRtt(int replica, DatapathId dpid) {
     double direct = rtt(replica, dpid);
     if (!Double.isNaN(direct)) {
       return direct;
     }
     double shortest = UNREACHED_MILLIS;
     for (int i = 0; i < newest.length; i++) {
-      double way = rtt(replica, i) + rtt(i, dpid);
-      shortest = way < shortest ? way : shortest; // false if either part is NaN
+      double indirect = rtt(replica, i) + rtt(i, dpid);
+      shortest = indirect < shortest ? indirect : shortest; // false if either part is NaN
     }
     return shortest;
   }
@@ -232,12 +232,12 @@ final class ClusterMetrics {
    * could not serve it. Near replicas count as idle: they may share a machine, whose load each
    * notices at another moment.
    *
-   * @param leader current leader, whose load includes the partition, or {@link #NOBODY}
+   * @param leader current leader, whose load includes the partition, or {@link #NO_REPLICA}
    */
   double[] loads(PartitionId partition, int leader) {
     double[] loads = new double[size()];
     if (isFarApart()) {
-      double leading = leader == NOBODY ? 0 : leadingCpu(leader, partition);
+      double leading = leader == NO_REPLICA ? 0 : leadingCpu(leader, partition);
       Arrays.setAll(loads, i -> cpu(i) + movedCpu[i] + (i == leader ? 0 : leading));
     }
     return loads;
@@ -274,8 +274,8 @@ final class ClusterMetrics {
   }
 
   /** Returns whether no replica has much CPU time to spare, as on one overloaded machine. */
-  boolean isCrowded() {
-    return IntStream.range(0, newest.length).allMatch(i -> isSilent(i) || cpu(i) > CROWDED);
+  boolean areAllBusy() {
+    return IntStream.range(0, newest.length).allMatch(i -> isSilent(i) || cpu(i) > BUSY_LOAD);
   }
 
   /** Returns whether most replicas are far from a majority, and so on different machines. */

@@ -16,9 +16,7 @@ public record CommitReport(
     PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
   /** Returns whether the delay and the time are possible. */
   public boolean isValid() {
-    return delayMillis >= 0
-        && delayMillis <= Observation.LONGEST_MILLIS
-        && Double.isFinite(atMillis);
+    return delayMillis >= 0 && delayMillis <= Observation.MAX_MILLIS && Double.isFinite(atMillis);
   }
 
   /** Replaces the time by the age, or the other way round. */

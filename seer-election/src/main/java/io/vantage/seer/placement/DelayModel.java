@@ -31,13 +31,13 @@ final class DelayModel {
   private static final double COMPARED_MEMORY_MILLIS = 12 * 3_600_000;
 
   private final ClusterMetrics metrics;
-  private final UnexplainedDelay[] surcharges;
+  private final UnexplainedDelay[] unexplainedDelays;
   private final ProcessorWait leaders = new ProcessorWait();
 
   DelayModel(ClusterMetrics metrics) {
     this.metrics = metrics;
-    this.surcharges = new UnexplainedDelay[metrics.size()];
-    Arrays.setAll(surcharges, i -> new UnexplainedDelay());
+    this.unexplainedDelays = new UnexplainedDelay[metrics.size()];
+    Arrays.setAll(unexplainedDelays, i -> new UnexplainedDelay());
   }
 
   /**
@@ -101,7 +101,8 @@ final class DelayModel {
    * @param loads as in {@link Demand}
    */
   double commitMillis(int source, int leader, double[] loads, double nowMillis) {
-    return commit(source, leader, loads, nowMillis).explained() + surcharges[leader].millis();
+    return commit(source, leader, loads, nowMillis).explained()
+        + unexplainedDelays[leader].millis();
   }
 
   /** Learns from a request that entered at the leader itself. */
@@ -110,8 +111,8 @@ final class DelayModel {
     if (expected.isKnown()) {
       leaders.learn(metrics.cpu(leader), delayMillis - expected.paths());
       // If all lack CPU time, that explains any delay and says nothing about places.
-      if (!metrics.isCrowded()) {
-        surcharges[leader].add(atMillis, delayMillis - expected.explained());
+      if (!metrics.areAllBusy()) {
+        unexplainedDelays[leader].add(atMillis, delayMillis - expected.explained());
       }
     }
   }
@@ -121,7 +122,7 @@ final class DelayModel {
     double[] sources = new double[metrics.size()];
     sources[source] = 1;
     Demand one = new Demand(Set.of(), sources, new double[loads.length], 1, 0, loads);
-    return response(one, leader, ClusterMetrics.NOBODY, nowMillis);
+    return response(one, leader, ClusterMetrics.NO_REPLICA, nowMillis);
   }
 
   /**
@@ -148,7 +149,7 @@ final class DelayModel {
       load += demand.commits() * waitMillis(completing);
     }
     double majority = demand.commits() * metrics.rtt(leader, completing);
-    double extra = demand.commits() * surcharge(leader, nowMillis);
+    double extra = demand.commits() * excessDelay(leader, nowMillis);
     return new Response(demand.switchMillis()[leader], paths, majority, load, extra);
   }
 
@@ -166,10 +167,10 @@ final class DelayModel {
    * another chance after minutes; but while the present leader is no slower than the others were,
    * looking for a faster one waits for hours.
    */
-  private double surcharge(int leader, double nowMillis) {
-    UnexplainedDelay own = surcharges[leader];
+  private double excessDelay(int leader, double nowMillis) {
+    UnexplainedDelay own = unexplainedDelays[leader];
     double least =
-        Arrays.stream(surcharges)
+        Arrays.stream(unexplainedDelays)
             .filter(each -> each != own)
             .mapToDouble(each -> each.remembered(nowMillis, COMPARED_MEMORY_MILLIS))
             .min()

@@ -47,9 +47,9 @@ record Demand(
     for (DatapathId dpid : switches) {
       double rate = metrics.packetInRate(dpid) + ASSUMED / switches.size();
       sum += rate;
-      double[] ways = ways(metrics, dpid, leader);
+      double[] pathRtts = pathRtts(metrics, dpid, leader);
       for (int i = 0; i < size; i++) {
-        millis[i] += rate * ways[i];
+        millis[i] += rate * pathRtts[i];
       }
     }
     for (int i = 0; i < size; i++) {
@@ -63,21 +63,21 @@ record Demand(
   }
 
   /** Returns the round-trip time from a switch to each replica; 0 if none reaches it. */
-  private static double[] ways(ClusterMetrics metrics, DatapathId dpid, int leader) {
-    double[] ways = new double[metrics.size()];
+  private static double[] pathRtts(ClusterMetrics metrics, DatapathId dpid, int leader) {
+    double[] pathRtts = new double[metrics.size()];
     double shortest = Double.POSITIVE_INFINITY;
-    for (int i = 0; i < ways.length; i++) {
+    for (int i = 0; i < pathRtts.length; i++) {
       double direct = metrics.rtt(i, dpid);
       shortest = direct < shortest ? direct : shortest; // false for NaN
     }
     if (shortest < Double.POSITIVE_INFINITY) {
-      Arrays.setAll(ways, i -> metrics.way(i, dpid));
-      if (leader != ClusterMetrics.NOBODY
+      Arrays.setAll(pathRtts, i -> metrics.pathRtt(i, dpid));
+      if (leader != ClusterMetrics.NO_REPLICA
           && Double.isNaN(metrics.rtt(leader, dpid))
           && (metrics.isConnecting(dpid) || metrics.isHeard(leader, dpid))) {
-        ways[leader] = shortest;
+        pathRtts[leader] = shortest;
       }
     }
-    return ways;
+    return pathRtts;
   }
 }

@@ -26,12 +26,12 @@ final class MoveDecider {
   private static final double SWITCH_COST = 1;
 
   /** Larger gains count only as this much: they may come from a stall that is about to end. */
-  private static final double SURE_GAIN_MILLIS = 100;
+  private static final double MAX_GAIN_MILLIS = 100;
 
   /** Time constant with which losses are forgotten. */
   private static final double MEMORY_MILLIS = 60_000;
 
-  private static final double LONGEST_STEP_MILLIS = 1_000;
+  private static final double MAX_STEP_MILLIS = 1_000;
 
   /** Merit counts even without requests, as if there were this many. */
   private static final double MERIT_PER_SECOND = 1;
@@ -61,66 +61,70 @@ final class MoveDecider {
   }
 
   /** Decides for a partition. Must be called several times a second. */
-  Decision decide(PartitionId partition, MoveOptions prospect, double nowMillis) {
+  Decision decide(PartitionId partition, MoveOptions options, double nowMillis) {
     Balance balance = balances.computeIfAbsent(partition, id -> new Balance());
-    add(balance, prospect, nowMillis);
+    add(balance, options, nowMillis);
     Optional<ReplicaId> best =
-        prospect.others().entrySet().stream()
-            .filter(each -> each.getValue().value() > margin(prospect, each.getValue()))
+        options.others().entrySet().stream()
+            .filter(each -> each.getValue().value() > margin(options, each.getValue()))
             .max(Comparator.comparingDouble(each -> each.getValue().value()))
             .map(Map.Entry::getKey);
     if (best.isEmpty()) {
-      return new Decision.Stay(partition, staying(prospect));
+      return new Decision.Stay(partition, reasonToStay(options));
     }
     ReplicaId to = best.get();
-    MoveOptions.Other other = prospect.others().get(to);
-    String promise = promise(prospect, to, other);
-    double share = balance.lost.get(to) / cost(prospect);
+    MoveOptions.Other other = options.others().get(to);
+    String justification = justification(options, to, other);
+    double share = balance.lost.get(to) / cost(options);
     return share < 1
         ? new Decision.Stay(
             partition,
-            "%s; that has come to %.0f %% of what a transfer costs".formatted(promise, 100 * share))
-        : new Decision.Move(partition, prospect.leader(), to, other.gain(), promise);
+            "%s; the loss so far is %.0f %% of the cost of a transfer"
+                .formatted(justification, 100 * share))
+        : new Decision.Move(partition, options.leader(), to, other.gain(), justification);
   }
 
-  private String staying(MoveOptions prospect) {
-    return prospect.others().entrySet().stream()
-        .filter(each -> each.getValue().gain() > margin(prospect, each.getValue()))
+  private String reasonToStay(MoveOptions options) {
+    return options.others().entrySet().stream()
+        .filter(each -> each.getValue().gain() > margin(options, each.getValue()))
         .findFirst()
-        .map(each -> each.getKey() + " would answer sooner, but not keep to what is set")
+        .map(
+            each ->
+                each.getKey()
+                    + " would answer sooner, but would violate the site or tail latency settings")
         .orElse("no other replica would answer clearly sooner");
   }
 
-  private static String promise(MoveOptions prospect, ReplicaId to, MoveOptions.Other other) {
+  private static String justification(MoveOptions options, ReplicaId to, MoveOptions.Other other) {
     return other.merit() > 0
         ? "%s %s, and requests take %.1f ms %s there"
             .formatted(
                 to,
                 other.spread() > other.tail()
-                    ? "is at a site that leads less"
-                    : "has the slowest requests answered sooner",
+                    ? "is at a site with fewer leaders"
+                    : "has a lower tail latency",
                 Math.abs(other.gain()),
                 other.gain() < 0 ? "longer" : "less")
         : "%s saves %.1f ms of %.1f ms per request"
-            .formatted(to, other.gain(), prospect.leadMillis());
+            .formatted(to, other.gain(), options.leadMillis());
   }
 
-  private void add(Balance balance, MoveOptions prospect, double nowMillis) {
+  private void add(Balance balance, MoveOptions options, double nowMillis) {
     double millis =
-        Double.isNaN(balance.at) ? 0 : Math.min(LONGEST_STEP_MILLIS, nowMillis - balance.at);
+        Double.isNaN(balance.at) ? 0 : Math.min(MAX_STEP_MILLIS, nowMillis - balance.at);
     balance.at = nowMillis;
-    balance.lost.keySet().retainAll(prospect.others().keySet());
-    boolean merit = prospect.others().values().stream().anyMatch(other -> other.merit() > 0);
-    double perSecond = Math.max(merit ? MERIT_PER_SECOND : 0, prospect.demand().perSecond());
+    balance.lost.keySet().retainAll(options.others().keySet());
+    boolean merit = options.others().values().stream().anyMatch(other -> other.merit() > 0);
+    double perSecond = Math.max(merit ? MERIT_PER_SECOND : 0, options.demand().perSecond());
     double requests = perSecond * millis / 1_000;
     double kept = Math.exp(-millis / MEMORY_MILLIS);
-    prospect
+    options
         .others()
         .forEach(
             (id, other) -> {
               double value = other.value();
-              double margin = margin(prospect, other);
-              double more = value > margin ? Math.min(SURE_GAIN_MILLIS, value) : value - margin;
+              double margin = margin(options, other);
+              double more = value > margin ? Math.min(MAX_GAIN_MILLIS, value) : value - margin;
               double before = balance.lost.getOrDefault(id, 0.0);
               // What is set by the user counts for good; only measured delays may have been noise.
               double left = other.merit() > 0 && value > settings.marginMillis() ? 1 : kept;
@@ -129,18 +133,18 @@ final class MoveDecider {
   }
 
   /** Returns the gain below which a move is not considered. */
-  private double margin(MoveOptions prospect, MoveOptions.Other other) {
+  private double margin(MoveOptions options, MoveOptions.Other other) {
     return other.merit() > 0
         ? 0
-        : Math.max(settings.marginMillis(), settings.marginShare() * prospect.leadMillis());
+        : Math.max(settings.marginMillis(), settings.marginShare() * options.leadMillis());
   }
 
   /**
    * Returns the cost of a transfer, in requests times milliseconds. Each request held waits for
    * half the pause.
    */
-  private double cost(MoveOptions prospect) {
-    Demand demand = prospect.demand();
+  private double cost(MoveOptions options) {
+    Demand demand = options.demand();
     double held = demand.perSecond() * pauseMillis / 1_000;
     return held * pauseMillis / 2 + TRANSFER_COST + SWITCH_COST * demand.switches().size();
   }

@@ -33,19 +33,19 @@ public record Observation(
     Map<PartitionId, Double> commitRates,
     Map<DatapathId, Double> packetInRates) {
   /** Longer delays are errors of measurement. */
-  public static final double LONGEST_MILLIS = 10_000;
+  public static final double MAX_MILLIS = 10_000;
 
-  private static final double LARGEST_RATE = 1e9;
+  private static final double MAX_RATE = 1e9;
 
   /** An answer that is overdue for this long will not come. */
   private static final double LOST_MILLIS = 1_000;
 
   public Observation {
-    replicaRtts = upTo(LONGEST_MILLIS, replicaRtts);
-    switchRtts = upTo(LONGEST_MILLIS, switchRtts);
-    commandRates = upTo(LARGEST_RATE, commandRates);
-    commitRates = upTo(LARGEST_RATE, commitRates);
-    packetInRates = upTo(LARGEST_RATE, packetInRates);
+    replicaRtts = upTo(MAX_MILLIS, replicaRtts);
+    switchRtts = upTo(MAX_MILLIS, switchRtts);
+    commandRates = upTo(MAX_RATE, commandRates);
+    commitRates = upTo(MAX_RATE, commitRates);
+    packetInRates = upTo(MAX_RATE, packetInRates);
   }
 
   private static <K> Map<K, Double> upTo(double largest, Map<K, Double> values) {

@@ -32,14 +32,14 @@ public final class Placement {
   private final Set<PartitionId> moving = new HashSet<>();
 
   private Strategy strategy;
-  private TransferRateLimiter budget;
+  private TransferRateLimiter rateLimiter;
   private Savings savings;
   private Situation decidedIn = new Situation(0, List.of(), new TreeMap<>());
 
   public Placement(Strategy strategy, PlacementSettings settings) {
     this.strategy = strategy;
     this.settings = settings;
-    this.budget = new TransferRateLimiter(settings);
+    this.rateLimiter = new TransferRateLimiter(settings);
     this.savings = new Savings(settings.staleMillis());
   }
 
@@ -51,16 +51,16 @@ public final class Placement {
   }
 
   /** Forgets the observations of all other replicas. */
-  public void retain(List<ReplicaId> members) {
-    newest.keySet().retainAll(members);
+  public void retain(List<ReplicaId> replicas) {
+    newest.keySet().retainAll(replicas);
   }
 
   /** Forgets all but the track record, before a time in which nothing is decided. */
-  public void beginAgain() {
+  public void reset() {
     TrackRecord record = savings.record(0);
     savings = new Savings(settings.staleMillis());
     savings.take(record, 0); // Any other time would round the start of the record.
-    budget = new TransferRateLimiter(settings);
+    rateLimiter = new TransferRateLimiter(settings);
     newest.clear();
   }
 
@@ -110,7 +110,7 @@ public final class Placement {
       Decision decision =
           objection.isEmpty() ? proposal : new Decision.Stay(proposal.partition(), objection);
       if (targetOf(decision).isPresent()) {
-        budget.spend(situation.nowMillis());
+        rateLimiter.acquire(situation.nowMillis());
         moving.add(proposal.partition());
       }
       records
@@ -123,14 +123,14 @@ public final class Placement {
   }
 
   /** Returns whether to undo earlier moves only, since those of the last hour saved nothing. */
-  private boolean isResting(double nowMillis) {
-    return strategy.maySuspend() && savings.isRest(nowMillis);
+  private boolean isSuspended(double nowMillis) {
+    return strategy.maySuspend() && savings.isSuspendedAt(nowMillis);
   }
 
   /** Lets the strategy choose the next best replica instead of one that would be refused. */
   private Situation withoutRefused(Situation situation) {
     double now = situation.nowMillis();
-    boolean resting = isResting(now);
+    boolean suspended = isSuspended(now);
     SortedMap<PartitionId, Situation.Partition> partitions = new TreeMap<>(situation.partitions());
     partitions.replaceAll(
         (id, led) ->
@@ -138,8 +138,8 @@ public final class Placement {
                 led.leader(),
                 led.switches(),
                 led.targets().stream()
-                    .filter(to -> !isSilent(to, now) && !budget.avoids(id, to, now))
-                    .filter(to -> !resting || savings.stayed(id).equals(Optional.of(to)))
+                    .filter(to -> !isSilent(to, now) && !rateLimiter.avoids(id, to, now))
+                    .filter(to -> !suspended || savings.stayed(id).equals(Optional.of(to)))
                     .toList()));
     return new Situation(now, situation.replicas(), partitions);
   }
@@ -153,26 +153,28 @@ public final class Placement {
           ? "all replicas are drained"
           : "moved here manually less than 10 minutes ago";
     }
-    if (isResting(now) && !targetOf(proposal).equals(savings.stayed(partition))) {
-      return "SEER rests for an hour: its moves cost more than they saved";
+    if (isSuspended(now) && !targetOf(proposal).equals(savings.stayed(partition))) {
+      return "SEER is suspended for an hour: its moves cost more than they saved";
     }
     if (targetOf(proposal).isEmpty()) {
       return "";
     }
     ReplicaId target = targetOf(proposal).get();
     if (moving.contains(partition)) {
-      return "a move is under way";
+      return "a move is in progress";
     }
     if (led.leader().isEmpty() || led.leader().get().equals(target)) {
-      return led.leader().isEmpty() ? "no leader is known" : "the best leads already";
+      return led.leader().isEmpty()
+          ? "no leader is known"
+          : "the best replica is already the leader";
     }
     if (!led.targets().contains(target)) {
       return target + " is drained";
     }
     if (isSilent(target, now)) {
-      return target + " would be better but has not been heard of lately";
+      return target + " would be better but has sent no recent measurements";
     }
-    if (!budget.allows(partition, now) || budget.avoids(partition, target, now)) {
+    if (!rateLimiter.allows(partition, now) || rateLimiter.avoids(partition, target, now)) {
       return ("%s would be better, but the bound of %d transfers a minute or the minimum term is"
               + " reached, or a transfer has just failed")
           .formatted(target, settings.transfersPerMinute());
@@ -205,16 +207,16 @@ public final class Placement {
       savings.moved(partition, pauseMillis);
     } else {
       savings.put(partition, to, nowMillis);
-      budget.spend(nowMillis);
+      rateLimiter.acquire(nowMillis);
     }
-    budget.succeeded(partition, to, nowMillis);
+    rateLimiter.succeeded(partition, to, nowMillis);
     strategy.moved(partition, to, nowMillis, pauseMillis);
   }
 
   /** Records that a decided move has failed. */
   public void failed(PartitionId partition, ReplicaId to) {
     savings.failed();
-    budget.failed(partition, to, decidedIn.nowMillis());
+    rateLimiter.failed(partition, to, decidedIn.nowMillis());
     moving.remove(partition);
   }
 
@@ -228,18 +230,19 @@ public final class Placement {
         Maps.transformEntries(
             records,
             (id, record) ->
-                record.explain(judged(id, Optional.empty()), savings.stayed(id), moves.apply(id))));
+                record.explain(
+                    annotated(id, Optional.empty()), savings.stayed(id), moves.apply(id))));
   }
 
-  private List<Candidate> judged(PartitionId partition, Optional<ReplicaId> gone) {
-    return strategy.candidates(partition, gone).stream().map(this::judged).toList();
+  private List<Candidate> annotated(PartitionId partition, Optional<ReplicaId> gone) {
+    return strategy.candidates(partition, gone).stream().map(this::annotated).toList();
   }
 
   /** Marks candidates that may not lead, which the strategy does not know about. */
-  private Candidate judged(Candidate candidate) {
+  private Candidate annotated(Candidate candidate) {
     ReplicaId replica = candidate.replica();
     if (isSilent(replica, decidedIn.nowMillis())) {
-      return new Candidate(replica, Double.NaN, Map.of(), "has not been heard of lately");
+      return new Candidate(replica, Double.NaN, Map.of(), "has sent no recent measurements");
     }
     return decidedIn.replicas().contains(replica)
         ? candidate
@@ -258,7 +261,7 @@ public final class Placement {
         Maps.transformEntries(
             decidedIn.partitions(),
             (id, led) ->
-                judged(id, led.leader().filter(leader -> !leader.equals(reader))).stream()
+                annotated(id, led.leader().filter(leader -> !leader.equals(reader))).stream()
                     .filter(each -> !Double.isNaN(each.score()) && each.note().isEmpty())
                     .map(Candidate::replica)
                     .toList()));
@@ -275,7 +278,7 @@ public final class Placement {
   }
 
   /** Continues the track record of another elector, which was taken at the given time. */
-  public void goOnWith(TrackRecord before, double atMillis) {
+  public void continueRecord(TrackRecord before, double atMillis) {
     savings.take(before, atMillis);
   }
 }

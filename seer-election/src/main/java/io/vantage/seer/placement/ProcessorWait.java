@@ -9,18 +9,18 @@ final class ProcessorWait {
   private static final double FULL = 0.95;
 
   /** Up to this load, a request hardly waits. */
-  private static final double CALM = 0.5;
+  private static final double LIGHT_LOAD = 0.5;
 
   /** Queues shorter than this say little about the CPU time of a request. */
   private static final double LEARNING_QUEUE = 2;
 
-  private static final double LONGEST_SERVICE_MILLIS = 3;
+  private static final double MAX_SERVICE_MILLIS = 3;
   private static final double SMOOTHING = 0.02;
 
   private double serviceMillis = 0.5;
 
   /** What requests take at a calm leader besides their paths, such as flushes to its disk. */
-  private double calmMillis;
+  private double baseMillis;
 
   /** Returns the expected wait at a leader with this CPU load; 1 or more is overload. */
   double millis(double load) {
@@ -31,16 +31,16 @@ final class ProcessorWait {
   void learn(double load, double millis) {
     double queue = queue(load);
     if (queue == 0) {
-      calmMillis += SMOOTHING * (millis - calmMillis);
+      baseMillis += SMOOTHING * (millis - baseMillis);
     } else if (queue > LEARNING_QUEUE) {
-      double service = Math.max(0, Math.min(LONGEST_SERVICE_MILLIS, (millis - calmMillis) / queue));
+      double service = Math.max(0, Math.min(MAX_SERVICE_MILLIS, (millis - baseMillis) / queue));
       serviceMillis += SMOOTHING * (service - serviceMillis);
     }
   }
 
   /** Returns the requests that wait before one, beyond those at a calm leader. */
   private static double queue(double load) {
-    double busy = Math.max(CALM, Math.min(FULL, load));
-    return busy / (1 - busy) - CALM / (1 - CALM);
+    double busy = Math.max(LIGHT_LOAD, Math.min(FULL, load));
+    return busy / (1 - busy) - LIGHT_LOAD / (1 - LIGHT_LOAD);
   }
 }

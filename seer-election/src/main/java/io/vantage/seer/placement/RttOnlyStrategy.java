@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public final class RttOnlyStrategy implements Strategy {
   private static final double PERIOD_MILLIS = 2_000;
-  private static final double LEAST_GAIN_MILLIS = 0.5;
+  private static final double MIN_GAIN_MILLIS = 0.5;
 
   private final ClusterMetrics metrics;
   private final Map<PartitionId, Demand> demands = new HashMap<>();
@@ -40,7 +40,7 @@ public final class RttOnlyStrategy implements Strategy {
   }
 
   private Decision decide(PartitionId partition, Situation.Partition led) {
-    int leader = led.leader().map(metrics::place).orElse(ClusterMetrics.NOBODY);
+    int leader = led.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
     demands.put(partition, Demand.measured(metrics, partition, led.switches(), leader));
     List<Candidate> all = candidates(partition, Optional.empty());
     Optional<Candidate> best =
@@ -48,10 +48,10 @@ public final class RttOnlyStrategy implements Strategy {
     double gain =
         Candidate.scoreOf(all, led.leader()) - best.map(Candidate::score).orElse(Double.NaN);
     if (Double.isNaN(gain)) {
-      return new Decision.Stay(partition, "too little is measured yet");
+      return new Decision.Stay(partition, "there are not enough measurements yet");
     }
     ReplicaId to = best.get().replica();
-    return gain > LEAST_GAIN_MILLIS
+    return gain > MIN_GAIN_MILLIS
         ? new Decision.Move(partition, led.leader().get(), to, gain, to + " is nearer")
         : new Decision.Stay(partition, "no other replica is nearer by more than the margin");
   }
@@ -76,9 +76,9 @@ public final class RttOnlyStrategy implements Strategy {
 
   @Override
   public double commitDelay(PartitionId partition, ReplicaId source, ReplicaId leader) {
-    int from = metrics.place(source);
-    int to = metrics.place(leader);
-    return from == ClusterMetrics.NOBODY || to == ClusterMetrics.NOBODY
+    int from = metrics.indexOf(source);
+    int to = metrics.indexOf(leader);
+    return from == ClusterMetrics.NO_REPLICA || to == ClusterMetrics.NO_REPLICA
         ? Double.NaN
         : metrics.rtt(from, to) + metrics.majorityRtt(to);
   }

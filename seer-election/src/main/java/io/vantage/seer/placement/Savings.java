@@ -16,7 +16,7 @@ final class Savings {
   private static final double PERIOD_MILLIS = 1_000;
 
   /** A longer gap between two decisions means that another elector was deciding. */
-  private static final double LONGEST_MILLIS = 20_000;
+  private static final double MAX_MILLIS = 20_000;
 
   private static final double MINUTE_MILLIS = 60_000;
   private static final double HOUR_MILLIS = 3_600_000;
@@ -39,7 +39,7 @@ final class Savings {
   private Mark hour;
 
   /** End of the hour after one in which the moves cost more than they saved. */
-  private double restUntil;
+  private double suspendedUntil;
 
   /** The sums at the beginning of a minute or an hour. */
   private record Mark(double atMillis, long moves, double stayedMillis, double savedMillis) {}
@@ -65,7 +65,7 @@ final class Savings {
     failedMoves = before.failedMoves();
     stayedMillis = before.stayedMillis();
     savedMillis = before.savedMillis();
-    restUntil = atMillis + before.restMillis();
+    suspendedUntil = atMillis + before.restMillis();
     minutes = before.minutes();
     beginMinuteAndHour(countedAt);
     stayed.putAll(
@@ -87,7 +87,7 @@ final class Savings {
     if (millis < PERIOD_MILLIS) {
       return;
     }
-    double seconds = millis > LONGEST_MILLIS ? 0 : millis / 1_000;
+    double seconds = millis > MAX_MILLIS ? 0 : millis / 1_000;
     if (seconds == 0) {
       hour = mark(now);
     }
@@ -113,16 +113,16 @@ final class Savings {
     }
     if (now - hour.atMillis >= HOUR_MILLIS) {
       // An hour that began during a rest tells nothing.
-      if (hour.atMillis >= restUntil && moves > hour.moves && savedMillis < hour.savedMillis) {
-        restUntil = now + HOUR_MILLIS;
+      if (hour.atMillis >= suspendedUntil && moves > hour.moves && savedMillis < hour.savedMillis) {
+        suspendedUntil = now + HOUR_MILLIS;
       }
       hour = mark(now);
     }
   }
 
   /** Returns whether this is the hour after one in which the moves cost more than they saved. */
-  boolean isRest(double nowMillis) {
-    return nowMillis < restUntil;
+  boolean isSuspendedAt(double nowMillis) {
+    return nowMillis < suspendedUntil;
   }
 
   private void beginMinuteAndHour(double now) {
@@ -203,8 +203,8 @@ final class Savings {
 
   TrackRecord record(double nowMillis) {
     double age = nowMillis - since;
-    double rest = Math.max(0, restUntil - nowMillis);
+    double suspended = Math.max(0, suspendedUntil - nowMillis);
     return new TrackRecord(
-        age, moves, failedMoves, stayedMillis, savedMillis, rest, minutes, stayed);
+        age, moves, failedMoves, stayedMillis, savedMillis, suspended, minutes, stayed);
   }
 }

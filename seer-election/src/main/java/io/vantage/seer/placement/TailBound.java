@@ -76,7 +76,7 @@ final class TailBound {
       }
     }
     for (DatapathId dpid : demand.switches()) {
-      paths.add(new Path(metrics.way(leader, dpid), metrics.packetInRate(dpid)));
+      paths.add(new Path(metrics.pathRtt(leader, dpid), metrics.packetInRate(dpid)));
     }
     double share = (1 - SHARE) * (strict ? CLEARLY_FEWER : 1);
     double slower = share * paths.stream().mapToDouble(Path::perSecond).sum();

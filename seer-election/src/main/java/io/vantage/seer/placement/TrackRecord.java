@@ -42,7 +42,7 @@ public record TrackRecord(
    */
   public record Minutes(long count, double stayedSquares, double savedSquares, double products) {
     /** Fewer minutes say nothing about the variation. */
-    private static final int FEWEST = 5;
+    private static final int MIN_COUNT = 5;
 
     static final Minutes NONE = new Minutes(0, 0, 0, 0);
 
@@ -68,7 +68,7 @@ public record TrackRecord(
    * sums over minutes; NaN for fewer than five minutes.
    */
   public double savedPercentError() {
-    if (minutes.count < Minutes.FEWEST || !(stayedMillis > 0)) {
+    if (minutes.count < Minutes.MIN_COUNT || !(stayedMillis > 0)) {
       return Double.NaN;
     }
     double ratio = savedMillis / stayedMillis;

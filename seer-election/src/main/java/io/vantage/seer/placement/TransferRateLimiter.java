@@ -15,7 +15,7 @@ final class TransferRateLimiter {
   /** Back-off after a failed transfer; for the same target, it doubles with each failure. */
   private static final double FIRST_PAUSE = 2_000;
 
-  private static final double LONGEST_PAUSE = 300_000;
+  private static final double MAX_PAUSE = 300_000;
 
   private final PlacementSettings settings;
 
@@ -50,15 +50,15 @@ final class TransferRateLimiter {
   }
 
   /** Counts a transfer that begins now, whether or not it succeeds. */
-  void spend(double nowMillis) {
+  void acquire(double nowMillis) {
     transfers.add(nowMillis);
   }
 
   /** Backs off after a failed transfer, because it held commands too. */
   void failed(PartitionId partition, ReplicaId target, double nowMillis) {
     Pause old = pauses.get(partition, target);
-    boolean again = old != null && nowMillis - old.sinceMillis <= 2 * LONGEST_PAUSE;
-    double millis = again ? Math.min(LONGEST_PAUSE, 2 * old.millis) : FIRST_PAUSE;
+    boolean again = old != null && nowMillis - old.sinceMillis <= 2 * MAX_PAUSE;
+    double millis = again ? Math.min(MAX_PAUSE, 2 * old.millis) : FIRST_PAUSE;
     pauses.put(partition, target, new Pause(nowMillis, millis));
   }
 

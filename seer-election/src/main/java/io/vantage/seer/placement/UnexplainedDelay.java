@@ -11,7 +11,7 @@ final class UnexplainedDelay {
   private static final int CHUNKS = 9;
 
   /** A replica that leads again after this long is judged from scratch. */
-  private static final double ANEW_MILLIS = 30_000;
+  private static final double RESET_AFTER_MILLIS = 30_000;
 
   private final double[] means = new double[CHUNKS];
   private int kept;
@@ -23,7 +23,7 @@ final class UnexplainedDelay {
   /** Records how much longer than expected a request took. */
   void add(double atMillis, double moreMillis) {
     if (count > 0 && atMillis - since >= CHUNK_MILLIS) {
-      kept = atMillis - keptAt > ANEW_MILLIS ? 0 : kept;
+      kept = atMillis - keptAt > RESET_AFTER_MILLIS ? 0 : kept;
       means[kept++ % CHUNKS] = sum / count;
       keptAt = atMillis;
       sum = 0;

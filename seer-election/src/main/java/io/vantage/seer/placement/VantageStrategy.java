@@ -18,10 +18,10 @@ public final class VantageStrategy implements Strategy {
   private static final double MINUTE_MILLIS = 60_000;
 
   /** Smaller gains say nothing about places among near replicas without CPU time to spare. */
-  private static final double CROWDED_MILLIS = 10;
+  private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
 
   /** A leader that is gone for longer has not just stalled. */
-  private static final double LONGEST_STALL_MILLIS = 3_000;
+  private static final double MAX_STALL_MILLIS = 3_000;
 
   private final VantageSettings settings;
   private final ClusterMetrics metrics;
@@ -32,7 +32,7 @@ public final class VantageStrategy implements Strategy {
   private final Map<PartitionId, Demand> demands = new HashMap<>();
 
   /** When each replica began its latest stall that was excused. */
-  private final double[] excusedAt;
+  private final double[] stalledAt;
 
   private double now;
 
@@ -43,8 +43,8 @@ public final class VantageStrategy implements Strategy {
     this.decider = new MoveDecider(settings);
     this.spread = new SiteSpread(settings);
     this.tail = new TailBound(settings, metrics, model);
-    this.excusedAt = new double[replicas.size()];
-    Arrays.fill(excusedAt, Double.NEGATIVE_INFINITY);
+    this.stalledAt = new double[replicas.size()];
+    Arrays.fill(stalledAt, Double.NEGATIVE_INFINITY);
   }
 
   @Override
@@ -55,8 +55,8 @@ public final class VantageStrategy implements Strategy {
   @Override
   public void report(ReplicaId source, CommitReport report) {
     if (source.equals(report.leader())) {
-      int leader = metrics.place(report.leader());
-      if (leader != ClusterMetrics.NOBODY) {
+      int leader = metrics.indexOf(report.leader());
+      if (leader != ClusterMetrics.NO_REPLICA) {
         double[] loads = metrics.loads(report.partition(), leader);
         model.learn(leader, loads, report.atMillis(), report.delayMillis());
       }
@@ -72,35 +72,35 @@ public final class VantageStrategy implements Strategy {
   }
 
   private Decision decide(PartitionId partition, Situation.Partition led) {
-    int leader = led.leader().map(metrics::place).orElse(ClusterMetrics.NOBODY);
+    int leader = led.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
     demands.put(partition, Demand.measured(metrics, partition, led.switches(), leader));
-    if (leader == ClusterMetrics.NOBODY) {
+    if (leader == ClusterMetrics.NO_REPLICA) {
       return new Decision.Stay(partition, "no leader is known");
     }
-    if (isExcused(leader)) {
+    if (isFirstStall(leader)) {
       return new Decision.Stay(partition, "its leader has stalled, for the first time in a minute");
     }
-    DelayModel.Response present = response(partition, leader, ClusterMetrics.NOBODY);
+    DelayModel.Response present = response(partition, leader, ClusterMetrics.NO_REPLICA);
     if (!present.isKnown()) {
-      return new Decision.Stay(partition, "too little is measured yet");
+      return new Decision.Stay(partition, "there are not enough measurements yet");
     }
     Decision decision = decider.decide(partition, options(partition, leader, led, present), now);
     if (decision instanceof Decision.Move move) {
       spread.moving(partition, move.to(), now);
-      metrics.moving(partition, leader, metrics.place(move.to()));
+      metrics.moving(partition, leader, metrics.indexOf(move.to()));
     }
     return decision;
   }
 
   /** A single stall is over before a transfer, which needs the leader, can even begin. */
-  private boolean isExcused(int leader) {
+  private boolean isFirstStall(int leader) {
     if (!metrics.isStalled(leader)) {
       return false;
     }
-    if (now - excusedAt[leader] > MINUTE_MILLIS) {
-      excusedAt[leader] = now;
+    if (now - stalledAt[leader] > MINUTE_MILLIS) {
+      stalledAt[leader] = now;
     }
-    return now - excusedAt[leader] < LONGEST_STALL_MILLIS;
+    return now - stalledAt[leader] < MAX_STALL_MILLIS;
   }
 
   private MoveOptions options(
@@ -112,22 +112,25 @@ public final class VantageStrategy implements Strategy {
     ReplicaId from = metrics.replicas().get(leader);
     Map<ReplicaId, MoveOptions.Other> others = new HashMap<>();
     for (ReplicaId id : led.targets()) {
-      int place = metrics.place(id);
-      DelayModel.Response other = response(partition, place, ClusterMetrics.NOBODY);
-      if (place != leader && other.isKnown()) {
-        double less = tail.relief(excess, tail.excess(partition, demand, place, strict, now));
+      int index = metrics.indexOf(id);
+      DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
+      if (index != leader && other.isKnown()) {
+        double less = tail.relief(excess, tail.excess(partition, demand, index, strict, now));
         // A follower that stalls slows its leader down, and would itself be no faster one.
-        double most = metrics.isSilent(place) ? 0 : Double.POSITIVE_INFINITY;
+        double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
         double gain = present.gain(other);
-        if (gain > 0 && gain < CROWDED_MILLIS && metrics.isCrowded() && !metrics.isFarApart()) {
+        if (gain > 0
+            && gain < MIN_GAIN_IF_BUSY_MILLIS
+            && metrics.areAllBusy()
+            && !metrics.isFarApart()) {
           gain = 0;
         }
         others.put(
             id,
             new MoveOptions.Other(
-                Math.min(most, gain),
-                Math.min(most, spread.worth(from, id)),
-                Math.min(most, less)));
+                Math.min(maxGain, gain),
+                Math.min(maxGain, spread.worth(from, id)),
+                Math.min(maxGain, less)));
       }
     }
     return new MoveOptions(from, present.millis(), demand, others);
@@ -146,7 +149,7 @@ public final class VantageStrategy implements Strategy {
 
   @Override
   public List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> gone) {
-    int ended = gone.map(metrics::place).orElse(ClusterMetrics.NOBODY);
+    int ended = gone.map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
     return demands.containsKey(partition)
         ? metrics.candidates(replica -> response(partition, replica, ended).parts())
         : List.of();
@@ -154,9 +157,9 @@ public final class VantageStrategy implements Strategy {
 
   @Override
   public double commitDelay(PartitionId partition, ReplicaId source, ReplicaId leader) {
-    int from = metrics.place(source);
-    int to = metrics.place(leader);
-    return from == ClusterMetrics.NOBODY || to == ClusterMetrics.NOBODY
+    int from = metrics.indexOf(source);
+    int to = metrics.indexOf(leader);
+    return from == ClusterMetrics.NO_REPLICA || to == ClusterMetrics.NO_REPLICA
         ? Double.NaN
         : model.commitMillis(from, to, metrics.loads(partition, to), now);
   }

@@ -39,25 +39,25 @@ class SwitchReportSelectorTest {
   void shouldTellOfEverySwitchInTurnThoughNothingChanges() {
     measure(40, 10);
     next();
-    Set<DatapathId> told = new HashSet<>();
-    for (int telemetry = 0; telemetry < SwitchReportSelector.TURNS; telemetry++) {
+    Set<DatapathId> reported = new HashSet<>();
+    for (int telemetry = 0; telemetry < SwitchReportSelector.MESSAGES_PER_CYCLE; telemetry++) {
       List<SwitchReading> readings = next();
-      assertThat(readings).hasSize(40 / SwitchReportSelector.TURNS);
-      readings.forEach(reading -> told.add(reading.dpid()));
+      assertThat(readings).hasSize(40 / SwitchReportSelector.MESSAGES_PER_CYCLE);
+      readings.forEach(reading -> reported.add(reading.dpid()));
     }
-    assertThat(told).hasSize(40);
+    assertThat(reported).hasSize(40);
   }
 
   @Test
   void shouldForgetNobodyWhenThereIsMoreNewsThanRoom() {
-    int many = 20 * SwitchReportSelector.MOST;
-    Set<DatapathId> told = new HashSet<>();
+    int many = 20 * SwitchReportSelector.MAX_SWITCHES;
+    Set<DatapathId> reported = new HashSet<>();
     for (int telemetry = 1; telemetry <= 20; telemetry++) {
       measure(many, 10 * telemetry);
       List<SwitchReading> readings = next();
-      assertThat(readings).hasSize(SwitchReportSelector.MOST);
-      readings.forEach(reading -> told.add(reading.dpid()));
+      assertThat(readings).hasSize(SwitchReportSelector.MAX_SWITCHES);
+      readings.forEach(reading -> reported.add(reading.dpid()));
     }
-    assertThat(told).hasSize(many);
+    assertThat(reported).hasSize(many);
   }
 }

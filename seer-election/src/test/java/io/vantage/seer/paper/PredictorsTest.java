@@ -92,7 +92,7 @@ class PredictorsTest {
     void learn(double[][] x, double[][] y) {}
 
     @Override
-    double[] answer(double[] x) {
+    double[] evaluate(double[] x) {
       return new double[1];
     }
   }

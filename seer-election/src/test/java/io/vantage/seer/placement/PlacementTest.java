@@ -42,7 +42,7 @@ class PlacementTest {
     strategy.proposal = move(1, 2);
     placement.decide(cluster.ledBy(1, 0));
 
-    assertThat(reasonAt(1_000, 1)).contains("under way");
+    assertThat(reasonAt(1_000, 1)).contains("in progress");
     placement.failed(P1, replica(2));
     assertThat(reasonAt(2_000, 1)).contains("failed");
     observeAll(3_500);
@@ -67,7 +67,7 @@ class PlacementTest {
     placement.observe(cluster.observation(1, 5_000));
     strategy.proposal = move(1, 2);
 
-    assertThat(reasonAt(5_000, 1)).contains("r2").contains("not been heard of");
+    assertThat(reasonAt(5_000, 1)).contains("r2").contains("no recent measurements");
     placement.observe(cluster.observation(2, 5_000));
     assertThat(placement.decide(cluster.ledBy(1, 5_000))).containsExactly(move(1, 2));
   }
@@ -300,11 +300,11 @@ class PlacementTest {
   void shouldRestForTheRemainderOfTheHourThatAnotherElectorHasBegun() {
     strategy.rests = true;
     strategy.proposal = move(1, 2);
-    placement.goOnWith(
+    placement.continueRecord(
         new TrackRecord(0, 7, 1, 900, -90, 60_000, TrackRecord.Minutes.NONE, Map.of()), 1_000);
 
     observeAll(2_000);
-    assertThat(reasonAt(2_000, 1)).contains("rests");
+    assertThat(reasonAt(2_000, 1)).contains("is suspended");
     assertThat(placement.trackRecord(31_000).restMillis()).isEqualTo(30_000);
 
     observeAll(61_000);
@@ -394,7 +394,7 @@ class PlacementTest {
     observeAll(0);
     placement.moved(P1, replica(2), 1_500, Double.NaN);
 
-    placement.goOnWith(told, 1_000);
+    placement.continueRecord(told, 1_000);
 
     TrackRecord record = placement.trackRecord(0);
     assertThat(record.moves()).isEqualTo(7);
@@ -406,7 +406,7 @@ class PlacementTest {
   void shouldNotCountAgainWhatThePredecessorCounted() {
     cluster.commitRates.get(replica(1)).put(P1, 100.0);
     strategy.candidates = List.of(candidate(1, 10));
-    placement.goOnWith(
+    placement.continueRecord(
         new TrackRecord(0, 7, 1, 900, 90, 0, TrackRecord.Minutes.NONE, Map.of()), 99_000);
 
     decideAt(100_000, 1);

@@ -16,13 +16,13 @@ class TransferRateLimiterTest {
 
   @Test
   void shouldAllowSoManyInAnyMinute() {
-    budget.spend(0);
-    budget.spend(10_000);
-    budget.spend(20_000);
+    budget.acquire(0);
+    budget.acquire(10_000);
+    budget.acquire(20_000);
 
     assertThat(budget.allows(P1, 59_999)).isFalse();
     assertThat(budget.allows(P1, 60_000)).isTrue();
-    budget.spend(60_000);
+    budget.acquire(60_000);
     assertThat(budget.allows(P1, 69_999)).isFalse();
     assertThat(budget.allows(P1, 70_000)).isTrue();
   }
@@ -30,7 +30,7 @@ class TransferRateLimiterTest {
   @Test
   void shouldCountTheTransfersOfAllPartitions() {
     for (int i = 0; i < 3; i++) {
-      budget.spend(i * 1_000);
+      budget.acquire(i * 1_000);
     }
 
     assertThat(budget.allows(P2, 5_000)).isFalse();

@@ -180,7 +180,7 @@ class VantageStrategyTest {
     cluster.observations(now).forEach(placement::observe);
 
     silent = 3;
-    double overdue = 2 * Observation.LONGEST_MILLIS;
+    double overdue = 2 * Observation.MAX_MILLIS;
     cluster.rtts.get(replica(1)).put(replica(3), overdue);
     cluster.rtts.get(replica(2)).put(replica(3), overdue);
     now = 20_000;

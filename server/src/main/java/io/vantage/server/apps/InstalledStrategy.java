@@ -182,7 +182,7 @@ final class InstalledStrategy implements Strategy {
 
   /** An impossible time would spoil SEER's track record for good. */
   private static double millis(double time) {
-    return time >= 0 && time <= Observation.LONGEST_MILLIS ? time : Double.NaN;
+    return time >= 0 && time <= Observation.MAX_MILLIS ? time : Double.NaN;
   }
 
   @Override

@@ -60,7 +60,7 @@ public class FaultySwitch extends PlainSwitch {
     void changes(SwitchListener replica, Role role, SwitchMessage change);
   }
 
-  private record Work(boolean isChange, Runnable task) {}
+  private record Request(boolean isChange, Runnable task) {}
 
   private final Duration distance;
   private final RandomGenerator random;
@@ -91,7 +91,7 @@ public class FaultySwitch extends PlainSwitch {
 
   public void set(Defect defect, boolean present) {
     var unused = present ? defects.add(defect) : defects.remove(defect);
-    time.execute(this::work);
+    time.execute(this::processRequests);
   }
 
   /** Makes a port receive nothing although it is up, or ends that. */
@@ -148,15 +148,15 @@ public class FaultySwitch extends PlainSwitch {
     } else if (message instanceof SwitchMessage.FlowMod mod) {
       FlowRule gone = flows.remove(mod.rule().key());
       if (gone != null && random.nextInt(4) > 0) {
-        tellRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT);
+        notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT);
       }
     }
   }
 
-  private void work() {
+  private void processRequests() {
     while (!busy && !defects.contains(Defect.DEAF) && !readable.isEmpty()) {
       FaultyChannel channel = readable.get(random.nextInt(readable.size()));
-      Work next = channel.inbox.remove();
+      Request next = channel.inbox.remove();
       if (channel.inbox.isEmpty()) {
         readable.remove(channel);
       }
@@ -170,7 +170,7 @@ public class FaultySwitch extends PlainSwitch {
 
   private void resume() {
     busy = false;
-    work();
+    processRequests();
   }
 
   private void after(Duration delay, Runnable task) {
@@ -178,7 +178,7 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   private final class FaultyChannel extends PlainChannel {
-    private final Queue<Work> inbox = new ArrayDeque<>();
+    private final Queue<Request> inbox = new ArrayDeque<>();
     private CompletableFuture<?> lastBarrier = CompletableFuture.completedFuture(null);
 
     FaultyChannel(SwitchListener listener, ScheduledExecutorService loop) {
@@ -198,8 +198,8 @@ public class FaultySwitch extends PlainSwitch {
             if (inbox.isEmpty()) {
               readable.add(this);
             }
-            inbox.add(new Work(isChange, task));
-            work();
+            inbox.add(new Request(isChange, task));
+            processRequests();
           });
     }
 

@@ -45,7 +45,7 @@ public class PlainSwitch {
 
   final ScheduledExecutorService time;
   int tables = 254;
-  int mostGroups = Integer.MAX_VALUE;
+  int maxGroups = Integer.MAX_VALUE;
   final Map<Integer, Group> groups = new TreeMap<>();
   final Map<Integer, Meter> meters = new TreeMap<>();
   final Map<Integer, Cable> cables = new HashMap<>();
@@ -210,7 +210,7 @@ public class PlainSwitch {
       }
       flows.put(rule.key(), rule);
     } else if (flows.containsKey(rule.key())) {
-      tellRemoved(flows.remove(rule.key()), FlowRemoved.Reason.DELETE);
+      notifyRemoved(flows.remove(rule.key()), FlowRemoved.Reason.DELETE);
     }
     return Optional.empty();
   }
@@ -219,7 +219,7 @@ public class PlainSwitch {
     int number = mod.group().id();
     switch (mod.command()) {
       case ADD -> {
-        if (groups.size() == mostGroups && !groups.containsKey(number)) {
+        if (groups.size() == maxGroups && !groups.containsKey(number)) {
           return Optional.of(SwitchErrors.OUT_OF_GROUPS);
         }
         if (!groups.keySet().containsAll(usedBy(mod.group()))) {
@@ -264,7 +264,7 @@ public class PlainSwitch {
 
   private void removeUsers(Predicate<FlowRule> which, FlowRemoved.Reason reason) {
     for (FlowRule rule : flows.values().stream().filter(which).toList()) {
-      tellRemoved(flows.remove(rule.key()), reason);
+      notifyRemoved(flows.remove(rule.key()), reason);
     }
   }
 
@@ -290,7 +290,7 @@ public class PlainSwitch {
     return List.copyOf(resources.keySet());
   }
 
-  void tellRemoved(FlowRule rule, FlowRemoved.Reason reason) {
+  void notifyRemoved(FlowRule rule, FlowRemoved.Reason reason) {
     FlowRemoved removed = new FlowRemoved(rule.key(), rule.cookie(), reason);
     listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
   }
