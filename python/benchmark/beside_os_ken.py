@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Measures packet-ins through a Python learning switch on Vantage and on os-ken (Debian: python3-os-ken), in turns.
 
-Both controllers run throughout, and `vantage bench packet-in` loads one at a time. Prints medians over the rounds.
+Both controllers run throughout, and `vantage bench` loads one at a time. Prints medians over the rounds.
 """
 
 from __future__ import annotations
@@ -48,7 +48,6 @@ def measure(controller: str, load: str, seconds: float) -> dict[str, float]:
     command = [
         VANTAGE,
         "bench",
-        "packet-in",
         "--json",
         "--hosts=100",
         "--warm-up=4",

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The entry point of {@code scripts/devtools}, which runs the commands for developers. */
+/** Runs the commands for developers. This is the main class of {@code scripts/devtools}. */
 @Command(
     name = "scripts/devtools",
     description = "Tools for developers of Vantage. They are not shipped.",

@@ -29,11 +29,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What holds in all modules together, and in those of the apps and the server. */
+/** Checks the rules that span modules, and those of the apps and the server. */
 @AnalyzeClasses(
     packages = "io.vantage",
     importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ArchitectureTest {
+  private static final String SIMULATOR = "io.vantage.simulator..";
+  private static final String TESTBED = "io.vantage.testbed..";
+  private static final String DEVTOOLS = "io.vantage.devtools..";
+
   /** After {@code mvn package}, the tests of other modules are in jars. */
   static final class NoTestJars implements ImportOption {
     @Override
@@ -45,6 +49,34 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule SHOULD_HAVE_NO_CYCLES_OF_PACKAGES =
       slices().matching("io.vantage.(**)").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_THE_PRODUCT_FREE_OF_TOOLS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(SIMULATOR, TESTBED, DEVTOOLS)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(SIMULATOR, TESTBED, DEVTOOLS);
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_WHAT_IS_SHIPPED_FREE_OF_THE_TOOLS_FOR_DEVELOPERS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(DEVTOOLS)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(DEVTOOLS, "org.commonmark..");
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_THE_SIMULATOR_INDEPENDENT_OF_VANTAGE =
+      classes()
+          .that()
+          .resideInAPackage(SIMULATOR)
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              SIMULATOR, "org.objectweb.asm..", "net.bytebuddy.agent..", "sun.misc", "java..");
 
   @ArchTest
   static final ArchRule SHOULD_SHOW_APPS_ONLY_THEIR_SIDE_OF_THE_CONTROLLER =

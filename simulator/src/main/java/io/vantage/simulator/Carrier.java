@@ -3,8 +3,9 @@ package io.vantage.simulator;
 import java.util.concurrent.Semaphore;
 
 /**
- * A real thread that runs simulated code. Only one carrier of a simulation has the turn; the others
- * wait for it, most of them with blocked code on their stack.
+ * A real thread that runs simulated code. Only one carrier of a simulation runs at a time, and is
+ * said to have the turn. The others wait, and most of them hold the stack of simulated code that is
+ * blocked.
  */
 final class Carrier extends Thread {
   final Simulation simulation;
@@ -30,7 +31,7 @@ final class Carrier extends Thread {
     awaitTurn();
     try {
       simulation.work(this);
-    } catch (Killed over) {
+    } catch (KilledError over) {
       // The simulation was closed.
     }
   }

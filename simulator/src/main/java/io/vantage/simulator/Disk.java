@@ -20,29 +20,34 @@ import java.util.WeakHashMap;
 import java.util.stream.Stream;
 
 /**
- * The disk of a simulation, which tracks the flushed bytes of its files. A power failure may lose
- * all others, sector by sector. Names and lengths of files are safe, as in a journaling file
- * system. Writes to mapped memory need no disk space here.
+ * Simulates the disks of all machines, by tracking which bytes of real files have been flushed.
+ *
+ * <p>A power failure may lose any sector that was not flushed. The names and lengths of files are
+ * never lost, as in a journaling file system. Writes to memory-mapped files succeed even if the
+ * disk is full.
  */
 public final class Disk {
   private static final int SECTOR = 512;
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
   private record Region(Path file, int from) {}
 
   private final SplittableRandom random;
   private final Map<Path, byte[]> flushed = new HashMap<>();
 
-  /** Channels, descriptors and mapped buffers. */
+  /** The file region of each channel, file descriptor and mapped buffer. */
   private final Map<Object, Region> handles = new IdentityHashMap<>();
 
-  /** Open channels; a killed process does not close its own. */
+  /**
+   * The open channels. They are closed with the simulation, because a killed process does not close
+   * them.
+   */
   private final Set<FileChannel> channels = Collections.newSetFromMap(new WeakHashMap<>());
 
   private final Map<Path, Integer> failing = new HashMap<>();
   private final Set<Path> full = new HashSet<>();
 
-  /** Contents of files at the time when a flush of them failed. */
+  /** The contents that each file had when a flush of it failed. */
   private final Map<Path, byte[]> unwritten = new HashMap<>();
 
   private boolean tracks;
@@ -58,39 +63,39 @@ public final class Disk {
 
   /** Makes the next {@code times} flushes of files in this directory fail. */
   public void fail(Path directory, int times) {
-    failing.put(normal(directory), times);
+    failing.put(normalize(directory), times);
   }
 
   /** Fills the disk, so that files in this directory cannot grow. */
   public void fill(Path directory) {
-    full.add(normal(directory));
+    full.add(normalize(directory));
   }
 
   /** Ends the failures in this directory and frees disk space. */
-  public void mend(Path directory) {
-    failing.remove(normal(directory));
-    full.remove(normal(directory));
+  public void repair(Path directory) {
+    failing.remove(normalize(directory));
+    full.remove(normalize(directory));
   }
 
-  /** Returns whether neither {@link #fail} nor {@link #fill} is in force in this directory. */
+  /** Returns whether this directory is affected by neither {@link #fail} nor {@link #fill}. */
   public boolean isValid(Path directory) {
-    return !failing.containsKey(normal(directory)) && !full.contains(normal(directory));
+    return !failing.containsKey(normalize(directory)) && !full.contains(normalize(directory));
   }
 
   boolean isFull(Path file) {
-    return isIn(full, normal(file));
+    return isIn(full, normalize(file));
   }
 
   private static boolean isIn(Set<Path> directories, Path file) {
     return !directories.isEmpty() && directories.stream().anyMatch(file::startsWith);
   }
 
-  private static Path normal(Path file) {
+  private static Path normalize(Path file) {
     return file.toAbsolutePath().normalize();
   }
 
-  /** Checks for disk space before a write; only bytes beyond the flushed part need new space. */
-  void write(FileChannel channel, long place, int length) throws IOException {
+  /** Fails a write if the disk is full and the write extends the file beyond its flushed length. */
+  void write(FileChannel channel, long position, int length) throws IOException {
     if (full.isEmpty() && unwritten.isEmpty()) {
       return;
     }
@@ -99,10 +104,10 @@ public final class Disk {
       return;
     }
     if (isIn(full, region.file)
-        && place + length > flushed.getOrDefault(region.file, NOTHING).length) {
+        && position + length > flushed.getOrDefault(region.file, EMPTY).length) {
       throw new IOException("No space left on device");
     }
-    if (place == 0 && length >= unwritten.getOrDefault(region.file, NOTHING).length) {
+    if (position == 0 && length >= unwritten.getOrDefault(region.file, EMPTY).length) {
       unwritten.remove(region.file);
     }
   }
@@ -113,23 +118,26 @@ public final class Disk {
       channels.add(channel);
     }
     if (tracks) {
-      handles.put(handle, new Region(normal(file), 0));
-    }
-    return handle;
-  }
-
-  /** Registers a handle derived from another one, for the file from this position on. */
-  <T> T derived(T handle, Object from, long place) {
-    Region region = handles.get(from);
-    if (region != null) {
-      handles.put(handle, new Region(region.file, (int) place));
+      handles.put(handle, new Region(normalize(file), 0));
     }
     return handle;
   }
 
   /**
-   * Makes everything written through a handle safe, except bytes that an earlier flush failed to
-   * write, since the operating system considers those written.
+   * Registers a handle that was derived from another one, and covers the file from the given
+   * position on.
+   */
+  <T> T derived(T handle, Object from, long position) {
+    Region region = handles.get(from);
+    if (region != null) {
+      handles.put(handle, new Region(region.file, (int) position));
+    }
+    return handle;
+  }
+
+  /**
+   * Makes everything that was written through a handle durable. Bytes that an earlier flush failed
+   * to write are excluded, because the operating system considers them written.
    */
   void flush(Object handle) throws IOException {
     Region region = handles.get(handle);
@@ -138,10 +146,10 @@ public final class Disk {
     }
     Path file = region.file;
     if (isIn(failing.keySet(), file) || unwritten.containsKey(file)) {
-      flushBadly(file);
+      flushAfterFailure(file);
     } else if (handle instanceof MappedByteBuffer buffer) {
       int end = region.from + buffer.capacity();
-      byte[] image = flushed.getOrDefault(file, NOTHING);
+      byte[] image = flushed.getOrDefault(file, EMPTY);
       if (image.length < end) {
         image = Arrays.copyOf(image, end);
         flushed.put(file, image);
@@ -152,7 +160,7 @@ public final class Disk {
     }
   }
 
-  private void flushBadly(Path file) throws IOException {
+  private void flushAfterFailure(Path file) throws IOException {
     byte[] now = read(file);
     for (Map.Entry<Path, Integer> each : failing.entrySet()) {
       if (file.startsWith(each.getKey()) && each.getValue() > 0) {
@@ -161,11 +169,11 @@ public final class Disk {
         throw new IOException("Input/output error");
       }
     }
-    byte[] lost = unwritten.getOrDefault(file, NOTHING);
-    byte[] safe = Arrays.copyOf(flushed.getOrDefault(file, NOTHING), now.length);
+    byte[] lost = unwritten.getOrDefault(file, EMPTY);
+    byte[] durable = Arrays.copyOf(flushed.getOrDefault(file, EMPTY), now.length);
     for (int i = 0; i < Math.min(lost.length, now.length); i++) {
       if (now[i] == lost[i]) {
-        now[i] = safe[i];
+        now[i] = durable[i];
       }
     }
     flushed.put(file, now);
@@ -184,22 +192,22 @@ public final class Disk {
 
   void moved(Path from, Path to) {
     for (Map<Path, byte[]> images : List.of(flushed, unwritten)) {
-      byte[] image = images.remove(normal(from));
-      images.remove(normal(to));
+      byte[] image = images.remove(normalize(from));
+      images.remove(normalize(to));
       if (image != null) {
-        images.put(normal(to), image);
+        images.put(normalize(to), image);
       }
     }
   }
 
   void deleted(Path file) {
-    flushed.remove(normal(file));
-    unwritten.remove(normal(file));
+    flushed.remove(normalize(file));
+    unwritten.remove(normalize(file));
   }
 
   /**
-   * Simulates a power failure of the machine whose files are in this directory: each sector not
-   * flushed since it was written has reached the disk or not, at random.
+   * Simulates a power failure of the machine whose files are in this directory. Each sector that
+   * was written but not flushed is kept or lost at random.
    */
   public void losePower(Path directory) {
     restore(directory, copy(directory));
@@ -210,11 +218,11 @@ public final class Disk {
     Map<Path, byte[]> copy = new LinkedHashMap<>();
     for (Path file : files(directory)) {
       byte[] now = read(file);
-      byte[] safe = Arrays.copyOf(flushed.getOrDefault(file, NOTHING), now.length);
+      byte[] durable = Arrays.copyOf(flushed.getOrDefault(file, EMPTY), now.length);
       for (int from = 0; from < now.length; from += SECTOR) {
         int to = Math.min(from + SECTOR, now.length);
-        if (!Arrays.equals(now, from, to, safe, from, to) && random.nextBoolean()) {
-          System.arraycopy(safe, from, now, from, to - from);
+        if (!Arrays.equals(now, from, to, durable, from, to) && random.nextBoolean()) {
+          System.arraycopy(durable, from, now, from, to - from);
         }
       }
       copy.put(file, now);
@@ -248,7 +256,7 @@ public final class Disk {
     if (!Files.exists(directory)) {
       return List.of();
     }
-    try (Stream<Path> all = Files.walk(normal(directory))) {
+    try (Stream<Path> all = Files.walk(normalize(directory))) {
       return all.filter(Files::isRegularFile).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

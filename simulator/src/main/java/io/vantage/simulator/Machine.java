@@ -11,11 +11,11 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * A process with cores of its own, for which its threads compete. When it is killed, running and
- * waiting code never continues.
+ * A simulated process with its own CPU cores, for which its threads compete. After it is killed,
+ * none of its code continues.
  */
 public final class Machine {
-  /** Resolution of the kernel's CPU accounting, and period of its CPU limits. */
+  /** The resolution of the kernel's CPU accounting, which is also the period of CPU limits. */
   private static final long TICK_NANOS = 10_000_000;
 
   final Simulation simulation;
@@ -29,13 +29,13 @@ public final class Machine {
   private boolean frozen;
   private double contention;
   private double limit = Double.MAX_VALUE;
-  private long turn;
-  private double usedInTurn;
+  private long period;
+  private double usedInPeriod;
   private boolean stopped;
   private double used;
   private double usedBefore;
   private double ownShare;
-  private long askedAt;
+  private long sampledAt;
   private long clockOffsetMillis;
   private double clockRate = 1;
   private long clockNanos;
@@ -45,9 +45,9 @@ public final class Machine {
   private int longestQueue;
 
   /**
-   * Starts a process on its own cores.
+   * Starts a process.
    *
-   * @param taskNanos mean CPU time of a task, by the name of its thread
+   * @param taskNanos returns the mean CPU time of a task, given the name of its thread
    */
   public Machine(Simulation simulation, String name, int cores, ToLongFunction<String> taskNanos) {
     this.simulation = simulation;
@@ -64,9 +64,9 @@ public final class Machine {
   }
 
   /**
-   * Sets the share of the cores that other processes take from now on.
+   * Sets the share of the cores that other processes use from now on.
    *
-   * @param share 0 to less than 1
+   * @param share at least 0 and less than 1
    */
   public void contention(double share) {
     if (share < 0 || share >= 1) {
@@ -76,8 +76,8 @@ public final class Machine {
   }
 
   /**
-   * Limits the process to this many cores from now on, as a control group does: it may use its
-   * share of every 10 ms, then stands still until the next 10 ms.
+   * Limits the process to this many cores from now on, as a control group does. In each period of
+   * 10 ms, the process stops when it has used its share.
    */
   public void limit(double share) {
     if (!(share > 0)) {
@@ -87,17 +87,17 @@ public final class Machine {
   }
 
   /**
-   * Returns the share of the CPU time available to this process that it or others used since the
-   * last call, 0 to 1. As imprecise as the kernel, which counts each core in units of 10 ms.
+   * Returns the CPU utilisation since the last call, from 0 to 1, including that of other
+   * processes. The value is as imprecise as the kernel's, which counts in ticks of 10 ms.
    */
-  public double busy() {
-    long elapsed = simulation.now() - askedAt;
+  public double utilisation() {
+    long elapsed = simulation.now() - sampledAt;
     if (elapsed <= 0) {
       return contention;
     }
     double mine = (used - usedBefore) / elapsed;
     ownShare = Math.min(1, mine / Math.min(cores, limit));
-    askedAt = simulation.now();
+    sampledAt = simulation.now();
     usedBefore = used;
     double ticks = Math.max(1, (double) elapsed * cores / TICK_NANOS);
     double ofCores = contention + mine / cores;
@@ -105,14 +105,14 @@ public final class Machine {
     return Math.min(1, Math.max(counted, ownShare));
   }
 
-  /** Returns the part of the last {@link #busy} that this process used itself. */
+  /** Returns the part of the last {@link #utilisation} that this process used itself. */
   public double ownShare() {
     return ownShare;
   }
 
   /**
-   * Stops all threads, as in a long garbage collection or a stopped VM, or resumes them. Tasks that
-   * became due meanwhile then run at once, in random order.
+   * Stops or resumes all threads, as a long garbage collection or a paused VM does. On resuming,
+   * the tasks that became due in the meantime run at once, in random order.
    */
   public void freeze(boolean on) {
     boolean resumes = frozen && !on;
@@ -132,9 +132,9 @@ public final class Machine {
   }
 
   /**
-   * Makes all clocks of this machine run faster or slower from now on, timers included.
+   * Makes all clocks and timers of this machine run faster or slower from now on.
    *
-   * @param rate seconds that they show per second
+   * @param rate the number of seconds that they advance in one simulated second
    */
   public void drift(double rate) {
     clockNanos = nanos();
@@ -148,8 +148,8 @@ public final class Machine {
   }
 
   /** Blocks all flushes for this long, starting now. */
-  public void hangDisk(Duration lasting) {
-    diskHangsUntil = simulation.now() + lasting.toNanos();
+  public void hangDisk(Duration duration) {
+    diskHangsUntil = simulation.now() + duration.toNanos();
   }
 
   /** Records the length of a queue of tasks for one thread or pool. */
@@ -168,12 +168,15 @@ public final class Machine {
     ready.clear();
   }
 
-  /** Returns the next process after this killed one, with the same clock, disk and contention. */
+  /**
+   * Returns a new process that replaces this killed one. It has the same clock, disk speed and CPU
+   * contention.
+   */
   public Machine next() {
     Machine next = new Machine(simulation, name, cores, taskNanos);
     next.contention = contention;
     next.limit = limit;
-    next.askedAt = simulation.now();
+    next.sampledAt = simulation.now();
     next.clockOffsetMillis = clockOffsetMillis;
     next.clockRate = clockRate;
     next.clockNanos = nanos();
@@ -197,7 +200,9 @@ public final class Machine {
     return clockNanos + (long) ((simulation.now() - rateSince) * clockRate);
   }
 
-  /** Returns how much time passes while this machine's clock advances by the given time. */
+  /**
+   * Returns how much simulated time passes while this machine's clock advances by the given time.
+   */
   long real(long nanos) {
     return clockRate == 1 ? nanos : (long) (nanos / clockRate);
   }
@@ -230,20 +235,23 @@ public final class Machine {
     }
   }
 
-  /** Returns whether CPU time is left in this period; if not, schedules the next one. */
+  /**
+   * Returns whether the CPU limit allows a task in this period. If not, it schedules a retry in the
+   * next period.
+   */
   private boolean mayRun() {
     long now = simulation.now() / TICK_NANOS;
-    if (now > turn) {
-      usedInTurn = Math.max(0, usedInTurn - (now - turn) * limit * TICK_NANOS);
-      turn = now;
+    if (now > period) {
+      usedInPeriod = Math.max(0, usedInPeriod - (now - period) * limit * TICK_NANOS);
+      period = now;
     }
-    if (usedInTurn < limit * TICK_NANOS) {
+    if (usedInPeriod < limit * TICK_NANOS) {
       return true;
     }
     if (!stopped) {
       stopped = true;
       simulation.at(
-          (turn + 1) * TICK_NANOS,
+          (period + 1) * TICK_NANOS,
           () -> {
             stopped = false;
             dispatch();
@@ -254,13 +262,13 @@ public final class Machine {
 
   /** Returns how long a task takes once it has a core. */
   private long cost(SimulatedThread thread) {
-    long mean = taskNanos.applyAsLong(thread.face.getName());
+    long mean = taskNanos.applyAsLong(thread.javaThread.getName());
     if (mean == 0) {
       return 0;
     }
     double work = mean * (0.5 + random.nextDouble());
     used += work;
-    usedInTurn += work;
+    usedInPeriod += work;
     return (long) (work / (1 - contention));
   }
 

@@ -1,9 +1,8 @@
 package io.vantage.simulator;
 
 /**
- * Thrown when simulated code uses a real clock, thread or random number that has no replacement:
- * the outcome would no longer depend on the seed alone. To fix it, add a line to {@link
- * Replacements}.
+ * Signals that simulated code has used a real clock, thread or random number, so that the outcome
+ * would no longer depend only on the seed. To fix it, add a method to {@link Replacements}.
  */
 public final class NotSimulatedError extends Error {
   NotSimulatedError(String what) {

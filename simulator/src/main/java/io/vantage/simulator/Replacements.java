@@ -44,27 +44,29 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * The methods that simulated code calls instead of the JDK's. A method {@code Type_name} replaces
- * {@code Type.name}, also in subtypes that belong to the JDK; for an instance method, the object is
- * the first argument. Outside a simulation, each behaves like the method it replaces.
+ * Contains the methods that simulated code calls instead of the JDK's.
+ *
+ * <p>A method {@code Type_name} replaces {@code Type.name}, also in the JDK's subtypes of {@code
+ * Type}. For an instance method, the object is the first argument. Outside a simulation, each
+ * method behaves like the one that it replaces.
  */
 // The methods are named after what they replace.
 public final class Replacements {
-  /** Types whose constructors are replaced by those of a subclass. */
+  /** Maps each type to the subclass that is instantiated in its place. */
   static final Map<Class<?>, Class<?>> TYPES =
       Map.of(
           ScheduledThreadPoolExecutor.class, SimulatedExecutor.class,
           Random.class, SimulatedRandom.class,
           SecureRandom.class, SimulatedSecureRandom.class,
           RandomAccessFile.class, SimulatedFile.class,
-          // Hashes of classes and constants differ in every JVM, and so would iteration order.
+          // Hash codes of classes and enums differ between JVMs, and so would the order.
           HashMap.class, LinkedHashMap.class,
           HashSet.class, LinkedHashSet.class);
 
   /**
-   * Methods without a replacement, which fail in a simulation, by the type that declares them:
-   * beginnings of their names, with parameter types if only some of that name are meant. Those that
-   * are given a {@code Clock} are allowed.
+   * Lists the methods that have no replacement and fail in a simulation, by their declaring type.
+   * Each entry is a prefix of the method's name and descriptor. A method whose first parameter is a
+   * {@code Clock} is always allowed.
    */
   static final Map<String, Set<String>> REFUSED =
       Map.ofEntries(
@@ -85,7 +87,7 @@ public final class Replacements {
           entry("java/util/Collections", Set.of("shuffle(Ljava/util/List;)")),
           entry("java/util/Date", Set.of("<init>()")),
           entry("java/util/GregorianCalendar", Set.of("<init>()", "<init>(Ljava/util/")),
-          entry("java/util/Random", Set.of("<init>()")), // by a subclass; see TYPES
+          entry("java/util/Random", Set.of("<init>()")), // called by a subclass, see TYPES
           entry("java/util/SplittableRandom", Set.of("<init>()")),
           entry("java/util/Timer", Set.of("schedule")),
           entry(
@@ -117,14 +119,20 @@ public final class Replacements {
 
   private Replacements() {}
 
-  /** Jackson keeps a calendar to clone, and never asks it for the time at which it was made. */
+  /**
+   * Returns whether a static initialiser creates a calendar. That is allowed, because Jackson keeps
+   * one as a template and never reads its time.
+   */
   private static boolean isCalendarTemplate(String what) {
     return what.contains("GregorianCalendar")
         && StackWalker.getInstance()
             .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
   }
 
-  /** Fails in a simulation. Called before every method in {@link #REFUSED}. */
+  /**
+   * Throws a {@link NotSimulatedError} in a simulation. It is called before every method in {@link
+   * #REFUSED}.
+   */
   public static void refuse(String what) {
     Simulation.current()
         .filter(simulation -> !isCalendarTemplate(what))
@@ -136,7 +144,10 @@ public final class Replacements {
             });
   }
 
-  /** Fails in a simulation if this is a thread. Called before every method named start. */
+  /**
+   * Throws a {@link NotSimulatedError} in a simulation if the object is a thread. It is called
+   * before every method named {@code start}.
+   */
   public static void refuseThread(Object started) {
     if (started instanceof Thread) {
       refuse(started.getClass().getName() + ".start");
@@ -161,17 +172,20 @@ public final class Replacements {
         : Instant.ofEpochMilli(EPOCH_MILLIS).plusNanos(simulation.here().wallNanos());
   }
 
-  /** Returns a clock that shows the time of whoever reads it, wherever it was created. */
+  /**
+   * Returns a clock that shows the time of the machine that reads it, regardless of where it was
+   * created.
+   */
   public static Clock Clock_systemUTC() {
     InstantSource simulated = Replacements::Instant_now;
     return simulated.withZone(ZoneOffset.UTC);
   }
 
-  // ---- randomness, and what differs between JVMs
+  // ---- randomness, and other differences between JVMs
 
   /**
-   * Returns a seed from the calling class's own stream, so that numbers drawn once per JVM do not
-   * shift those of other classes.
+   * Returns a seed from a separate random stream for the calling class. So a class that draws a
+   * number only once per JVM does not change the numbers of other classes.
    */
   static long seed() {
     Simulation simulation = here();
@@ -193,7 +207,7 @@ public final class Replacements {
     return here() == null ? UUID.randomUUID() : new UUID(seed(), seed());
   }
 
-  /** Hashes classes by name, since their own hash differs in every JVM. */
+  /** Hashes classes by their name, because their own hash code differs between JVMs. */
   public static int Objects_hash(Object[] values) {
     int hash = 1;
     for (Object value : values) {
@@ -207,16 +221,16 @@ public final class Replacements {
 
   public static Thread Thread_currentThread() {
     Simulation simulation = here();
-    return simulation == null ? Thread.currentThread() : simulation.thread().face;
+    return simulation == null ? Thread.currentThread() : simulation.thread().javaThread;
   }
 
-  /** Returns the simulated ID; the JVM's IDs depend on what other threads it has started. */
+  /** Returns the simulated thread ID, because real IDs depend on the other threads of the JVM. */
   public static long Thread_getId(Thread thread) {
     Simulation simulation = here();
     if (simulation == null) {
       return thread.getId();
     }
-    return thread == simulation.thread().face ? simulation.thread().id : 0;
+    return thread == simulation.thread().javaThread ? simulation.thread().id : 0;
   }
 
   public static void Thread_start(Thread thread) {
@@ -280,8 +294,8 @@ public final class Replacements {
   // ---- blocking calls, which let time pass
 
   /**
-   * Lets time pass in a simulation until the real call that follows will not block; returns whether
-   * it would now return in time.
+   * Advances simulated time until the condition holds, so that the real call that follows does not
+   * block. Returns false on a timeout.
    */
   private static boolean await(BooleanSupplier until, long nanos) {
     return here() == null || here().await(until, nanos);
@@ -342,7 +356,7 @@ public final class Replacements {
         : task -> later(time, unit, Simulation.NEVER, task);
   }
 
-  /** Returns the executor of {@code supplyAsync}, {@code thenRunAsync} and their like. */
+  /** Returns the executor for {@code supplyAsync}, {@code thenRunAsync} and similar methods. */
   public static Executor commonPool() {
     return here() == null ? new CompletableFuture<>().defaultExecutor() : Replacements::soon;
   }
@@ -352,8 +366,8 @@ public final class Replacements {
   }
 
   /**
-   * Runs a task on its own thread, since the common pool usually has a free one, unless the future
-   * is done by then.
+   * Runs a task after a delay, unless the future is done by then. The task gets a new thread,
+   * because the real common pool usually has a free one.
    */
   private static void later(long time, TimeUnit unit, Future<?> unless, Runnable task) {
     Simulation simulation = here();
@@ -362,7 +376,7 @@ public final class Replacements {
         simulation.now() + unit.toNanos(time), unless, () -> machine.execute("common-pool", task));
   }
 
-  // ---- files: flushed data is safe; a killed process loses nothing that it wrote
+  // ---- files: a killed process loses no writes, but a power failure loses unflushed ones
 
   public static FileChannel FileChannel_open(Path file, OpenOption[] options) throws IOException {
     FileChannel channel = FileChannel.open(file, options);
@@ -394,15 +408,15 @@ public final class Replacements {
     return file.write(bytes);
   }
 
-  public static int FileChannel_write(FileChannel file, ByteBuffer bytes, long place)
+  public static int FileChannel_write(FileChannel file, ByteBuffer bytes, long position)
       throws IOException {
     if (here() != null) {
-      here().disk().write(file, place, bytes.remaining());
+      here().disk().write(file, position, bytes.remaining());
     }
-    return file.write(bytes, place);
+    return file.write(bytes, position);
   }
 
-  /** Simulated files never age. */
+  /** Returns the current time, so that simulated files never look old. */
   public static long File_lastModified(File file) {
     return here() == null ? file.lastModified() : System_currentTimeMillis();
   }
@@ -457,7 +471,10 @@ public final class Replacements {
     return Files.deleteIfExists(file);
   }
 
-  /** Always succeeds, since the JVM does not know that the process holding the lock is dead. */
+  /**
+   * Always grants the lock, because the JVM would not release the lock of a killed simulated
+   * process.
+   */
   public static FileLock FileChannel_tryLock(FileChannel file) throws IOException {
     return here() == null
         ? file.tryLock()

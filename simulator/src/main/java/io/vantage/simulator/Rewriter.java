@@ -31,15 +31,15 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import sun.misc.Unsafe;
 
-/** A class file transformer that makes classes call {@link Replacements} instead of the JDK. */
+/** Transforms class files, so that they call {@link Replacements} instead of the JDK. */
 final class Rewriter implements ClassFileTransformer {
   private static final String REPLACEMENTS = Type.getInternalName(Replacements.class);
 
   /** The only package of the simulator that is rewritten. */
   private static final String NETWORK = "io/vantage/simulator/network/";
 
-  /** The JDK itself, and tools that only observe. */
-  private static final List<String> LEFT_ALONE =
+  /** The packages that are not rewritten: the JDK itself, and tools that only observe. */
+  private static final List<String> EXCLUDED =
       List.of(
           "java/",
           "javax/",
@@ -52,7 +52,7 @@ final class Rewriter implements ClassFileTransformer {
           "org/junit/",
           "org/apache/maven/");
 
-  /** Tags of constants (JVM specification, 4.4). */
+  /** The tags of constant pool entries (JVM specification, section 4.4). */
   private static final int CONSTANT_CLASS = 7;
 
   private static final int CONSTANT_METHOD = 10;
@@ -67,8 +67,8 @@ final class Rewriter implements ClassFileTransformer {
 
   private static final String GIVEN_CLOCK = "(" + Type.getDescriptor(Clock.class);
 
-  /** What {@link #lineage} has found so far. */
-  private static final Map<String, Set<String>> LINEAGES = new ConcurrentHashMap<>();
+  /** Caches the results of {@link #supertypes}. */
+  private static final Map<String, Set<String>> SUPERTYPES = new ConcurrentHashMap<>();
 
   private static final String IMMUTABLE_COLLECTIONS = "java.util.ImmutableCollections";
 
@@ -82,7 +82,7 @@ final class Rewriter implements ClassFileTransformer {
           .map(method -> method.getName() + Type.getMethodDescriptor(method))
           .collect(Collectors.toUnmodifiableSet());
 
-  /** Names of the methods that have a replacement in some class. */
+  /** The names of the methods that have a replacement for at least one type. */
   private final Set<String> names =
       methods.stream()
           .map(method -> method.substring(0, method.indexOf('(')))
@@ -105,19 +105,24 @@ final class Rewriter implements ClassFileTransformer {
     Rewriter rewriter = new Rewriter();
     jvm.addTransformer(rewriter, true);
     fixOrderOfImmutableCollections();
-    // Classes in java.util stay unchanged, but code compiled with the old order is discarded.
+    // ImmutableCollections is not changed, but retransforming it discards compiled code that has
+    // the old order built in.
     Class<?>[] loaded =
         Arrays.stream(jvm.getAllLoadedClasses())
             .filter(jvm::isModifiableClass)
             .filter(
                 type ->
-                    type.getName().startsWith(IMMUTABLE_COLLECTIONS) || rewriter.isConcerned(type))
+                    type.getName().startsWith(IMMUTABLE_COLLECTIONS)
+                        || rewriter.needsRewriting(type))
             .toArray(Class<?>[]::new);
     rewrite(jvm, loaded);
     installed = true;
   }
 
-  /** Leaves out classes whose initialization has failed: the JVM refuses, and they cannot run. */
+  /**
+   * Rewrites loaded classes. It skips those whose initialisation has failed, because the JVM
+   * rejects them and they cannot run anyway.
+   */
   static void rewrite(Instrumentation jvm, Class<?>... loaded) {
     try {
       jvm.retransformClasses(loaded);
@@ -132,7 +137,10 @@ final class Rewriter implements ClassFileTransformer {
     }
   }
 
-  /** Fixes the iteration order of {@code Set.of} and {@code Map.of}, random in every JVM. */
+  /**
+   * Makes the iteration order of {@code Set.of} and {@code Map.of} constant. It normally differs
+   * between JVMs.
+   */
   private static void fixOrderOfImmutableCollections() {
     try {
       Field access = Unsafe.class.getDeclaredField("theUnsafe");
@@ -144,12 +152,12 @@ final class Rewriter implements ClassFileTransformer {
       memory.putLong(memory.staticFieldBase(salt), memory.staticFieldOffset(salt), 0);
       memory.putBoolean(memory.staticFieldBase(reverse), memory.staticFieldOffset(reverse), false);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this JVM has other immutable collections", e);
+      throw new IllegalStateException("this JVM's ImmutableCollections is not supported", e);
     }
   }
 
   private static boolean isRewritten(String name, ProtectionDomain domain) {
-    return LEFT_ALONE.stream().noneMatch(name::startsWith)
+    return EXCLUDED.stream().noneMatch(name::startsWith)
         && domain != null
         && (name.replace('.', '/').startsWith(NETWORK)
             || !SIMULATOR.getCodeSource().equals(domain.getCodeSource()));
@@ -164,11 +172,11 @@ final class Rewriter implements ClassFileTransformer {
     try {
       byte[] file = old == null ? bytes : original(loader, name, bytes);
       ClassReader reader = new ClassReader(file);
-      if (!isConcerned(reader)) {
+      if (!needsRewriting(reader)) {
         return old == null ? null : file;
       }
       ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-      reader.accept(new Replacing(writer), 0);
+      reader.accept(new ClassRewriter(writer), 0);
       return writer.toByteArray();
     } catch (RuntimeException e) {
       // The JVM would silently continue with the unchanged class.
@@ -178,8 +186,8 @@ final class Rewriter implements ClassFileTransformer {
   }
 
   /**
-   * Returns the file of a loaded class, if there is one: what the JVM passes lacks the names of
-   * parameters (JDK-8240908).
+   * Returns the class file of a loaded class, if there is one. The bytes that the JVM passes lack
+   * the parameter names (JDK-8240908).
    */
   private static byte[] original(ClassLoader loader, String name, byte[] passed) {
     try (InputStream file = loader.getResourceAsStream(name + ".class")) {
@@ -189,25 +197,28 @@ final class Rewriter implements ClassFileTransformer {
     }
   }
 
-  /** Returns whether a class that is loaded has to be rewritten; also if it has no file. */
-  private boolean isConcerned(Class<?> type) {
+  /**
+   * Returns whether a loaded class has to be rewritten. A class without a class file always has to.
+   */
+  private boolean needsRewriting(Class<?> type) {
     String name = Type.getInternalName(type);
     if (type.getClassLoader() == null || !isRewritten(name, type.getProtectionDomain())) {
       return false;
     }
     byte[] file = original(type.getClassLoader(), name, new byte[0]);
-    return file.length == 0 || isConcerned(new ClassReader(file));
+    return file.length == 0 || needsRewriting(new ClassReader(file));
   }
 
   /**
-   * Returns whether the constants of a class name anything that {@link Body} changes. Most classes
-   * do not, and to read and write all their code would take much longer.
+   * Returns whether the constant pool of a class refers to anything that {@link MethodRewriter}
+   * changes. This check is much faster than rewriting, and most classes need no change.
    */
-  private boolean isConcerned(ClassReader reader) {
+  private boolean needsRewriting(ClassReader reader) {
     char[] buffer = new char[reader.getMaxStringLength()];
     for (int i = 1; i < reader.getItemCount(); i++) {
       int item = reader.getItem(i);
-      int tag = item == 0 ? 0 : reader.readByte(item - 1); // some constants take two places
+      int tag =
+          item == 0 ? 0 : reader.readByte(item - 1); // long and double constants take two slots
       if (tag == CONSTANT_CLASS && types.containsKey(reader.readUTF8(item, buffer))) {
         return true;
       }
@@ -234,9 +245,9 @@ final class Rewriter implements ClassFileTransformer {
   /** Returns the method that replaces this one, or null. */
   private Handle replacement(String owner, String name, String descriptor, boolean isStatic) {
     if (!names.contains(name)) {
-      return null; // at once, for nearly all of the many calls in a class
+      return null; // the fast path for nearly all calls
     }
-    for (String type : lineage(owner)) {
+    for (String type : supertypes(owner)) {
       String ourName = type.substring(type.lastIndexOf('/') + 1) + "_" + name;
       String ours = isStatic ? descriptor : "(L" + type + ";" + descriptor.substring(1);
       if (methods.contains(ourName + ours)) {
@@ -254,7 +265,7 @@ final class Rewriter implements ClassFileTransformer {
     if (type.startsWith(GIVEN_CLOCK)) {
       return false;
     }
-    for (String declaring : name.equals("<init>") ? Set.of(owner) : lineage(owner)) {
+    for (String declaring : name.equals("<init>") ? Set.of(owner) : supertypes(owner)) {
       for (String refused : Replacements.REFUSED.getOrDefault(declaring, Set.of())) {
         if ((name + type).startsWith(refused)) {
           return true;
@@ -265,52 +276,55 @@ final class Rewriter implements ClassFileTransformer {
   }
 
   /**
-   * Returns a type and, if it belongs to the JDK, its supertypes: a call names the type of the
-   * object, not the one that declares the method.
+   * Returns a type and, if it belongs to the JDK, its supertypes. They are needed because a call
+   * names the type of the object, which may not be the type that declares the method.
    */
-  private static Set<String> lineage(String type) {
+  private static Set<String> supertypes(String type) {
     return type.startsWith("java/")
-        ? LINEAGES.computeIfAbsent(type, Rewriter::findLineage)
+        ? SUPERTYPES.computeIfAbsent(type, Rewriter::findSupertypes)
         : Set.of(type);
   }
 
-  private static Set<String> findLineage(String type) {
-    Set<String> lineage = new LinkedHashSet<>(Set.of(type));
+  private static Set<String> findSupertypes(String type) {
+    Set<String> supertypes = new LinkedHashSet<>(Set.of(type));
     try {
-      addLineage(Class.forName(type.replace('/', '.'), false, null), lineage);
+      addSupertypes(Class.forName(type.replace('/', '.'), false, null), supertypes);
     } catch (ClassNotFoundException e) {
       // It is in a module that the boot loader does not load, such as java.sql.
     }
-    return lineage;
+    return supertypes;
   }
 
-  private static void addLineage(Class<?> type, Set<String> lineage) {
-    lineage.add(Type.getInternalName(type));
+  private static void addSupertypes(Class<?> type, Set<String> supertypes) {
+    supertypes.add(Type.getInternalName(type));
     if (type.getSuperclass() != null) {
-      addLineage(type.getSuperclass(), lineage);
+      addSupertypes(type.getSuperclass(), supertypes);
     }
     for (Class<?> parent : type.getInterfaces()) {
-      addLineage(parent, lineage);
+      addSupertypes(parent, supertypes);
     }
   }
 
-  private final class Replacing extends ClassVisitor {
-    Replacing(ClassVisitor next) {
+  private final class ClassRewriter extends ClassVisitor {
+    ClassRewriter(ClassVisitor next) {
       super(Opcodes.ASM9, next);
     }
 
     @Override
     public MethodVisitor visitMethod(
         int access, String name, String type, String signature, String[] exceptions) {
-      return new Body(super.visitMethod(access, name, type, signature, exceptions));
+      return new MethodRewriter(super.visitMethod(access, name, type, signature, exceptions));
     }
   }
 
-  private final class Body extends MethodVisitor {
-    /** Constructor calls to replace, by type; those of subclasses and {@code super()} stay. */
-    private final Map<String, Integer> made = new HashMap<>();
+  private final class MethodRewriter extends MethodVisitor {
+    /**
+     * The number of pending constructor calls to replace, by type. Calls of {@code super()} are not
+     * replaced.
+     */
+    private final Map<String, Integer> pendingConstructors = new HashMap<>();
 
-    Body(MethodVisitor next) {
+    MethodRewriter(MethodVisitor next) {
       super(Opcodes.ASM9, next);
     }
 
@@ -318,16 +332,17 @@ final class Rewriter implements ClassFileTransformer {
     public void visitTypeInsn(int code, String type) {
       String ours = code == Opcodes.NEW ? types.get(type) : null;
       if (ours != null) {
-        made.merge(type, 1, Integer::sum);
+        pendingConstructors.merge(type, 1, Integer::sum);
       }
       super.visitTypeInsn(code, ours == null ? type : ours);
     }
 
     @Override
-    public void visitMethodInsn(int code, String owner, String name, String type, boolean face) {
-      if (name.equals("<init>") && made.getOrDefault(owner, 0) > 0) {
-        made.merge(owner, -1, Integer::sum);
-        super.visitMethodInsn(code, types.get(owner), name, type, face);
+    public void visitMethodInsn(
+        int code, String owner, String name, String type, boolean isInterface) {
+      if (name.equals("<init>") && pendingConstructors.getOrDefault(owner, 0) > 0) {
+        pendingConstructors.merge(owner, -1, Integer::sum);
+        super.visitMethodInsn(code, types.get(owner), name, type, isInterface);
         return;
       }
       Handle ours = replacement(owner, name, type, code == Opcodes.INVOKESTATIC);
@@ -339,7 +354,7 @@ final class Rewriter implements ClassFileTransformer {
       if (usesCommonPool(owner, name, type)) {
         super.visitMethodInsn(
             Opcodes.INVOKESTATIC, REPLACEMENTS, "commonPool", "()" + EXECUTOR, false);
-        super.visitMethodInsn(code, owner, name, type.replace(")", EXECUTOR + ")"), face);
+        super.visitMethodInsn(code, owner, name, type.replace(")", EXECUTOR + ")"), isInterface);
         return;
       }
       if (code == Opcodes.INVOKEVIRTUAL && name.equals("start") && type.equals("()V")) {
@@ -350,7 +365,7 @@ final class Rewriter implements ClassFileTransformer {
       if (isRefused(owner, name, type)) {
         refuse(owner, name);
       }
-      super.visitMethodInsn(code, owner, name, type, face);
+      super.visitMethodInsn(code, owner, name, type, isInterface);
     }
 
     private void refuse(String owner, String name) {
@@ -359,7 +374,9 @@ final class Rewriter implements ClassFileTransformer {
           Opcodes.INVOKESTATIC, REPLACEMENTS, "refuse", "(Ljava/lang/String;)V", false);
     }
 
-    /** Changes method references; one to a refused method already fails when it is evaluated. */
+    /**
+     * Rewrites method references. A reference to a refused method fails as soon as it is evaluated.
+     */
     @Override
     public void visitInvokeDynamicInsn(
         String name, String type, Handle bootstrap, Object... arguments) {
@@ -369,7 +386,7 @@ final class Rewriter implements ClassFileTransformer {
           Handle ours = replaced(handle);
           arguments[i] = ours;
           if (ours.getTag() != handle.getTag() && !type.startsWith("()")) {
-            // The object in object::method must be declared as the parameter that takes it.
+            // In object::method, the captured object must have the type of the first parameter.
             Type object = Type.getArgumentTypes(ours.getDesc())[0];
             captured = Type.getMethodDescriptor(Type.getReturnType(type), object);
           }

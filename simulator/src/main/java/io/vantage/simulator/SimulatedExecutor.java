@@ -15,7 +15,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** A thread pool on the machine that creates it; an ordinary one outside a simulation. */
+/**
+ * A thread pool that runs on the machine that creates it. Outside a simulation, it is an ordinary
+ * pool.
+ */
 public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
   private final Optional<Machine> machine = Simulation.current().map(Simulation::here);
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -41,8 +44,8 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
       }
     }
     if (workers.size() < getCorePoolSize()) {
-      Thread face = getThreadFactory().newThread(() -> {});
-      SimulatedThread worker = new SimulatedThread(machine.orElseThrow(), face, tasks);
+      Thread javaThread = getThreadFactory().newThread(() -> {});
+      SimulatedThread worker = new SimulatedThread(machine.orElseThrow(), javaThread, tasks);
       workers.add(worker);
       worker.wake();
     }
@@ -51,15 +54,14 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
   private final class Task<V> extends FutureTask<V> implements ScheduledFuture<V> {
     private final Simulation simulation =
         Simulation.current()
-            .orElseThrow(
-                () -> new NotSimulatedError("a real thread, which gives work to a simulated one,"));
+            .orElseThrow(() -> new NotSimulatedError("submitting a task from a real thread"));
     private final long period;
     private long due;
 
     /**
-     * @param delay nanoseconds
-     * @param period nanoseconds from begin to begin, negative ones from end to begin, or 0 to run
-     *     once
+     * Creates a task. All times are in nanoseconds.
+     *
+     * @param period positive for a fixed rate, negative for a fixed delay, or 0 to run once
      */
     Task(Callable<V> work, long delay, long period) {
       super(work);
@@ -75,12 +77,12 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
       if (due <= simulation.now()) {
         add(this);
       } else {
-        simulation.at(due, this, this::come);
+        simulation.at(due, this, this::onDue);
       }
       return this;
     }
 
-    private void come() {
+    private void onDue() {
       if (isShutdown() && period != 0) {
         cancel(false);
       } else if (!stopped) {
@@ -98,8 +100,8 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
       } else if (runAndReset()) {
         long now = simulation.now();
         due = Math.max(now, (period > 0 ? due : now) + simulation.here().real(Math.abs(period)));
-        // Once the pool is closed, the task is cancelled there.
-        simulation.at(isShutdown() ? now : due, this, this::come);
+        // If the pool is shut down, onDue cancels the task.
+        simulation.at(isShutdown() ? now : due, this, this::onDue);
       }
     }
 

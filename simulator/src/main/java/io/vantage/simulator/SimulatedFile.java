@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.Optional;
 
-/** A {@code RandomAccessFile} that uses the simulation's {@link Disk}, if created in one. */
+/**
+ * A {@code RandomAccessFile} that uses the simulated {@link Disk} if it is created in a simulation.
+ */
 public final class SimulatedFile extends RandomAccessFile {
   private final Optional<Disk> disk;
 

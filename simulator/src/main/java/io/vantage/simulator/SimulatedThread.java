@@ -3,14 +3,14 @@ package io.vantage.simulator;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** A thread as simulated code sees it. It runs one task after another on its machine. */
+/** A thread of simulated code, which runs one task after another on its machine. */
 final class SimulatedThread {
   final Machine machine;
 
-  /** Never started; provides only the name and the type. */
-  final Thread face;
+  /** The object that simulated code sees as its current thread. It is never started. */
+  final Thread javaThread;
 
-  /** Nanoseconds to wait for the disk before the next task. */
+  /** The time in nanoseconds to wait for the disk before the next task. */
   long waitsForDisk;
 
   final long id;
@@ -18,17 +18,19 @@ final class SimulatedThread {
   private boolean busy;
 
   /**
-   * @param tasks queue from which it takes its work; the threads of a pool share one
+   * Creates a thread.
+   *
+   * @param tasks the queue from which it takes its tasks. The threads of a pool share one.
    */
-  SimulatedThread(Machine machine, Thread face, Queue<Runnable> tasks) {
+  SimulatedThread(Machine machine, Thread javaThread, Queue<Runnable> tasks) {
     this.machine = machine;
-    this.face = face;
+    this.javaThread = javaThread;
     this.tasks = tasks;
     this.id = machine.simulation.nextThread();
   }
 
-  SimulatedThread(Machine machine, Thread face) {
-    this(machine, face, new ArrayDeque<>());
+  SimulatedThread(Machine machine, Thread javaThread) {
+    this(machine, javaThread, new ArrayDeque<>());
   }
 
   void add(Runnable task) {
@@ -49,7 +51,7 @@ final class SimulatedThread {
     }
   }
 
-  /** Runs the next task, whose CPU time has passed, in a single instant. */
+  /** Runs the next task. Its CPU time has already passed, so it takes no simulated time. */
   void runOne() {
     Runnable task = tasks.poll();
     if (task != null) {

@@ -38,18 +38,21 @@ import java.util.stream.Collectors;
  */
 public final class Simulation implements AutoCloseable {
   /**
-   * A step that takes longer in real time is stuck, most likely at a lock held by blocked code. The
-   * limit is generous, because one step may load many classes on a busy machine.
+   * The real time after which a step counts as stuck, most likely on a lock that blocked code
+   * holds. The limit is generous, because one step may load many classes on a busy machine.
    */
   private static final int STUCK_SECONDS = 180;
 
-  /** If tasks took no time, a client that always has a request open would stop the clock. */
+  /**
+   * The CPU time of a task outside any machine. If it were zero, a client that always has a request
+   * in flight would stop the clock.
+   */
   private static final long OUTSIDE_TASK_NANOS = 50_000;
 
   /** A future that is never done. */
   static final Future<?> NEVER = new CompletableFuture<>();
 
-  /** Something that happens at its time, unless a future is done by then. */
+  /** An action that runs at a given time, unless a future is done by then. */
   private record Event(long at, long number, Future<?> unless, Runnable what)
       implements Comparable<Event> {
     boolean isObsolete() {
@@ -62,7 +65,7 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Blocked code, and the carrier that has it on its stack. */
+  /** A piece of blocked code, with the carrier that holds its stack. */
   private record Wait(
       SimulatedThread thread, Carrier carrier, BooleanSupplier until, long deadline) {
     boolean isOver(long now) {
@@ -73,8 +76,10 @@ public final class Simulation implements AutoCloseable {
   private final long seed;
   private final PriorityQueue<Event> events = new PriorityQueue<>();
 
-  /** Number of events at which obsolete ones are removed: timeouts of requests with an answer. */
-  private int crowd = 100;
+  /**
+   * The queue size at which obsolete events, such as timeouts of answered requests, are removed.
+   */
+  private int purgeThreshold = 100;
 
   private final Map<String, SplittableRandom> streams = new HashMap<>();
   private final List<Wait> waits = new ArrayList<>();
@@ -93,7 +98,7 @@ public final class Simulation implements AutoCloseable {
   private volatile long steps;
   private volatile boolean closed;
 
-  /** Creates a world at time 0. */
+  /** Creates a simulation at time 0. */
   public Simulation(long seed) {
     Rewriter.install();
     this.seed = seed;
@@ -114,11 +119,11 @@ public final class Simulation implements AutoCloseable {
   // ---- called from outside
 
   /**
-   * Runs code in this world, on no particular machine, until it returns; then time stands still.
-   * Called by one real thread at a time.
+   * Runs code in this simulation, outside any machine, until it returns. Time then stops. Only one
+   * real thread may call this at a time.
    *
-   * @throws IllegalStateException if the simulation fails or stands still; the cause is a {@link
-   *     NotSimulatedError} if simulated code has left the simulation
+   * @throws IllegalStateException if the simulation fails or is stuck. The cause is a {@link
+   *     NotSimulatedError} if the code has used something that is not simulated.
    */
   public <T> T run(Callable<T> code) throws Exception {
     FutureTask<T> outcome = new FutureTask<>(code);
@@ -126,7 +131,7 @@ public final class Simulation implements AutoCloseable {
     carrier().giveTurn();
     for (long before = steps; !ended.tryAcquire(STUCK_SECONDS, TimeUnit.SECONDS); before = steps) {
       if (steps == before) {
-        throw new IllegalStateException("the simulation stands still at " + now + " ns" + stacks());
+        throw new IllegalStateException("the simulation is stuck at " + now + " ns" + stacks());
       }
     }
     if (failure != null) {
@@ -142,7 +147,7 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Ends all code that still waits, and closes its files. */
+  /** Terminates all code that is still blocked, and closes its files. */
   @Override
   public void close() {
     closed = true;
@@ -179,15 +184,18 @@ public final class Simulation implements AutoCloseable {
     return now;
   }
 
-  /** Lets time pass. */
+  /** Blocks the caller for the given simulated time. */
   public void sleep(Duration time) {
     await(() -> false, time.toNanos());
   }
 
-  /** Lets time pass until a condition holds; returns whether it did before the time was over. */
+  /**
+   * Blocks the caller until a condition holds or the timeout has passed, and returns whether it
+   * holds.
+   */
   boolean await(BooleanSupplier until, long nanos) {
     if (closed || current.machine.isKilled()) {
-      throw new Killed();
+      throw new KilledError();
     }
     if (until.getAsBoolean()) {
       return true;
@@ -205,7 +213,7 @@ public final class Simulation implements AutoCloseable {
     carrier().giveTurn();
     self.awaitTurn();
     if (closed) {
-      throw new Killed();
+      throw new KilledError();
     }
     current = before;
     return until.getAsBoolean();
@@ -218,21 +226,24 @@ public final class Simulation implements AutoCloseable {
 
   /** Schedules an event that does not happen if the future is done by then. */
   void at(long time, Future<?> unless, Runnable what) {
-    if (events.size() > crowd) {
+    if (events.size() > purgeThreshold) {
       events.removeIf(Event::isObsolete);
-      crowd = 2 * events.size() + 100;
+      purgeThreshold = 2 * events.size() + 100;
     }
     events.add(new Event(Math.max(time, now), ++eventsSoFar, unless, what));
   }
 
   // ---- randomness
 
-  /** Returns a random stream. Each source has its own, so that none shifts the others. */
+  /**
+   * Returns a new random stream for a source. Each source has its own, so that drawing from one
+   * does not affect the others.
+   */
   public SplittableRandom random(String source) {
     return new SplittableRandom(mix(seed, source.hashCode()));
   }
 
-  /** Returns the same, but continues the stream if the source has drawn from it before. */
+  /** Returns the random stream of a source, and continues it if it has been used before. */
   SplittableRandom stream(String source) {
     return streams.computeIfAbsent(source, this::random);
   }
@@ -264,15 +275,15 @@ public final class Simulation implements AutoCloseable {
     recorder = steps;
   }
 
-  /** Returns a hash of everything that has happened so far; equal for equal seeds. */
+  /** Returns a hash of all events so far. Equal seeds give equal hashes. */
   public long trace() {
     return trace;
   }
 
   /**
-   * Adds an event to the trace, such as a message that arrives.
+   * Adds an event to the trace, such as the arrival of a message.
    *
-   * @param what words, numbers and values whose hashes are the same in every JVM
+   * @param what values whose hash codes are the same in every JVM
    */
   public void trace(Object... what) {
     trace = mix(mix(trace, now), Arrays.hashCode(what));
@@ -280,7 +291,7 @@ public final class Simulation implements AutoCloseable {
       String text = Arrays.stream(what).map(String::valueOf).collect(Collectors.joining(" "));
       recorder.accept(
           String.format(
-              "%.6f %s %s: %s", now / 1e9, current.machine, current.face.getName(), text));
+              "%.6f %s %s: %s", now / 1e9, current.machine, current.javaThread.getName(), text));
     }
   }
 
@@ -289,7 +300,7 @@ public final class Simulation implements AutoCloseable {
     return (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
   }
 
-  /** Ends the simulation at the next step; only the first failure counts. */
+  /** Ends the simulation at the next step. Only the first failure is reported. */
   void fail(Throwable cause) {
     if (failure == null) {
       failure = cause;
@@ -319,7 +330,7 @@ public final class Simulation implements AutoCloseable {
         over.get().carrier().giveTurn();
         self.awaitTurn();
       } else if (failure != null || events.isEmpty()) {
-        fail(new IllegalStateException("all wait for ever"));
+        fail(new IllegalStateException("deadlock: all threads wait, and no event is scheduled"));
         finish(self);
       } else {
         Event event = events.poll();
@@ -359,7 +370,7 @@ public final class Simulation implements AutoCloseable {
   private void guarded(Runnable code) {
     try {
       code.run();
-    } catch (Killed killed) {
+    } catch (KilledError killed) {
       if (closed) {
         throw killed;
       }

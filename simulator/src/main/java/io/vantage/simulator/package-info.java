@@ -1,6 +1,7 @@
 /**
- * Virtual time for unmodified code. The clock, threads, random numbers and files of all code in a
- * {@link io.vantage.simulator.Simulation} are replaced while its classes are loaded; {@link
- * io.vantage.simulator.Replacements} lists the replacements. The outcome depends on the seed alone.
+ * Runs unmodified code in deterministic simulation. While classes are loaded, their uses of clocks,
+ * threads, random numbers and files are replaced, as listed in {@link
+ * io.vantage.simulator.Replacements}. The outcome of a {@link io.vantage.simulator.Simulation}
+ * depends only on its seed.
  */
 package io.vantage.simulator;

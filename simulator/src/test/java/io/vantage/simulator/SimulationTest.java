@@ -301,7 +301,7 @@ class SimulationTest {
   void shouldSayThatAllWaitForEver() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       assertThatThrownBy(() -> simulation.run(() -> new CompletableFuture<>().get()))
-          .hasRootCauseMessage("all wait for ever");
+          .hasRootCauseMessage("all threads wait");
     }
   }
 
@@ -342,7 +342,7 @@ class SimulationTest {
               machine.execute("worker", done::incrementAndGet);
             }
             simulation.sleep(Duration.ofSeconds(1));
-            return new double[] {done.get(), machine.busy()};
+            return new double[] {done.get(), machine.utilisation()};
           });
     }
   }

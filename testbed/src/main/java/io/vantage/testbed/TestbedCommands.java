@@ -6,7 +6,7 @@ import io.vantage.testbed.emulation.SimulateCommand;
 import io.vantage.testbed.experiment.EvaluateCommand;
 import io.vantage.testbed.experiment.ExperimentCommand;
 import io.vantage.testbed.load.BenchCommand;
-import io.vantage.testbed.topology.PlacesCommand;
+import io.vantage.testbed.topology.LocationsCommand;
 import io.vantage.testbed.wan.WanCommand;
 import java.util.List;
 
@@ -19,7 +19,7 @@ public final class TestbedCommands implements CommandProvider {
         new BenchCommand(),
         new EvaluateCommand(),
         new ExperimentCommand(),
-        new PlacesCommand(),
+        new LocationsCommand(),
         new SimulateCommand(),
         new WanCommand(),
         new WarmUpCommand());

@@ -25,12 +25,13 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * Loads the classes that commands and replicas need, for the launcher's class archive: two replicas
- * control a small network for a moment, and then one of them is restarted.
+ * Loads the classes that replicas and commands need, so that {@code scripts/warm-up} can archive
+ * them. Two replicas briefly control a small network. Then one of them is restarted and queried
+ * with the list commands.
  */
 @Command(name = "warm-up", hidden = true)
 final class WarmUpCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
   private static final int ROUNDS = 3;
   private static final List<String> LIST_COMMANDS =
       List.of("replicas", "partitions", "switches", "links", "hosts", "flows", "groups", "meters");
@@ -43,10 +44,10 @@ final class WarmUpCommand implements Callable<Integer> {
     try (Scratch scratch = Scratch.inMemory("vantage-warm-up");
         Node first = start("r1", scratch.path())) {
       try (Node second = start("r2", scratch.path())) {
-        use(ready(first), ready(second));
+        pingThrough(ready(first), ready(second));
       }
       try (Node second = start("r2", scratch.path())) {
-        read(ready(second));
+        runListCommands(ready(second));
       }
     }
     return ExitCode.OK;
@@ -84,11 +85,11 @@ final class WarmUpCommand implements Callable<Integer> {
   }
 
   private static Node ready(Node replica) {
-    replica.ready().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    replica.ready().orTimeout(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     return replica;
   }
 
-  private static void use(Node... replicas) {
+  private static void pingThrough(Node... replicas) {
     List<InetSocketAddress> controllers =
         Stream.of(replicas)
             .map(each -> new InetSocketAddress("127.0.0.1", each.openflowPort()))
@@ -100,7 +101,7 @@ final class WarmUpCommand implements Callable<Integer> {
     }
   }
 
-  private static void read(Node replica) {
+  private static void runListCommands(Node replica) {
     LIST_COMMANDS.forEach(list -> run(list + " --url http://127.0.0.1:" + replica.httpPort()));
   }
 

@@ -23,20 +23,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code scripts/devtools bench-failover}. Exit code 0 if nothing acknowledged was lost, else 1.
+ * Measures fail-over times by killing each replica in turn under load. The exit code is 1 if an
+ * acknowledged update was lost.
  */
 @Command(
     name = "bench-failover",
-    description =
-        "Starts a cluster with emulated switches and kills each replica in turn under load.")
+    description = {
+      "Measures fail-over times under load.",
+      "It starts three replicas with emulated switches, and kills each replica in turn."
+    },
+    footer = {"", "Example:", "  scripts/devtools bench-failover --rounds 6"})
 public final class BenchFailoverCommand extends LocalCommand {
   private static final int REPLICAS = 3;
   private static final int CLIENTS = 4;
 
-  /** Pause of a client between two commands, and of a host between two packet-ins. */
+  /** The pause between two requests of a client, and between two ARP requests of a host. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /** Time from the return of a replica to the next kill. */
+  /** The time to wait after a replica has restarted, before the next one is killed. */
   private static final Duration SETTLE = Duration.ofSeconds(2);
 
   private static final Duration AFTER_KILL = Duration.ofSeconds(3);
@@ -64,12 +68,12 @@ public final class BenchFailoverCommand extends LocalCommand {
       description = "Heartbeat interval (default: ${DEFAULT-VALUE}).")
   private int heartbeatMillis = 80;
 
-  // Five digits keep whole milliseconds up to four minutes, more than any of these may take.
+  // Five significant digits keep whole milliseconds exact for times of up to four minutes.
 
   /** For each kill, the longest time that a client went without an acknowledged command. */
   private final Histogram commandMillis = new Histogram(5);
 
-  /** For each kill, the longest time that a host went without an answer to its packet-ins. */
+  /** For each kill, the longest time that a host got no response to its packet-ins. */
   private final Histogram packetInMillis = new Histogram(5);
 
   /** For each killed replica, the time from its restart until it was ready. */
@@ -89,7 +93,7 @@ public final class BenchFailoverCommand extends LocalCommand {
       err().println("ping loss before: " + network.pingAll().lossPercent() + " %");
       ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
       try (CommandLoad load = new CommandLoad(cluster.rest(), switches, CLIENTS, PAUSE)) {
-        List<LongestGap> gaps = startInquiries(network.hosts(), timer);
+        List<LongestGap> gaps = startArpRequests(network.hosts(), timer);
         for (int i = 0; i < rounds; i++) {
           kill(i, cluster, load, gaps);
         }
@@ -102,10 +106,10 @@ public final class BenchFailoverCommand extends LocalCommand {
   }
 
   /**
-   * Lets one host at every switch ask for its neighbour, so that every leader gets packet-ins: the
-   * forwarding app answers ARP requests.
+   * Makes one host at every switch send ARP requests for its neighbour. The forwarding app answers
+   * them, so every leader receives packet-ins.
    */
-  private List<LongestGap> startInquiries(
+  private List<LongestGap> startArpRequests(
       List<EmulatedHost> hosts, ScheduledExecutorService timer) {
     List<LongestGap> gaps = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {
@@ -115,7 +119,7 @@ public final class BenchFailoverCommand extends LocalCommand {
       gaps.add(gap);
       var unused =
           timer.scheduleAtFixedRate(
-              () -> from.inquire(to.address(), PACKET_DEADLINE).thenRun(gap::answered),
+              () -> from.requestArp(to.address(), PACKET_DEADLINE).thenRun(gap::answered),
               0,
               PAUSE.toMillis(),
               TimeUnit.MILLISECONDS);
@@ -162,16 +166,16 @@ public final class BenchFailoverCommand extends LocalCommand {
             "%d rounds, median and maximum: commands stalled for %s, packet-ins for %s;"
                 + " a killed replica was ready again after %s; %d updates acknowledged, %d lost%n",
             commandMillis.getTotalCount(),
-            spread(commandMillis),
-            spread(packetInMillis),
-            spread(restartMillis),
+            medianAndMax(commandMillis),
+            medianAndMax(packetInMillis),
+            medianAndMax(restartMillis),
             acknowledged,
             lost);
     return lost == 0 ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** Returns the median and the maximum. */
-  private static String spread(Histogram millis) {
+  /** Formats the median and the maximum. */
+  private static String medianAndMax(Histogram millis) {
     return millis.getValueAtPercentile(50) + " and " + millis.getMaxValue() + " ms";
   }
 }

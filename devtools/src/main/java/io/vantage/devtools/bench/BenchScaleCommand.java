@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.cli.NodeProcess;
 import io.vantage.server.local.LocalClusterPlan;
@@ -37,29 +36,38 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code scripts/devtools bench-scale}. Exit code 0 if every stage reached its goal, else 1. */
+/**
+ * Measures how large a network three replicas can control. The exit code is 1 if a stage did not
+ * reach its goal.
+ */
 @Command(
     name = "bench-scale",
     description = {
-      "Shows how large a network three replicas can control.",
-      "Connects a tree of emulated switches, adds hosts, then rules, rests, pings, and restarts a"
-          + " replica. Reports each stage when it has reached its goal or the deadline."
+      "Measures how large a network three replicas can control.",
+      "The stages connect a tree of emulated switches, add hosts, add rules, stay idle,"
+          + " ping, and restart a replica. Each stage is reported when it reaches its goal or"
+          + " the deadline."
+    },
+    footer = {
+      "",
+      "Example:",
+      "  scripts/devtools bench-scale --switches 500 --hosts 5000 --rules 50000"
     })
 public final class BenchScaleCommand extends LocalCommand {
   private static final int REPLICAS = 3;
   private static final int FAN_OUT = 16;
   private static final int HOST_PORT = FAN_OUT + 2;
 
-  /** Within the budget of a port. */
+  /** This many hosts stay within the rate limit of an edge port. */
   private static final int HOSTS_PER_PORT = 1_000;
 
   private static final int HOSTS_AT_ONCE = 2_000;
-  private static final Duration HOST_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration HOST_TIMEOUT = Duration.ofSeconds(3);
   private static final int RULES_PER_REQUEST = 200;
   private static final int CLIENTS = 6;
   private static final int PINGS = 100;
-  private static final Duration PING = Duration.ofSeconds(10);
-  private static final Duration REST = Duration.ofSeconds(15);
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration IDLE_TIME = Duration.ofSeconds(15);
 
   private static final String CONNECTED = "vantage_switches_connected";
   private static final String ADDED = "vantage_flows{state=\"ADDED\"}";
@@ -71,7 +79,8 @@ public final class BenchScaleCommand extends LocalCommand {
       names = "--at-once",
       paramLabel = "N",
       description =
-          "Switches that connect together; the next ones wait for half of them (default: 200).")
+          "Switches per batch. The next batch starts when half of them are connected"
+              + " (default: 200).")
   private int atOnce = 200;
 
   @Option(names = "--hosts", paramLabel = "N", description = "Hosts (default: 100000).")
@@ -98,7 +107,7 @@ public final class BenchScaleCommand extends LocalCommand {
   private Stages stages;
   private EmulatedNetwork network;
 
-  /** The rules that the replicas have added by themselves. */
+  /** The number of rules that the replicas had installed before the benchmark added its own. */
   private long baseRules;
 
   @Override
@@ -115,23 +124,23 @@ public final class BenchScaleCommand extends LocalCommand {
           new Stages(
               cluster,
               Duration.ofSeconds(deadline),
-              (text, result) -> out().println(json ? result : JsonText.fill(text, result)));
+              (text, result) -> out().println(json ? result : text));
       stages.run("switches", switches, () -> connect(tree));
       try (EmulatedNetwork connected = network) {
         stages.run(
             "links", switches - 1, () -> stages.await("vantage_links", 2L * (switches - 1)) / 2);
         stages.run("hosts", hosts, () -> announce(connected.hosts()));
         stages.run("rules", rules, this::addRules);
-        stages.run("rest", switches, this::rest);
+        stages.run("idle", switches, this::idle);
         stages.run("pings", PINGS, () -> ping(connected.hosts()));
         stages.run("restart", rules, this::restart);
         stages.reportMemory();
       }
     }
-    return stages.allHold() ? ExitCode.OK : ExitCode.FAILED;
+    return stages.allReached() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** Returns a tree in which the hosts of a switch share few ports. */
+  /** Returns a tree of switches. The hosts of a switch share a few ports. */
   private TopologySpec tree() {
     checkArgument(switches >= 2, "--switches must be at least 2, not %s", switches);
     checkArgument(
@@ -177,7 +186,7 @@ public final class BenchScaleCommand extends LocalCommand {
     return stages.await(CONNECTED, switches);
   }
 
-  /** Has the hosts announce themselves in groups, and again while some are unknown. */
+  /** Announces the hosts in batches, and repeats that until the controller knows all of them. */
   private long announce(List<EmulatedHost> all) {
     long known = 0;
     while (known < hosts && stages.nanosLeft() > 0) {
@@ -186,18 +195,21 @@ public final class BenchScaleCommand extends LocalCommand {
         if (known < hosts && stages.nanosLeft() > 0) {
           group.forEach(EmulatedHost::announce);
           sent += group.size();
-          // One group may stay on its way; those that were lost are not waited for again.
+          // One batch may still be in flight. Do not wait again for announcements that were lost.
           long goal = sent == hosts ? hosts : Math.min(sent - group.size(), known + group.size());
-          known = stages.await("vantage_hosts", goal, HOST_PATIENCE);
+          known = stages.await("vantage_hosts", goal, HOST_TIMEOUT);
         }
       }
     }
     return known;
   }
 
-  /** Each client waits until a switch has confirmed its rules, and goes on to another. */
+  /**
+   * Adds the rules with several clients. Each waits until a switch has confirmed its rules, and
+   * then continues with another switch.
+   */
   private long addRules() throws InterruptedException {
-    baseRules = stages.least(ADDED);
+    baseRules = stages.minimum(ADDED);
     int each = Math.max(1, Math.min(RULES_PER_REQUEST, rules / switches));
     AtomicInteger next = new AtomicInteger();
     Callable<Void> client =
@@ -236,30 +248,40 @@ public final class BenchScaleCommand extends LocalCommand {
     }
   }
 
-  /** Shows what it costs to keep the network; returns the switches that are still connected. */
-  private long rest() throws InterruptedException {
-    TimeUnit.SECONDS.sleep(REST.toSeconds());
-    return stages.least(CONNECTED);
+  /**
+   * Waits without load, to measure the cost of an idle network. Returns the number of switches that
+   * are still connected.
+   */
+  private long idle() throws InterruptedException {
+    TimeUnit.SECONDS.sleep(IDLE_TIME.toSeconds());
+    return stages.minimum(CONNECTED);
   }
 
-  /** Sends the next ping when the last is answered, or half a second after it. */
+  /**
+   * Pings between random hosts, and returns the number of replies. The next ping is sent after the
+   * reply, or after half a second.
+   */
   private long ping(List<EmulatedHost> all) {
     Random random = new Random(1);
     List<CompletableFuture<Boolean>> pings = new ArrayList<>();
     for (int i = 0; i < PINGS; i++) {
       int from = random.nextInt(all.size());
       int other = from;
-      while ((other - from) % switches == 0) { // hosts at one port do not hear each other here
+      while ((other - from) % switches == 0) { // emulated hosts on one port cannot reach each other
         other = random.nextInt(all.size());
       }
       EmulatedHost to = all.get(other);
-      pings.add(all.get(from).ping(to.address(), PING).handle((done, late) -> late == null));
+      pings.add(
+          all.get(from).ping(to.address(), PING_TIMEOUT).handle((done, late) -> late == null));
       pings.get(i).copy().completeOnTimeout(false, 500, TimeUnit.MILLISECONDS).join();
     }
     return pings.stream().filter(CompletableFuture::join).count();
   }
 
-  /** Kills a replica; returns the rules that all show once it is back, with all switches. */
+  /**
+   * Kills and restarts a replica. Returns the number of rules that all replicas have afterwards, or
+   * 0 if a switch does not reconnect.
+   */
   private long restart() {
     stages.cluster.kill(0);
     try {

@@ -30,16 +30,16 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code scripts/devtools bench-tasks}. */
+/** Measures the {@link TaskCosts} that simulated replicas use. */
 @Command(
     name = "bench-tasks",
     description = {
-      "Measures the CPU time of a replica's tasks, by the kind of thread that runs them,"
-          + " for the simulated replicas of 'vantage evaluate'. Takes a minute; nothing else"
-          + " should run.",
-      "Three replicas serve requests in this process. The number of tasks is counted in"
-          + " virtual time."
-    })
+      "Measures the task costs that simulated replicas use.",
+      "Three real replicas serve requests in this process. Their CPU time is divided by"
+          + " the number of tasks in a simulation of the same load. This takes a minute,"
+          + " during which nothing else should run."
+    },
+    footer = {"", "Example:", "  scripts/devtools bench-tasks --out task-costs.properties"})
 public final class BenchTasksCommand extends LocalCommand {
   private static final int REPLICAS = CalibrationLoad.REPLICAS;
   private static final int WARM_UP_SECONDS = 20;
@@ -70,7 +70,10 @@ public final class BenchTasksCommand extends LocalCommand {
     return 0;
   }
 
-  /** Returns the CPU time that the same requests take, by kind of thread. */
+  /**
+   * Runs the load on real replicas, and returns the CPU time in nanoseconds for each kind of
+   * thread.
+   */
   private static Map<String, Long> used(Path scratch) throws Exception {
     Map<String, ?> settings = Map.of("partitions", 1, "seer.strategy", SeerSettings.OFF);
     List<Controller> replicas = new ArrayList<>();
@@ -115,10 +118,10 @@ public final class BenchTasksCommand extends LocalCommand {
     return nanos;
   }
 
-  /** Returns the mean CPU time of a task of each kind, as properties. */
+  /** Returns the mean CPU time of each kind of task, in the format of a properties file. */
   private static String costs(Map<String, Long> usedNanos, Multiset<String> tasks) {
     StringBuilder costs =
-        new StringBuilder("# Nanoseconds; written by 'scripts/devtools bench-tasks'.\n");
+        new StringBuilder("# Nanoseconds. Written by 'scripts/devtools bench-tasks'.\n");
     double counted = 0;
     double spent = 0;
     for (Multiset.Entry<String> kind : tasks.entrySet()) {

@@ -1,11 +1,11 @@
 package io.vantage.devtools.bench;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.server.cli.JsonText;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;
@@ -14,65 +14,65 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Runs the stages of a benchmark until a common deadline, and reports what each has cost. */
+/** Runs the stages of a benchmark under a common deadline, and reports the cost of each stage. */
 final class Stages {
-  private static final String STAGE =
-      "{stage}: {reached} of {goal} after {seconds %.1f} s{holds?: (NOT REACHED)};"
-          + " {elections} elections; CPU: replicas {replicaCpuSeconds %.0f} s, switches"
-          + " {switchCpuSeconds %.0f} s[; {note}]";
-  private static final String MEMORY =
-      "{replica} {running?runs:has ended}[, with {liveBytes /1e6 %.0f} MB of live heap]";
   private static final long COLLECTION_SECONDS = 30;
 
   final ClusterProcesses cluster;
   private final long endNanos;
   private final BiConsumer<String, ObjectNode> report;
 
-  /** The terms of the partitions, as high as any replica has shown them. */
+  /** The highest term of each partition that any replica has reported. */
   private final Map<String, Double> terms = new HashMap<>();
 
   private volatile String note = "";
-  private boolean allHold = true;
+  private boolean allReached = true;
 
   interface Stage {
-    /** Returns how much it has reached. */
+    /** Runs the stage, and returns how much of its goal it has reached. */
     long run() throws IOException, InterruptedException;
   }
 
   /**
-   * @param report takes a template for {@link JsonText} and a result
+   * Creates the stages.
+   *
+   * @param report receives each result, both as text and as JSON
    */
   Stages(ClusterProcesses cluster, Duration limit, BiConsumer<String, ObjectNode> report) {
     this.cluster = cluster;
     this.endNanos = System.nanoTime() + limit.toNanos();
     this.report = report;
-    least("vantage_ready"); // reads the terms
+    minimum("vantage_ready"); // reads the initial terms
   }
 
   long nanosLeft() {
     return endNanos - System.nanoTime();
   }
 
-  boolean allHold() {
-    return allHold;
+  boolean allReached() {
+    return allReached;
   }
 
-  /** Keeps a failure for the report of this stage, unless another one follows. Thread-safe. */
+  /**
+   * Records a failure for the report of the current stage, replacing any earlier one. Any thread
+   * may call this.
+   */
   void note(String failure) {
     note = Ascii.truncate(failure, 250, "...");
   }
 
   void run(String name, long goal, Stage stage) throws IOException, InterruptedException {
-    ObjectNode result = JsonText.object().put("stage", name).put("goal", goal);
+    ObjectNode result = JsonNodeFactory.instance.objectNode().put("stage", name).put("goal", goal);
     if (nanosLeft() < 0) {
-      allHold = false;
-      report.accept("{stage}: no time was left", result.put("holds", false));
+      allReached = false;
+      report.accept(name + ": no time was left", result.put("holds", false));
       return;
     }
     note = "";
@@ -81,15 +81,29 @@ final class Stages {
     double own = cpuSeconds(ProcessHandle.current());
     long begin = System.nanoTime();
     long reached = Longs.constrainToRange(stage.run(), 0, goal);
-    allHold &= reached == goal;
-    result.put("holds", reached == goal).put("reached", reached);
-    result.put("seconds", (System.nanoTime() - begin) / 1e9);
-    result.put("elections", Math.round(termSum() - termsBefore));
-    result.put(
-        "replicaCpuSeconds",
-        processes().stream().mapToDouble(p -> cpuSeconds(p) - before.getOrDefault(p, 0.0)).sum());
-    result.put("switchCpuSeconds", cpuSeconds(ProcessHandle.current()) - own).put("note", note);
-    report.accept(STAGE, result);
+    allReached &= reached == goal;
+    double seconds = (System.nanoTime() - begin) / 1e9;
+    long elections = Math.round(termSum() - termsBefore);
+    double replicaCpu =
+        processes().stream().mapToDouble(p -> cpuSeconds(p) - before.getOrDefault(p, 0.0)).sum();
+    double switchCpu = cpuSeconds(ProcessHandle.current()) - own;
+    result.put("holds", reached == goal).put("reached", reached).put("seconds", seconds);
+    result.put("elections", elections).put("replicaCpuSeconds", replicaCpu);
+    result.put("switchCpuSeconds", switchCpu).put("note", note);
+    String text =
+        String.format(
+            Locale.ROOT,
+            "%s: %d of %d after %.1f s%s, %d elections, CPU of replicas %.0f s, of switches %.0f s. %s",
+            name,
+            reached,
+            goal,
+            seconds,
+            reached == goal ? "" : " (NOT REACHED)",
+            elections,
+            replicaCpu,
+            switchCpu,
+            note);
+    report.accept(text.strip(), result);
   }
 
   private double termSum() {
@@ -104,49 +118,57 @@ final class Stages {
     return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
   }
 
-  /** Returns the lowest value of a metric among the replicas; 0 if one does not answer. */
-  long least(String metric) {
-    long least = Long.MAX_VALUE;
+  /**
+   * Returns the lowest value of a metric among the replicas, or 0 if a replica does not respond.
+   */
+  long minimum(String metric) {
+    long minimum = Long.MAX_VALUE;
     for (int replica = 0; replica < cluster.replicas().size(); replica++) {
       try {
         Map<String, Double> metrics = cluster.rest().metrics(replica);
         Maps.filterKeys(metrics, name -> name.startsWith("vantage_term{"))
             .forEach((name, term) -> terms.merge(name, term, Math::max));
-        least = Math.min(least, metrics.get(metric).longValue());
+        minimum = Math.min(minimum, metrics.get(metric).longValue());
       } catch (IOException e) {
         note("r" + (replica + 1) + " did not answer: " + e);
-        least = 0;
+        minimum = 0;
       }
     }
-    return least;
+    return minimum;
   }
 
   long await(String metric, long goal) {
     return await(metric, goal, Duration.ofNanos(nanosLeft()));
   }
 
-  /** Waits until a metric has reached a goal at all replicas; returns its lowest value. */
-  long await(String metric, long goal, Duration patience) {
-    long end = System.nanoTime() + Math.min(patience.toNanos(), nanosLeft());
+  /** Waits until a metric has reached the goal on all replicas, and returns its lowest value. */
+  long await(String metric, long goal, Duration timeout) {
+    long end = System.nanoTime() + Math.min(timeout.toNanos(), nanosLeft());
     while (true) {
       long asked = System.nanoTime();
-      long value = least(metric);
+      long value = minimum(metric);
       long now = System.nanoTime();
       if (value >= goal || now - end > 0) {
         return value;
       }
-      // Metrics count all rules, which must not become the load.
+      // Reading the metrics counts all rules, so poll slowly enough not to add load.
       Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200).plusNanos(now - asked));
     }
   }
 
-  /** Must come last: it takes a full collection, which stops a replica for seconds. */
+  /**
+   * Reports the live heap of each replica. Call this last, because it triggers a full garbage
+   * collection, which stops a replica for seconds.
+   */
   void reportMemory() throws IOException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     for (LocalReplica replica : cluster.replicas()) {
       Optional<String> pid = replica.process().map(process -> Long.toString(process.pid()));
       ObjectNode memory =
-          JsonText.object().put("replica", replica.id()).put("running", pid.isPresent());
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("replica", replica.id())
+              .put("running", pid.isPresent());
       if (pid.isPresent() && Files.isExecutable(jcmd)) {
         Process asked =
             new ProcessBuilder(jcmd.toString(), pid.get(), "GC.class_histogram").start();
@@ -158,7 +180,10 @@ final class Stages {
             .filter(line -> line.startsWith("Total"))
             .forEach(line -> memory.put("liveBytes", Long.valueOf(line.replaceFirst(".* ", ""))));
       }
-      report.accept(MEMORY, memory);
+      String state = pid.isPresent() ? " is running" : " has exited";
+      long megabytes = memory.path("liveBytes").asLong() / 1_000_000;
+      String heap = megabytes == 0 ? "" : ", with " + megabytes + " MB of live heap";
+      report.accept(replica.id() + state + heap, memory);
     }
   }
 }

@@ -13,23 +13,23 @@ import org.commonmark.node.Heading;
 import org.commonmark.node.Node;
 
 /**
- * All pages in the chapters and the order of the index. Pages that it does not list follow the
- * others of their folder, or form a last chapter if it lists none from there.
+ * Groups all pages into chapters, in the order of the index page. A page that the index does not
+ * list is added to the chapter of its folder, or else to a last chapter.
  *
- * @param chapters pages by chapter title
+ * @param chapters the pages by chapter title
  */
 record Book(Page index, Map<String, List<Page>> chapters) {
-  private static final String REST = "More";
+  private static final String LAST_CHAPTER = "More";
 
   /**
    * Reads a folder and its subfolders.
    *
-   * @param made generated pages without a file, which get their own chapter
+   * @param generated the pages that have no source file. They get a chapter of their own.
    */
-  static Book read(Path folder, String chapterOfMade, List<Page> made) throws IOException {
+  static Book read(Path folder, String generatedChapter, List<Page> generated) throws IOException {
     if (!Files.isRegularFile(folder.resolve(Page.INDEX))) {
       throw new IOException(
-          folder + " has no " + Page.INDEX + ": run this in the project's source directory");
+          folder + " has no " + Page.INDEX + ". Run this in the project's source directory");
     }
     Map<String, Page> found = new TreeMap<>();
     try (Stream<Path> tree = Files.walk(folder)) {
@@ -39,18 +39,18 @@ record Book(Page index, Map<String, List<Page>> chapters) {
       }
     }
     Page index = found.remove(Page.INDEX);
-    Map<String, List<Page>> chapters = named(index, found);
-    chapters.computeIfAbsent(chapterOfMade, title -> new ArrayList<>()).addAll(made);
+    Map<String, List<Page>> chapters = listedChapters(index, found);
+    chapters.computeIfAbsent(generatedChapter, title -> new ArrayList<>()).addAll(generated);
     found.values().forEach(page -> chapterOf(page, chapters).add(page));
     chapters.values().removeIf(List::isEmpty);
     return new Book(index, chapters);
   }
 
   /**
-   * Moves the pages that the index links to from {@code found} to chapters, one per second-level
-   * heading.
+   * Returns one chapter for each second-level heading of the index, with the pages linked below it.
+   * These pages are removed from {@code found}.
    */
-  private static Map<String, List<Page>> named(Page index, Map<String, Page> found) {
+  private static Map<String, List<Page>> listedChapters(Page index, Map<String, Page> found) {
     Map<String, List<Page>> chapters = new LinkedHashMap<>();
     List<Page> chapter = new ArrayList<>();
     for (Node node = index.tree().getFirstChild(); node != null; node = node.getNext()) {
@@ -73,7 +73,7 @@ record Book(Page index, Map<String, List<Page>> chapters) {
         .filter(pages -> !page.folder().isEmpty())
         .filter(pages -> pages.stream().anyMatch(other -> other.folder().equals(page.folder())))
         .findFirst()
-        .orElseGet(() -> chapters.computeIfAbsent(REST, title -> new ArrayList<>()));
+        .orElseGet(() -> chapters.computeIfAbsent(LAST_CHAPTER, title -> new ArrayList<>()));
   }
 
   /** Returns all pages in order, the index first. */

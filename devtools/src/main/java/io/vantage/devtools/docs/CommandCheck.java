@@ -12,18 +12,23 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Checks that {@code vantage} accepts the commands that pages show: names, options and types of
- * arguments. For commands within text, whose arguments may be placeholders, it checks names and
- * options only. Blocks marked {@code sh} are read as a shell reads them; in unmarked blocks, lines
- * that begin with {@code vantage} count, up to an explanation after three spaces.
+ * Checks that {@code vantage} accepts the commands that a page shows.
+ *
+ * <p>In code blocks, it checks the commands, the options and the types of arguments. Blocks marked
+ * {@code sh} are parsed as shell code. In unmarked blocks, it checks the lines that begin with
+ * {@code vantage}, and ignores an explanation after three spaces.
+ *
+ * <p>In inline code, it checks only commands and options, because the arguments may be
+ * placeholders.
  */
 record CommandCheck(CommandLine vantage) {
   private static final String LAUNCHER = "(\\.{0,2}/)*vantage";
 
-  /** Commands that the launcher handles itself. */
-  private static final Set<String> OWN = Set.of("build", "docs", "package", "sbom", "test");
+  /** The commands that the launcher script handles itself. */
+  private static final Set<String> LAUNCHER_COMMANDS =
+      Set.of("build", "docs", "package", "sbom", "test");
 
-  /** Returns the problems of a page, each with its place. */
+  /** Returns the problems of a page, each with its location. */
   List<String> problems(Page page) {
     List<String> problems = new ArrayList<>();
     for (FencedCodeBlock block : page.blocks()) {
@@ -40,23 +45,23 @@ record CommandCheck(CommandLine vantage) {
     }
     for (String code : page.words()) {
       if (code.matches(LAUNCHER + " .*")) {
-        mentioned(ShellWords.commands(code).get(0))
+        checkInline(ShellWords.commands(code).get(0))
             .ifPresent(what -> problems.add("docs/%s: %s: %s".formatted(page.path(), code, what)));
       }
     }
     return problems;
   }
 
-  /** Returns the unknown part of a command within text, if any. */
-  private Optional<String> mentioned(List<String> words) {
+  /** Checks a command in inline code, and returns its first problem, if any. */
+  private Optional<String> checkInline(List<String> words) {
     CommandLine command = vantage;
     for (String word : words.subList(1, words.size())) {
       String bare = word.replaceAll("[\\[\\]]", "").replaceFirst("=.*", "");
       CommandLine next = command.getSubcommands().get(bare);
       if (next != null) {
         command = next;
-      } else if (OWN.contains(bare)) {
-        break; // the launcher runs this command, and has its options
+      } else if (LAUNCHER_COMMANDS.contains(bare)) {
+        break; // picocli does not know the options of this command
       } else if (bare.startsWith("--") && command.getCommandSpec().findOption(bare) == null) {
         return Optional.of("there is no option " + bare);
       } else if (!command.getSubcommands().isEmpty() && bare.matches("[a-z].*")) {
@@ -69,9 +74,9 @@ record CommandCheck(CommandLine vantage) {
   private static List<List<String>> commands(FencedCodeBlock block) {
     String mark = block.getInfo().strip().replaceFirst(" .*", "");
     if (mark.equals("sh")) {
-      return vantageOnly(block.getLiteral());
+      return launcherCalls(block.getLiteral());
     }
-    return vantageOnly(
+    return launcherCalls(
         block
             .getLiteral()
             .lines()
@@ -81,11 +86,13 @@ record CommandCheck(CommandLine vantage) {
   }
 
   /** Returns the arguments of all calls of the launcher, with or without sudo. */
-  private static List<List<String>> vantageOnly(String shell) {
+  private static List<List<String>> launcherCalls(String shell) {
     List<List<String>> calls = new ArrayList<>();
     for (List<String> words : ShellWords.commands(shell)) {
       List<String> call = words.get(0).equals("sudo") ? words.subList(1, words.size()) : words;
-      if (!call.isEmpty() && call.get(0).matches(LAUNCHER) && Collections.disjoint(call, OWN)) {
+      if (!call.isEmpty()
+          && call.get(0).matches(LAUNCHER)
+          && Collections.disjoint(call, LAUNCHER_COMMANDS)) {
         calls.add(call.subList(1, call.size()));
       }
     }

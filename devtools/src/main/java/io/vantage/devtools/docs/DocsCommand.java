@@ -12,14 +12,16 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code vantage docs}. */
+/** Builds the documentation site and checks its links and commands. */
 @Command(
     name = "docs",
     description = {
-      "Builds a documentation site that can be read without a server or a network.",
-      "The site includes reference pages generated from the code.",
-      "Reports broken links and invalid commands; the exit code is then 1."
-    })
+      "Builds and checks the documentation site.",
+      "The site needs no server or network, and includes reference pages that are"
+          + " generated from the code. The exit code is 1 if a page has a broken link or an"
+          + " invalid command."
+    },
+    footer = {"", "Example:", "  scripts/devtools docs --out /tmp/site"})
 public final class DocsCommand extends LocalCommand {
   private static final Path HOME = Path.of(System.getProperty("vantage.home", "")).toAbsolutePath();
 

@@ -14,7 +14,10 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The Javadoc of what apps are built against: their API, that of strategies, and the test kit. */
+/**
+ * Generates the Javadoc for authors of apps. It covers the app API, the API of placement
+ * strategies, and the test kit.
+ */
 final class Javadoc {
   private static final String FOLDER = "reference/javadoc/";
   private static final List<String> MODULES = List.of("controller-core", "seer-election");
@@ -24,7 +27,9 @@ final class Javadoc {
           .map("io.vantage."::concat)
           .toList();
 
-  /** The kit lies among tests, with the classes that it is built on. */
+  /**
+   * Matches the files of the test kit and the classes that it uses. They are in the test sources.
+   */
   private static final Pattern KIT =
       Pattern.compile(
           "controller-core/src/test/java/io/vantage/(kit/(?!AppJars|DefaultSettings|.*Test\\.).*"
@@ -39,17 +44,17 @@ final class Javadoc {
   static Optional<String> pageOf(Path file) {
     Matcher main = MAIN.matcher(file.toString());
     boolean shown =
-        main.matches() ? PACKAGES.contains(main.group(1).replace('/', '.')) : isOfKit(file);
+        main.matches() ? PACKAGES.contains(main.group(1).replace('/', '.')) : isInTestKit(file);
     return shown
         ? Optional.of(file.toString().replaceFirst(".*?/java/(.*)\\.java", FOLDER + "$1.html"))
         : Optional.empty();
   }
 
-  private static boolean isOfKit(Path file) {
+  private static boolean isInTestKit(Path file) {
     return KIT.matcher(file.toString()).matches();
   }
 
-  /** Writes the Javadoc to a site; returns its errors. */
+  /** Writes the Javadoc into the site, and returns its error messages. */
   static List<String> write(Path home, Path site) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("-quiet", "-Xdoclint:reference"));
     arguments.addAll(List.of("-encoding", "UTF-8", "-d", site.resolve(FOLDER).toString()));
@@ -61,7 +66,7 @@ final class Javadoc {
     arguments.addAll(PACKAGES);
     try (Stream<Path> tests = Files.walk(home.resolve("controller-core/src/test/java"))) {
       tests
-          .filter(file -> isOfKit(home.relativize(file)))
+          .filter(file -> isInTestKit(home.relativize(file)))
           .forEach(file -> arguments.add(file.toString()));
     }
     StringWriter errors = new StringWriter();

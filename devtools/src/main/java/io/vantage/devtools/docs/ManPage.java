@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The help of a command as a page for {@code man}. The generator of picocli writes AsciiDoc, which
- * would take Ruby to convert.
+ * Renders the help of a command as a man page. Picocli's own generator is not used, because it
+ * writes AsciiDoc, which would need Ruby to convert.
  */
 record ManPage(CommandSpec command) {
   /** Writes the pages of a command and of all its subcommands. */
@@ -95,7 +95,7 @@ record ManPage(CommandSpec command) {
     return option.arity().max() == 0 ? names : names + "=" + value;
   }
 
-  /** Turns a text of picocli, which is a format string, into one line of roff. */
+  /** Converts a help text, which is a format string in picocli, into one line of roff. */
   private static String escaped(String text) {
     String line = text.replace("%n", " ").replace("%%", "%").strip();
     return "\\&" + line.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");

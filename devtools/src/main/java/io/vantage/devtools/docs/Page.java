@@ -14,9 +14,9 @@ import org.commonmark.parser.Parser;
 import org.commonmark.renderer.text.TextContentRenderer;
 
 /**
- * A Markdown page.
+ * A page of the documentation, parsed from Markdown.
  *
- * @param path path of its file within the documentation folder, such as apps/acl.md
+ * @param path the path of its file within the documentation folder, such as {@code apps/acl.md}
  */
 record Page(String path, Node tree) {
   static final String INDEX = "README.md";
@@ -41,7 +41,7 @@ record Page(String path, Node tree) {
     return path.replaceAll("README\\.md$", "index.html").replaceAll("\\.md$", ".html");
   }
 
-  /** Returns the relative path from the page to the top of the site: empty, or like ../. */
+  /** Returns the relative path from this page to the root of the site, such as {@code ../}. */
   String up() {
     return "../".repeat((int) path.chars().filter(c -> c == '/').count());
   }
@@ -69,7 +69,7 @@ record Page(String path, Node tree) {
     return all(Link.class, below).map(Link::getDestination).toList();
   }
 
-  /** Returns a node and its descendants, if they have the given type, in order. */
+  /** Returns all nodes of the given type in a subtree, in document order. */
   private static <T extends Node> Stream<T> all(Class<T> type, Node node) {
     Stream<T> below =
         Stream.iterate(node.getFirstChild(), Objects::nonNull, Node::getNext)

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/** Reference pages generated from the code, so that they always match it. */
+/** Generates the reference pages from the code, so that they are always up to date. */
 final class Reference {
   static final String CHAPTER = "Reference";
   private static final String FOLDER = "reference/";
@@ -30,9 +30,7 @@ final class Reference {
   private Reference() {}
 
   /**
-   * Generates all pages. Runs a replica for a moment to read what it serves.
-   *
-   * @throws IOException if that fails
+   * Generates all reference pages. It briefly runs a replica to read its REST API and its metrics.
    */
   static List<Page> pages(CommandLine vantage) throws IOException {
     return SingleReplica.ask(
@@ -70,20 +68,20 @@ final class Reference {
         .forEach(each -> describe(each, into));
   }
 
-  /** Shows the file of all defaults. */
+  /** Generates the page with all settings and their defaults. */
   private static String configuration() {
     return """
     # Configuration
 
-    Every key of a replica's configuration file, with its default and meaning. A file needs only values that differ;
-    unknown keys are rejected with their position. `vantage node --check --config FILE` only checks a file.
+    Every key of a replica's configuration file, with its default and meaning. A file needs only the values that differ.
+    Unknown keys are rejected with their position. `vantage node --check --config FILE` only checks a file.
     ```hocon
     """
         + read(() -> Reference.class.getResourceAsStream("/reference.conf"))
         + "```\n";
   }
 
-  /** Renders the metrics in an answer of {@code /metrics} as a table. */
+  /** Renders a response of {@code /metrics} as a table. */
   static String metrics(String answer) {
     return """
     # Metrics
@@ -107,7 +105,10 @@ final class Reference {
             .collect(Collectors.joining());
   }
 
-  /** Embeds the page that replicas serve, with the document that it loads: a file may load none. */
+  /**
+   * Embeds the REST reference that a replica serves. The OpenAPI document is inlined, because a
+   * page opened from a file is not allowed to fetch it.
+   */
   private static String rest(String page, String document) {
     String data = BaseEncoding.base64().encode(document.getBytes(StandardCharsets.UTF_8));
     String whole = page.replace(DOCUMENT, "data:application/json;base64," + data);

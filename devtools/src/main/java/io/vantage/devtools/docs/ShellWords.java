@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits shell text into commands, and these into words. Supports quotes, not variables. */
+/**
+ * Splits shell code into commands, and each command into words. It supports quotes, but not
+ * variables.
+ */
 final class ShellWords {
   private static final String OPERATORS = "|&;()<>\n";
 
-  /** Text in single quotes, in double quotes, or a single escaped character. */
+  /** Matches text in single quotes, text in double quotes, or one escaped character. */
   private static final Pattern QUOTED =
       Pattern.compile("'([^']*)'|\"((?:\\\\.|[^\"\\\\])*)\"|\\\\(.)", Pattern.DOTALL);
 
-  /** A comment, an operator or a word, parts of which may be quoted. */
+  /** Matches a comment, an operator or a word. Parts of a word may be quoted. */
   private static final Pattern TOKEN =
       Pattern.compile(
           "#[^\n]*|[%s]|(?:[^\\s%s'\"\\\\]++|%s)+".formatted(OPERATORS, OPERATORS, QUOTED),

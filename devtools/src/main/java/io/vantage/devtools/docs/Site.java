@@ -23,7 +23,7 @@ import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Node;
 import org.commonmark.renderer.html.HtmlRenderer;
 
-/** A book as plain HTML files without external resources. Not thread-safe. */
+/** Renders a {@link Book} as plain HTML files that need no external resources. Not thread-safe. */
 final class Site {
   private static final String STYLE = "style.css";
   private static final Escaper HTML = HtmlEscapers.htmlEscaper();
@@ -41,8 +41,10 @@ final class Site {
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * @param home directory of the project; links may lead to any of its files
-   * @param docs folder of the book in it
+   * Renders all pages in memory.
+   *
+   * @param home the directory of the project. Links may point to any file in it.
+   * @param docs the folder that contains the pages
    */
   Site(Path home, Path docs, Book book) {
     this.home = home;
@@ -50,7 +52,7 @@ final class Site {
     this.book = book;
     pages = book.pages().stream().collect(Collectors.toMap(Page::path, page -> page));
     for (Page page : book.pages()) {
-      texts.put(page.target(), whole(page));
+      texts.put(page.target(), render(page));
     }
     texts.forEach(this::checkAnchors);
   }
@@ -76,7 +78,7 @@ final class Site {
     }
   }
 
-  private String whole(Page page) {
+  private String render(Page page) {
     return """
     <!doctype html>
     <html lang="en">
@@ -99,7 +101,7 @@ final class Site {
             renderer(page).render(page.tree()));
   }
 
-  /** Renders the chapters as expandable lists; that of the current page is open. */
+  /** Renders the chapters as expandable lists. The chapter of the current page is expanded. */
   private String chapters(Page current) {
     StringBuilder all = new StringBuilder();
     book.chapters()
@@ -127,10 +129,10 @@ final class Site {
   }
 
   private void adjust(Page page, Node node, String tag, Map<String, String> attributes) {
-    attributes.computeIfPresent("href", (name, link) -> moved(page, link));
-    attributes.computeIfPresent("src", (name, link) -> moved(page, link));
+    attributes.computeIfPresent("href", (name, link) -> siteLink(page, link));
+    attributes.computeIfPresent("src", (name, link) -> siteLink(page, link));
     if (tag.equals("pre") && node instanceof FencedCodeBlock block) {
-      // The style sheet explains the second word.
+      // The style sheet shows a label for the second word of the info string.
       String[] words = block.getInfo().strip().split(" +");
       if (words.length > 1) {
         attributes.put("class", words[1]);
@@ -138,8 +140,8 @@ final class Site {
     }
   }
 
-  /** Returns where a link on a page leads on the site. */
-  private String moved(Page page, String link) {
+  /** Converts a link in a Markdown page to the corresponding link on the site. */
+  private String siteLink(Page page, String link) {
     if (link.startsWith("#") || link.matches("[a-z]+:.*")) {
       return link;
     }
@@ -160,12 +162,12 @@ final class Site {
     if (javadoc.isPresent()) {
       return page.up() + javadoc.get();
     }
-    String place =
+    String sitePath =
         target.startsWith(docs)
             ? docs.relativize(target).toString()
             : "source/" + home.relativize(target);
-    files.put(place, target);
-    return page.up() + place;
+    files.put(sitePath, target);
+    return page.up() + sitePath;
   }
 
   private void checkAnchors(String target, String text) {

@@ -1,4 +1,5 @@
 /**
- * The documentation: pages as a site, reference pages generated from the code, and checks of both.
+ * Builds the documentation site from the Markdown pages and the code, and checks its links and
+ * commands.
  */
 package io.vantage.devtools.docs;

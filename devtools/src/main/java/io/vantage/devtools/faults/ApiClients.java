@@ -29,47 +29,52 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Users of the API at every replica. Each increments an entry of its own, and sets rules, groups
- * and meters.
+ * Simulates API clients on every replica. Each client increments its own counter in the replicated
+ * state, and changes flow rules, groups and meters.
  */
 final class ApiClients {
   static final String MAP = "count";
 
   private static final double MEAN_PAUSE_NANOS = 30e6;
-  private static final Duration VISIBLE = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Rules that all callers change. */
+  /** The number of rules that all clients change. */
   private static final int SHARED_RULES = 40;
 
-  /** The first of their numbers stand for a group and a meter on each switch. */
+  /**
+   * The first rule numbers do not stand for rules, but for one group and one meter on each switch.
+   */
   private static final int RESOURCES = 8;
 
-  /** The next ones use that group, which may be missing. */
+  /** The number of rules after those that forward to the group, which may not exist. */
   private static final int USERS_OF_GROUPS = 4;
 
-  /** Makes logs grow, so that they are compacted every few seconds. */
-  private static final String FILLER = " " + ".".repeat(1000);
+  /** Pads each value, so that the logs grow and are compacted every few seconds. */
+  private static final String PADDING = " " + ".".repeat(1000);
 
   private final World world;
-  private final InvariantChecker witness;
+  private final InvariantChecker checker;
   private final SplittableRandom random;
-  private final Map<StateKey, Long> asked = new HashMap<>();
+  private final Map<StateKey, Long> requested = new HashMap<>();
 
-  /** Number of changes so far of the rules that only one caller changes. */
+  /** The number of changes so far of each rule. */
   private final Map<FlowKey, Integer> changes = new HashMap<>();
 
-  /** Whether such a rule must exist, if its last change was acknowledged. */
-  private final Map<FlowKey, Boolean> wanted = new HashMap<>();
+  /**
+   * For each rule that only one client changes, whether it must exist. A rule is listed only if its
+   * last change was acknowledged.
+   */
+  private final Map<FlowKey, Boolean> mustExist = new HashMap<>();
 
   private int answered;
   private int failed;
 
-  /** Changes after the faults that were not answered, or cannot be read. */
-  private int open;
+  /** The number of changes after the faults that are not yet acknowledged and readable. */
+  private int pending;
 
-  ApiClients(World world, InvariantChecker witness) {
+  ApiClients(World world, InvariantChecker checker) {
     this.world = world;
-    this.witness = witness;
+    this.checker = checker;
     this.random = world.simulation.random("callers");
   }
 
@@ -81,7 +86,7 @@ final class ApiClients {
     return failed;
   }
 
-  /** Sends requests to a replica, while it is running, until the given time. */
+  /** Sends requests to a replica until the given time, whenever it is ready. */
   void callAt(ReplicaId id, long untilNanos) {
     double pause = -Math.log(1 - random.nextDouble()) * MEAN_PAUSE_NANOS;
     long next = world.simulation.now() + (long) pause;
@@ -96,21 +101,21 @@ final class ApiClients {
   }
 
   private void call(SimulatedReplica replica) {
-    witness.ready(replica);
-    int caller = random.nextInt(SimulatedReplica.CALLERS);
+    checker.ready(replica);
+    int client = random.nextInt(SimulatedReplica.CALLERS);
     boolean counts = random.nextInt(3) > 0;
     int rule =
         random.nextBoolean()
             ? random.nextInt(SHARED_RULES)
-            : SHARED_RULES + SimulatedReplica.CALLERS * replica.process() + caller;
+            : SHARED_RULES + SimulatedReplica.CALLERS * replica.process() + client;
     boolean add = random.nextInt(3) > 0;
     replica.call(
-        caller,
+        client,
         api -> {
           if (counts) {
-            count(replica, caller);
+            count(replica, client);
           } else if (rule < RESOURCES) {
-            changeResource(replica, rule, add, caller);
+            changeResource(replica, rule, add, client);
           } else {
             change(replica, rule, add);
           }
@@ -118,56 +123,56 @@ final class ApiClients {
   }
 
   /**
-   * Makes all callers at a replica change something, which covers every partition: nothing may
-   * fail.
+   * Makes every client of a replica send a change, which covers all partitions. Any failure is a
+   * violation.
    */
   void callAll(SimulatedReplica replica) {
     for (int i = 0; i < SimulatedReplica.CALLERS; i++) {
-      int caller = i;
-      open++;
+      int client = i;
+      pending++;
       replica.call(
-          caller,
+          client,
           api ->
-              count(replica, caller)
+              count(replica, client)
                   .whenComplete(
                       (read, error) -> {
-                        open--;
+                        pending--;
                         if (error != null) {
-                          witness.violation(
-                              "caller %d of %s cannot change state: %s"
-                                  .formatted(caller, replica.id(), error));
+                          checker.violation(
+                              "client %d of %s cannot change state: %s"
+                                  .formatted(client, replica.id(), error));
                         }
                       }));
     }
   }
 
-  /** Increments the caller's entry; completes when the change can be read at some replica. */
-  private CompletableFuture<Void> count(SimulatedReplica replica, int caller) {
+  /**
+   * Increments the client's counter. The result completes when the change can be read on a replica.
+   */
+  private CompletableFuture<Void> count(SimulatedReplica replica, int client) {
     Network network = replica.controller().network();
-    String name = replica.id() + "-" + replica.process() + "-" + caller;
+    String name = replica.id() + "-" + replica.process() + "-" + client;
     StateKey key = new StateKey(InvariantChecker.APP, StateKey.ofMap(MAP), name);
     PartitionId partition = network.view().partitionOf(key);
-    long value = asked.merge(key, 1L, Long::sum);
-    witness.asked(key, value);
+    long value = requested.merge(key, 1L, Long::sum);
+    checker.requested(key, value);
     return network
         .submit(
             new NetworkCommand.PutState(
-                partition, key, value + FILLER, NetworkCommand.PutState.ANY_VERSION))
+                partition, key, value + PADDING, NetworkCommand.PutState.ANY_VERSION))
         .whenComplete(
             (receipt, error) -> {
               if (error != null) {
                 failed++;
               } else {
                 answered++;
-                witness.acknowledged(key, value);
+                checker.acknowledged(key, value);
               }
             })
         .thenCompose(receipt -> read(key, value, receipt));
   }
 
-  /**
-   * Checks a promise of docs/guarantees.md: a read that names a change shows it, on any replica.
-   */
+  /** Checks that a read which waits for a change sees it on any replica (docs/guarantees.md). */
   private CompletableFuture<Void> read(StateKey key, long value, Receipt receipt) {
     List<SimulatedReplica> ready =
         world.cluster.running().stream().filter(SimulatedReplica::isReady).toList();
@@ -177,21 +182,21 @@ final class ApiClients {
     SimulatedReplica replica = ready.get((int) (value % ready.size()));
     Network network = replica.controller().network();
     return network
-        .await(receipt, VISIBLE)
+        .await(receipt, READ_TIMEOUT)
         .thenRun(
             () -> {
               long seen = value(network.view(), key);
               if (seen < value) {
-                witness.violation(
+                checker.violation(
                     replica.id() + " shows " + key + " = " + seen + " instead of " + value);
               }
             });
   }
 
-  /** Checks that all changes since the end of the faults were answered, and can be read. */
+  /** Checks that all changes since the end of the faults were acknowledged and can be read. */
   void checkAnswers() {
-    if (open > 0) {
-      witness.violation(open + " changes were not answered, or cannot be read");
+    if (pending > 0) {
+      checker.violation(pending + " changes were not answered, or cannot be read");
     }
   }
 
@@ -236,7 +241,7 @@ final class ApiClients {
             ? new NetworkCommand.AddFlows(dpid, List.of(rule))
             : new NetworkCommand.RemoveFlows(dpid, List.of(rule.key()));
     int change = changes.merge(rule.key(), 1, Integer::sum);
-    wanted.remove(rule.key());
+    mustExist.remove(rule.key());
     CompletableFuture<?> answer = replica.controller().network().submit(command);
     answer.whenComplete(
         (receipt, error) -> {
@@ -246,17 +251,17 @@ final class ApiClients {
           }
           answered++;
           if (number >= SHARED_RULES && changes.get(rule.key()) == change) {
-            wanted.put(rule.key(), add);
+            mustExist.put(rule.key(), add);
           }
         });
   }
 
   /**
-   * Returns a function that finds, in a set of rules, which of the changes acknowledged so far are
-   * missing. It ignores rules that have been changed again by then.
+   * Returns a function that lists the changes acknowledged so far that are missing from a set of
+   * rules. The function ignores rules that have been changed again in the meantime.
    */
   Function<Set<FlowKey>, List<String>> settledRules() {
-    Map<FlowKey, Boolean> settled = Map.copyOf(wanted);
+    Map<FlowKey, Boolean> settled = Map.copyOf(mustExist);
     Map<FlowKey, Integer> before = Map.copyOf(changes);
     return rules ->
         settled.keySet().stream()
@@ -269,20 +274,27 @@ final class ApiClients {
   /** Returns acknowledged updates that are missing at the end. */
   List<String> lost(NetworkView view) {
     List<String> lost = new ArrayList<>();
-    witness
+    checker
         .acknowledged()
         .forEach(
             (key, value) -> {
               long seen = value(view, key);
-              if (seen < value || seen > asked.get(key)) {
+              if (seen < value || seen > requested.get(key)) {
                 lost.add(
-                    key + " = " + seen + ", acknowledged " + value + ", asked " + asked.get(key));
+                    key
+                        + " = "
+                        + seen
+                        + ", acknowledged "
+                        + value
+                        + ", requested "
+                        + requested.get(key));
               }
             });
-    wanted.forEach(
+    mustExist.forEach(
         (rule, there) -> {
           if (view.flow(rule).isPresent() != there) {
-            lost.add("the last change of " + rule + ", which must " + (there ? "" : "not ") + "be");
+            lost.add(
+                "the last change of " + rule + ", which must " + (there ? "" : "not ") + "exist");
           }
         });
     return lost;

@@ -34,37 +34,42 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Takes and restores backups amid the faults, and checks them. A restore during the load leaves the
- * callers' updates alone, so that their checks go on; after the faults, a whole backup is restored.
+ * Takes and restores backups while faults are injected, and checks the results.
+ *
+ * <p>A restore under load does not touch the clients' updates, so that their checks remain valid.
+ * After the faults, a complete backup is restored.
  */
 final class BackupChecks {
-  /** Owner of what the restores during the load change. */
+  /** The owner of the rules and entries that a restore under load changes. */
   private static final String OWNER = "restored";
 
   private static final int MAX_ITEMS = 12;
   private static final Duration DEADLINE = Duration.ofSeconds(10);
-  private static final Duration GLANCE = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final World world;
-  private final InvariantChecker witness;
-  private final ApiClients callers;
-  private final Story story;
+  private final InvariantChecker checker;
+  private final ApiClients clients;
+  private final RunHistory history;
   private Optional<BackupFile> firstTaken = Optional.empty();
   private Optional<BackupFile> lastRestored = Optional.empty();
   private int restoresBegun;
   private int restoresDone;
 
-  BackupChecks(World world, InvariantChecker witness, ApiClients callers, Story story) {
+  BackupChecks(World world, InvariantChecker checker, ApiClients clients, RunHistory history) {
     this.world = world;
-    this.witness = witness;
-    this.callers = callers;
-    this.story = story;
+    this.checker = checker;
+    this.clients = clients;
+    this.history = history;
   }
 
-  /** Takes a backup, which must have each switch once, and all that was acknowledged before. */
+  /**
+   * Takes a backup, and checks that it contains each switch once and every update that was
+   * acknowledged before.
+   */
   void backUp(SimulatedReplica replica) {
-    Map<StateKey, Long> counts = Map.copyOf(witness.acknowledged());
-    Function<Set<FlowKey>, List<String>> lostRules = callers.settledRules();
+    Map<StateKey, Long> counts = Map.copyOf(checker.acknowledged());
+    Function<Set<FlowKey>, List<String>> lostRules = clients.settledRules();
     call(
         replica,
         "backup",
@@ -87,17 +92,17 @@ final class BackupChecks {
                   wrong.add("lacks " + key + " = " + value);
                 }
               });
-          wrong.forEach(what -> witness.violation("the backup of " + replica.id() + " " + what));
+          wrong.forEach(what -> checker.violation("the backup of " + replica.id() + " " + what));
           firstTaken = firstTaken.or(() -> Optional.of(file));
         });
   }
 
-  /** Restores a made-up backup, which overlaps with those of other variants. */
+  /** Restores a synthetic backup, whose contents overlap with those of the other variants. */
   void restore(SimulatedReplica replica, int variant) {
-    BackupFile file = madeUp(variant);
+    BackupFile file = syntheticBackup(variant);
     lastRestored = Optional.of(file);
     int number = ++restoresBegun;
-    boolean isAlone = restoresDone == number - 1; // one that failed may still change something
+    boolean isAlone = restoresDone == number - 1; // a failed restore may still take effect
     call(
         replica,
         "restore",
@@ -110,7 +115,7 @@ final class BackupChecks {
         });
   }
 
-  private BackupFile madeUp(int variant) {
+  private BackupFile syntheticBackup(int variant) {
     List<FlowRule> rules = new ArrayList<>();
     Map<StateKey, String> entries = new TreeMap<>();
     for (int i = variant % 5; i < MAX_ITEMS; i += 1 + variant % 2) {
@@ -134,13 +139,15 @@ final class BackupChecks {
   }
 
   /**
-   * After the faults: repeats the last restore, which may have been interrupted, and then goes back
-   * to the first backup. Returns whether it has restored anything.
+   * Repeats the last restore, which a fault may have interrupted, and then restores the first
+   * backup. Call this after the faults.
+   *
+   * @return whether anything was restored
    */
-  boolean restoreAtLast() {
+  boolean restoreAfterFaults() {
     SimulatedReplica replica = world.cluster.running().iterator().next();
     lastRestored.ifPresent(file -> mustRestore(replica, partial(replica), file, List.of(OWNER)));
-    witness.stopCounting();
+    checker.stopCounting();
     firstTaken.ifPresent(
         file ->
             mustRestore(
@@ -161,20 +168,23 @@ final class BackupChecks {
           backups.restore(file, false);
           owners.forEach(owner -> compare(replica, file, owner));
           if (!backups.restore(file, true).isEmpty()) {
-            witness.violation("a second restore would change something");
+            checker.violation("a second restore would change something");
           }
           done.set(true);
         });
     long end = world.simulation.now() + DEADLINE.toNanos();
     while (!done.get() && world.simulation.now() < end) {
-      world.simulation.sleep(GLANCE);
+      world.simulation.sleep(POLL_INTERVAL);
     }
     if (!done.get()) {
-      witness.violation("a restore at " + replica.id() + " fails without faults");
+      checker.violation("a restore at " + replica.id() + " fails without faults");
     }
   }
 
-  /** Reads the view as its users do, not as backups do. */
+  /**
+   * Compares a replica with a backup. It reads the view as an app does, so that it does not depend
+   * on the backup code.
+   */
   private void compare(SimulatedReplica replica, BackupFile file, String owner) {
     NetworkView view = replica.controller().network().view();
     Set<Object> shown = new HashSet<>();
@@ -189,7 +199,7 @@ final class BackupChecks {
         Maps.filterKeys(file.state().entries(), key -> key.app().equals(owner)).entrySet());
     saved.add(file.state().configuration().getOrDefault(owner, ""));
     if (!shown.equals(saved)) {
-      witness.violation(
+      checker.violation(
           "after a restore, "
               + replica.id()
               + " differs from the backup in "
@@ -197,19 +207,19 @@ final class BackupChecks {
     }
   }
 
-  /** Runs a request on a thread of its own, since it blocks. */
+  /** Runs a request on a new thread, because it blocks. */
   private void call(SimulatedReplica replica, String what, Runnable request) {
-    Runnable told =
+    Runnable task =
         () -> {
           try {
             request.run();
-            story.tell("the " + what + " at " + replica.id() + " is done");
+            history.add("the " + what + " at " + replica.id() + " is done");
           } catch (Problem e) {
-            story.tell("the " + what + " at " + replica.id() + " fails: " + e.getMessage());
+            history.add("the " + what + " at " + replica.id() + " fails: " + e.getMessage());
           } catch (RuntimeException e) {
-            witness.violation("the " + what + " at " + replica.id() + " ends with " + e);
+            checker.violation("the " + what + " at " + replica.id() + " ends with " + e);
           }
         };
-    replica.call(0, controller -> Async.daemon("http", told).start());
+    replica.call(0, controller -> Async.daemon("http", task).start());
   }
 }

@@ -4,47 +4,47 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * A fault in the cluster or the network.
+ * A fault that is injected into the cluster or the network.
  *
- * @param atMillis time since the load began
- * @param one number of the affected replica or switch, modulo their count
- * @param other number of a second one, where two are involved
- * @param millis how long it lasts, if it ends by itself
+ * @param atMillis the time since the load began
+ * @param one the number of the affected replica or switch, modulo their count
+ * @param other the number of a second replica or switch, or a random parameter of the fault
+ * @param millis the duration, if the fault ends by itself
  */
 record Fault(long atMillis, Kind kind, int one, int other, long millis) {
   /** The kinds of faults. */
   enum Kind {
     /** A process is killed and restarts with its files. */
     KILL,
-    /** The same happens to the leader of a partition. */
+    /** The leader of a partition is killed and restarts with its files. */
     KILL_LEADER,
     /** A process is killed and restarts with an empty disk. */
     WIPE,
-    /** A process is killed, and a bit of its stored snapshot has flipped when it restarts. */
-    DAMAGE,
-    /** A machine loses its power, and with it all data that was not flushed. */
+    /** A process is killed and restarts with a flipped bit in its snapshot. */
+    CORRUPT_SNAPSHOT,
+    /** A machine loses power, and with it all data that was not flushed. */
     LOSE_POWER,
-    /** All machines lose their power at once. */
+    /** All machines lose power at the same time. */
     BLACKOUT,
     /** The link between two replicas is cut. */
     CUT,
     /** A replica is cut off from all others. */
     ISOLATE,
-    /** The links of a replica have little bandwidth: messages queue. */
-    NARROW,
+    /** The links of a replica have so little bandwidth that messages queue up. */
+    LOW_BANDWIDTH,
     /** All cuts end. */
     HEAL,
     /** A replica requests a leadership transfer. */
     TRANSFER,
-    /** The same, while the disk of the leader hangs. */
+    /** A replica requests a leadership transfer while the leader's disk hangs. */
     SLOW_TRANSFER,
     /** A process freezes, as in a long garbage collection. */
     FREEZE,
     /** Other processes take most of a replica's cores. */
-    CONTEND,
+    CPU_CONTENTION,
     /** The wall clock of a replica is changed. */
     SET_CLOCK,
-    /** The clocks of a replica drift, by at most a twentieth. */
+    /** The clocks of a replica drift by up to 5 %. */
     DRIFT,
     /** The disk of a replica is slow. */
     SLOW_DISK,
@@ -52,21 +52,21 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     FULL_DISK,
     /** A few flushes to the disk of a replica fail. */
     FAILING_DISK,
-    /** A replica restarts with what its disk held some seconds ago. */
+    /** A replica restarts with the contents that its disk had a few seconds ago. */
     ROLL_BACK,
     /** The directory of a running replica is deleted. */
-    VANISH,
-    /** A new replica joins; like the next two, this is often interrupted. */
-    ADD_MEMBER,
+    DELETE_DIRECTORY,
+    /** A new replica joins. Changes of the membership are often interrupted. */
+    ADD_REPLICA,
     /** A replica is removed. */
-    REMOVE_MEMBER,
-    /** A new replica joins in place of another one. */
-    REPLACE_MEMBER,
+    REMOVE_REPLICA,
+    /** A new replica replaces another one. */
+    REPLACE_REPLICA,
     /** A replica takes a backup, often while a switch moves. */
     BACKUP,
     /** A replica restores a backup, which changes some rules, state and configuration. */
     RESTORE,
-    /** A partition is added, often while a leader dies, and a switch moves there. */
+    /** A partition is added, often while a leader dies, and a switch moves to it. */
     ADD_PARTITION,
     /** A switch loses its rules and reconnects. */
     RESTART_SWITCH,
@@ -76,13 +76,13 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     SLOW_SWITCH,
     /** A switch answers barriers three seconds late. */
     LATE_BARRIERS,
-    /** A switch reads nothing for a while, and then all of it. */
-    DEAF_SWITCH,
-    /** A switch throws out the rules, groups and meters that it has just confirmed. */
-    FORGETFUL_SWITCH,
-    /** A cable carries nothing, in one direction or both, although its ports are up. */
+    /** A switch stops reading for a while, and then processes the backlog. */
+    STALLED_SWITCH,
+    /** A switch drops the rules, groups and meters that it has just confirmed. */
+    SWITCH_DROPS_RULES,
+    /** A link drops all frames in one or both directions, although its ports are up. */
     SILENT_LINK,
-    /** A port, or both ends of a cable, go down and up again and again. */
+    /** A port, or both ports of a link, go down and up repeatedly. */
     FLAP,
     /** A host moves to another switch. */
     MOVE_HOST,
@@ -96,7 +96,7 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
 
   private static final long SHORT = 4_000;
 
-  /** Long enough for requests to time out and be given up. */
+  /** This duration is long enough for requests to time out. */
   private static final long LONG = 12_000;
 
   static Fault draw(SplittableRandom random, long untilMillis) {

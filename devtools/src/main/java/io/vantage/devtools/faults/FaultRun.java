@@ -13,51 +13,63 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One life of a cluster: its plan, its outcome, and the checks at its end. */
+/**
+ * Runs one fault-injection test. It starts a simulated cluster, injects the faults of a {@link
+ * Plan} under load, and checks that the cluster recovers.
+ */
 final class FaultRun {
-  private static final Duration START = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Duration RECOVERY = Duration.ofSeconds(10);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The same after a restart of all replicas, when unwanted rules stay for 20 s. */
-  private static final Duration RESTART = Duration.ofSeconds(25);
+  /** The recovery timeout after all replicas have restarted. Stale rules then stay for 20 s. */
+  private static final Duration BLACKOUT_RECOVERY_TIMEOUT = Duration.ofSeconds(25);
 
-  /** A port that has flapped must be calm for up to 6 s, and again after a change of master. */
+  /**
+   * Extra time after a port has flapped. It must be stable for up to 6 s, and again after a change
+   * of master.
+   */
   private static final Duration DAMPING = Duration.ofSeconds(12);
 
-  /** Futile repairs pause for up to 16 s, and two comparisons follow. */
-  private static final Duration BRAKE = Duration.ofSeconds(26);
+  /**
+   * Extra time after a switch has dropped rules. Repairs back off for up to 16 s, and two
+   * comparisons follow.
+   */
+  private static final Duration REPAIR_BACK_OFF = Duration.ofSeconds(26);
 
-  private static final Duration GLANCE = Duration.ofMillis(200);
-  private static final Duration SILENCE = Duration.ofSeconds(4);
-
-  /** Longest time for which undeliverable packets wait; some claim addresses of others. */
-  private static final Duration HELD = Duration.ofSeconds(6);
-
-  /** Longer than the deadline of a change. */
-  private static final Duration ANSWERS = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(4);
 
   /**
-   * Time until new hosts are known. A leader may just be moving, and a false claim that a cut had
-   * held up may have taken their addresses, until they speak again.
+   * The longest time for which the controller queues undeliverable packets. Some of them have
+   * spoofed addresses.
    */
-  private static final Duration NEW_HOSTS = Duration.ofSeconds(2);
+  private static final Duration PACKET_QUEUE_TIME = Duration.ofSeconds(6);
+
+  /** The time to wait for responses, which is longer than the deadline of a change. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * The time in which new hosts must be discovered. It allows for a leadership transfer, and for a
+   * delayed spoofed packet that takes a host's address until the host sends again.
+   */
+  private static final Duration HOST_DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
 
   private static final long MAX_STORED_BYTES = 4 << 20;
-  private static final long SPEAK_MILLIS = 300;
+  private static final long TRAFFIC_INTERVAL_MILLIS = 300;
 
   /**
-   * The outcome of a plan.
+   * The outcome of a run.
    *
-   * @param story faults that really happened
-   * @param happened number of times, by kind of fault
-   * @param trace hash of all events
+   * @param history the faults that were injected, and their consequences
+   * @param faultCounts how often each kind of fault was injected
+   * @param trace a hash of all events of the simulation
    */
   record Outcome(
       Plan plan,
       List<String> violations,
-      List<String> story,
-      Map<String, Integer> happened,
+      List<String> history,
+      Map<String, Integer> faultCounts,
       int answered,
       int failed,
       int leaderships,
@@ -65,7 +77,7 @@ final class FaultRun {
       double seconds,
       long trace) {
     /**
-     * Returns the outcome of a life that did not finish, for example because a task never returned.
+     * Returns the outcome of a run that did not finish, for example because a task never returned.
      */
     static Outcome stuck(Plan plan, Throwable cause) {
       String why = Throwables.getStackTraceAsString(cause);
@@ -80,40 +92,40 @@ final class FaultRun {
 
   private final Plan plan;
   private final Simulation simulation;
-  private final InvariantChecker witness;
+  private final InvariantChecker checker;
   private final World world;
-  private final ApiClients callers;
-  private final Story story;
+  private final ApiClients clients;
+  private final RunHistory history;
   private final MemberChanges members;
   private final BackupChecks backups;
-  private final Faults faults;
+  private final FaultInjector faults;
   private long loadEnd;
 
   private FaultRun(Plan plan, Simulation simulation, Path directory) {
     this.plan = plan;
     this.simulation = simulation;
-    this.witness = new InvariantChecker(simulation, plan.longestFreeze());
-    this.story = new Story(simulation);
-    this.world = new World(simulation, plan, directory, witness, story);
-    this.callers = new ApiClients(world, witness);
-    this.members = new MemberChanges(world, story, witness, id -> callers.callAt(id, loadEnd));
-    this.backups = new BackupChecks(world, witness, callers, story);
-    this.faults = new Faults(world, story, members, backups, plan.partitions());
+    this.checker = new InvariantChecker(simulation, plan.longestFreeze());
+    this.history = new RunHistory(simulation);
+    this.world = new World(simulation, plan, directory, checker, history);
+    this.clients = new ApiClients(world, checker);
+    this.members = new MemberChanges(world, history, checker, id -> clients.callAt(id, loadEnd));
+    this.backups = new BackupChecks(world, checker, clients, history);
+    this.faults = new FaultInjector(world, history, members, backups, plan.partitions());
   }
 
   /**
    * Runs a plan.
    *
-   * @param scratch parent of a temporary directory, preferably in memory
-   * @param steps receives all events, a line each
-   * @throws IllegalStateException if this JVM cannot simulate
+   * @param scratch the directory in which a temporary directory is created, preferably in memory
+   * @param steps receives one line for each event of the simulation
+   * @throws IllegalStateException if this JVM cannot run simulations
    */
   static Outcome run(Plan plan, Path scratch, Optional<Consumer<String>> steps) throws Exception {
-    Path directory = Files.createTempDirectory(scratch, "hunt-");
+    Path directory = Files.createTempDirectory(scratch, "fault-test-");
     try (Simulation simulation = new Simulation(plan.seed())) {
       steps.ifPresent(simulation::record);
       try {
-        return simulation.run(() -> new FaultRun(plan, simulation, directory).live());
+        return simulation.run(() -> new FaultRun(plan, simulation, directory).execute());
       } catch (RuntimeException | Error stuck) {
         return Outcome.stuck(plan, stuck);
       }
@@ -122,120 +134,127 @@ final class FaultRun {
     }
   }
 
-  private Outcome live() {
+  private Outcome execute() {
     world.cluster.ids().forEach(world::launch);
-    if (isServedWithin(START)) {
+    if (awaitService(START_TIMEOUT)) {
       long begin = simulation.now();
       loadEnd = begin + Plan.LOAD_MILLIS * 1_000_000;
-      world.disturb(plan.noisy());
-      world.cluster.ids().forEach(id -> callers.callAt(id, loadEnd));
-      speak(0, loadEnd);
+      world.setNoise(plan.noisy());
+      world.cluster.ids().forEach(id -> clients.callAt(id, loadEnd));
+      sendTraffic(0, loadEnd);
       for (Fault fault : plan.faults()) {
         simulation.sleep(Duration.ofNanos(begin + fault.atMillis() * 1_000_000 - simulation.now()));
-        faults.happen(fault);
+        faults.inject(fault);
       }
       simulation.sleep(Duration.ofNanos(loadEnd - simulation.now()));
       recover();
     }
     return new Outcome(
         plan,
-        List.copyOf(witness.violations()),
-        story.lines(),
-        story.faults(),
-        callers.answered(),
-        callers.failed(),
-        witness.leaderships(),
-        witness.restores(),
+        List.copyOf(checker.violations()),
+        history.lines(),
+        history.faults(),
+        clients.answered(),
+        clients.failed(),
+        checker.leaderships(),
+        checker.restores(),
         simulation.now() / 1e9,
         simulation.trace());
   }
 
-  /** Lets one host after the other speak. */
-  private void speak(int host, long until) {
+  /** Makes the hosts send traffic in turn, until the given time. */
+  private void sendTraffic(int host, long until) {
     if (simulation.now() < until) {
-      world.hosts.speak(host % world.switches.size());
-      if (simulation.now() < until - HELD.toNanos()) {
+      world.hosts.sendTraffic(host % world.switches.size());
+      if (simulation.now() < until - PACKET_QUEUE_TIME.toNanos()) {
         world.hosts.sendSpoofedPacket();
       }
-      simulation.at(simulation.now() + SPEAK_MILLIS * 1_000_000, () -> speak(host + 1, until));
+      simulation.at(
+          simulation.now() + TRAFFIC_INTERVAL_MILLIS * 1_000_000,
+          () -> sendTraffic(host + 1, until));
     }
   }
 
-  // ---- the end
+  // ---- checks after the faults
 
   private void recover() {
-    story.tell("all faults end");
+    history.add("all faults end");
     world.cluster.network().heal();
-    world.disturb(false);
+    world.setNoise(false);
     faults.endAll();
     world.cluster.ids().forEach(world::launch);
     members.finish();
-    Duration limit = story.has(Fault.Kind.BLACKOUT) ? RESTART : RECOVERY;
-    limit = story.has(Fault.Kind.FLAP) ? limit.plus(DAMPING) : limit;
-    if (isServedWithin(story.has(Fault.Kind.FORGETFUL_SWITCH) ? limit.plus(BRAKE) : limit)) {
-      serve();
+    Duration limit =
+        history.has(Fault.Kind.BLACKOUT) ? BLACKOUT_RECOVERY_TIMEOUT : RECOVERY_TIMEOUT;
+    limit = history.has(Fault.Kind.FLAP) ? limit.plus(DAMPING) : limit;
+    if (awaitService(
+        history.has(Fault.Kind.SWITCH_DROPS_RULES) ? limit.plus(REPAIR_BACK_OFF) : limit)) {
+      checkService();
     }
     world.cluster.running().stream()
         .filter(SimulatedReplica::isReady)
         .forEach(
             replica ->
-                callers
+                clients
                     .lost(replica.controller().network().view())
-                    .forEach(what -> witness.violation(replica.id() + " has lost " + what)));
-    if (witness.violations().isEmpty() && backups.restoreAtLast()) {
-      isServedWithin(RECOVERY); // the switches have the restored rules
+                    .forEach(what -> checker.violation(replica.id() + " has lost " + what)));
+    if (checker.violations().isEmpty() && backups.restoreAfterFaults()) {
+      awaitService(RECOVERY_TIMEOUT); // waits until the switches have the restored rules
     }
     world.cluster.running().forEach(this::checkBounds);
     world.cluster.running().stream().filter(SimulatedReplica::isReady).forEach(this::checkAlarms);
   }
 
-  /**
-   * Checks that new hosts are known once they have spoken, and that everybody can change
-   * everything.
-   */
-  private void serve() {
+  /** Checks that new hosts are discovered, and that every client can change every partition. */
+  private void checkService() {
     world.hosts.join();
-    world.cluster.running().forEach(callers::callAll);
+    world.cluster.running().forEach(clients::callAll);
     SimulatedReplica any = world.cluster.running().iterator().next();
     any.call(
         0,
         controller ->
             controller.cluster().partitions().values().forEach(PartitionLog::compareStates));
-    simulation.sleep(ANSWERS);
-    callers.checkAnswers();
-    isServedWithin(NEW_HOSTS);
+    simulation.sleep(RESPONSE_TIMEOUT);
+    clients.checkAnswers();
+    awaitService(HOST_DISCOVERY_TIMEOUT);
   }
 
-  /** A state that differed, or an update that was skipped, is a defect: nothing here causes it. */
+  /**
+   * Checks that no replica has raised an alarm. None of the faults justifies a diverged state or a
+   * skipped update.
+   */
   private void checkAlarms(SimulatedReplica replica) {
     for (PartitionLog log : replica.controller().cluster().partitions().values()) {
       log.alarms()
-          .forEach(it -> witness.violation(replica.id() + " " + log.id() + ": " + it.what()));
+          .forEach(it -> checker.violation(replica.id() + " " + log.id() + ": " + it.what()));
     }
   }
 
   private void checkBounds(SimulatedReplica replica) {
     long stored = simulation.disk().size(world.cluster.disk(replica.id()));
     if (stored > MAX_STORED_BYTES) {
-      witness.violation(replica.id() + " stores " + stored + " bytes");
+      checker.violation(replica.id() + " stores " + stored + " bytes");
     }
     world.checkQueues(replica.id());
   }
 
-  /** Waits until everything is as it should be; reports a violation if that takes too long. */
-  private boolean isServedWithin(Duration limit) {
+  /**
+   * Waits until the {@link ServiceChecks} pass, and reports a violation if they do not pass in
+   * time.
+   */
+  private boolean awaitService(Duration limit) {
     long end = simulation.now() + limit.toNanos();
-    long speaks = simulation.now();
-    List<String> gaps = ServiceChecks.gaps(world);
-    while (simulation.now() < end && !gaps.isEmpty()) {
-      if (simulation.now() >= speaks) {
-        world.hosts.speak();
-        speaks += SILENCE.toNanos();
+    long nextTraffic = simulation.now();
+    List<String> problems = ServiceChecks.problems(world);
+    while (simulation.now() < end && !problems.isEmpty()) {
+      if (simulation.now() >= nextTraffic) {
+        world.hosts.sendTraffic();
+        nextTraffic += ANNOUNCE_INTERVAL.toNanos();
       }
-      simulation.sleep(GLANCE);
-      gaps = ServiceChecks.gaps(world);
+      simulation.sleep(POLL_INTERVAL);
+      problems = ServiceChecks.problems(world);
     }
-    gaps.forEach(gap -> witness.violation("after " + limit.toSeconds() + " s: " + gap));
-    return gaps.isEmpty();
+    problems.forEach(problem -> checker.violation("after " + limit.toSeconds() + " s: " + problem));
+    return problems.isEmpty();
   }
 }

@@ -2,9 +2,9 @@ package io.vantage.devtools.faults;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Joiner;
-import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.lab.ProgressLine;
@@ -32,29 +32,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code scripts/devtools fault-test}. As with grep, the exit code is 0 if nothing was found, 1 if
- * something was, and 2 if the hunt itself failed.
+ * Runs fault-injection tests in deterministic simulation. The exit code is 0 if there was no
+ * violation, 1 if there was one, and 2 if the test itself failed.
  */
 @Command(
     name = "fault-test",
     exitCodeOnExecutionException = 2,
     description = {
-      "Looks for defects of Vantage itself: whole clusters, with apps, SEER and switches,"
-          + " go through crashes, wiped disks, network cuts, frozen processes, faulty switches and leadership"
-          + " transfers in virtual time, about twenty times faster than in real time.",
-      "The seed determines everything that happens. The checks are: one leader per term; one master per switch; the"
-          + " same updates everywhere; no acknowledged update lost, duplicated or out of order;"
-          + " reads that show what they promise; and full service, with the desired rules on each switch, soon after the last fault."
+      "Runs fault-injection tests in deterministic simulation.",
+      "Whole clusters with apps, SEER and switches go through crashes, wiped disks,"
+          + " network cuts, frozen processes, faulty switches and leadership transfers. The"
+          + " seed determines everything that happens. docs/virtual-time.md lists the checks."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  scripts/devtools fault-test --seeds 1..300",
+      "  scripts/devtools fault-test --seed 17"
     })
 public final class FaultTestCommand extends LocalCommand {
-  private static final String FOUND =
-      "seed {seed}: {replicas} replicas, {partitions} data partitions, {noisy?noisy:quiet} links,"
-          + " SEER {strategy}, {answered} requests answered, {failed} failed, {leaderships}"
-          + " leaderships, {restores} restores, trace {trace}";
+  private static final int MAX_REPLICAS = 9;
 
-  private static final int MOST_REPLICAS = 9;
-
-  /** Makes it unlikely that two hunts try the same new seeds. */
+  /**
+   * The range from which the first seed is drawn. It is large, so that two runs are unlikely to try
+   * the same seeds.
+   */
   private static final long NEW_SEEDS = 1_000_000_000_000L;
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,18})\\.\\.(\\d{1,18})");
@@ -66,15 +68,16 @@ public final class FaultTestCommand extends LocalCommand {
       names = "--seeds",
       paramLabel = "N|A..B",
       description =
-          "How many seeds to try, or which ones (default: new ones for the time of --minutes).")
+          "Number or range of seeds to try (default: random seeds until --minutes have"
+              + " passed).")
   private Optional<String> seeds = Optional.empty();
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       description =
-          "Shows what happens with one seed; after a violation, with the fewest faults that"
-              + " cause it.")
+          "Shows what happens with one seed. If there is a violation, it finds the fewest"
+              + " faults that cause it.")
   private Optional<Long> seed = Optional.empty();
 
   @Option(
@@ -100,15 +103,14 @@ public final class FaultTestCommand extends LocalCommand {
   @Option(
       names = "--log",
       paramLabel = "LEVEL",
-      description =
-          "Log level of the replicas, which log in virtual time (default: ${DEFAULT-VALUE}).")
+      description = "Log level of the simulated replicas (default: ${DEFAULT-VALUE}).")
   private LogLevel log = LogLevel.OFF;
 
   @Option(
       names = "--steps",
       paramLabel = "FILE",
       description =
-          "Writes each step of what --seed shows to a file, to find where two runs diverge.")
+          "Writes every step of the run of --seed to a file, to find where two runs" + " diverge.")
   private Optional<Path> steps = Optional.empty();
 
   @Option(names = "--json", description = "Prints a JSON object for each seed, one per line.")
@@ -116,19 +118,19 @@ public final class FaultTestCommand extends LocalCommand {
 
   @Override
   public Integer call() throws Exception {
-    Seeds tried = checked(this::tried);
+    Seeds seedRange = checked(this::seedRange);
     Optional<PrintWriter> file = checked(() -> steps.map(FaultTestCommand::open));
     SimulatedCluster.log(seed.isPresent() ? LogLevel.OFF : log);
 
     try (Scratch scratch = SimulatedCluster.scratch(seed.isPresent() ? 1 : jobs)) {
       return seed.isPresent()
-          ? tell(seed.get(), scratch.path(), file)
-          : hunt(tried, scratch.path());
+          ? runOne(seed.get(), scratch.path(), file)
+          : runMany(seedRange, scratch.path());
     }
   }
 
-  /** Returns the seeds to try; refuses options that try nothing, or not what was asked for. */
-  private Seeds tried() {
+  /** Checks the options, and returns the seeds to try. */
+  private Seeds seedRange() {
     minutes.ifPresent(
         given -> {
           checkArgument(given > 0, "--minutes must be more than 0, not %s", given);
@@ -139,9 +141,9 @@ public final class FaultTestCommand extends LocalCommand {
     checkArgument(jobs >= 1, "--jobs must be at least 1, not %s", jobs);
     for (int count : replicas) {
       checkArgument(
-          count >= 1 && count <= MOST_REPLICAS,
+          count >= 1 && count <= MAX_REPLICAS,
           "--replicas must be from 1 to %s, not %s",
-          MOST_REPLICAS,
+          MAX_REPLICAS,
           count);
     }
     checkArgument(seed.isEmpty() || seeds.isEmpty(), "--seed and --seeds cannot be combined");
@@ -175,7 +177,7 @@ public final class FaultTestCommand extends LocalCommand {
 
   // ---- one seed
 
-  private int tell(long number, Path scratch, Optional<PrintWriter> file) throws Exception {
+  private int runOne(long number, Path scratch, Optional<PrintWriter> file) throws Exception {
     FaultRun.Outcome found = FaultRun.run(Plan.of(number, replicas), scratch, Optional.empty());
     if (!found.isClean()) {
       err().println("with all faults: " + found.violations().get(0).strip());
@@ -186,12 +188,14 @@ public final class FaultTestCommand extends LocalCommand {
       SimulatedCluster.log(log);
       FaultRun.Outcome again = FaultRun.run(found.plan(), scratch, file.map(each -> each::println));
       if (again.trace() != found.trace()) {
-        err().println("warning: log and steps are of a run that differs from what follows");
+        err()
+            .println(
+                "warning: the log and the steps are from a run that differs from the one below");
       }
     }
     print(found);
     if (!json) {
-      found.story().forEach(out()::println);
+      found.history().forEach(out()::println);
       out().println(found.isClean() ? "no violation" : found.violations().size() + " violations");
     }
     file.ifPresent(PrintWriter::close);
@@ -201,17 +205,17 @@ public final class FaultTestCommand extends LocalCommand {
     return found.isClean() ? 0 : 1;
   }
 
-  // ---- many
+  // ---- many seeds
 
-  private int hunt(Seeds tried, Path scratch) throws Exception {
+  private int runMany(Seeds seedRange, Path scratch) throws Exception {
     long begin = System.nanoTime();
     double length = seeds.isPresent() ? Double.POSITIVE_INFINITY : minutes.orElse(1.0) * 60e9;
-    AtomicLong next = new AtomicLong(tried.first());
+    AtomicLong next = new AtomicLong(seedRange.first());
     Tally tally = new Tally();
     Callable<Void> work =
         () -> {
           for (long number = next.getAndIncrement();
-              number <= tried.last() && System.nanoTime() - begin < length;
+              number <= seedRange.last() && System.nanoTime() - begin < length;
               number = next.getAndIncrement()) {
             tally.add(FaultRun.run(Plan.of(number, replicas), scratch, Optional.empty()));
           }
@@ -227,21 +231,21 @@ public final class FaultTestCommand extends LocalCommand {
     if (!json) {
       out().println(tally.summary((System.nanoTime() - begin) / 1e9));
     }
-    return tally.bad == 0 ? 0 : 1;
+    return tally.failedRuns == 0 ? 0 : 1;
   }
 
   private final class Tally {
-    private int lives;
-    private int bad;
+    private int runs;
+    private int failedRuns;
     private double seconds;
     private final ProgressLine progress = new ProgressLine(err());
     private final Map<String, Integer> faults = new LinkedHashMap<>();
 
     synchronized void add(FaultRun.Outcome outcome) {
-      lives++;
+      runs++;
       seconds += outcome.seconds();
-      outcome.happened().forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
-      bad += outcome.isClean() ? 0 : 1;
+      outcome.faultCounts().forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
+      failedRuns += outcome.isClean() ? 0 : 1;
       if (json || !outcome.isClean()) {
         progress.clear();
         print(outcome);
@@ -250,13 +254,13 @@ public final class FaultTestCommand extends LocalCommand {
     }
 
     private String counts() {
-      return lives + (lives == 1 ? " seed, " : " seeds, ") + bad + " with a violation";
+      return runs + (runs == 1 ? " seed, " : " seeds, ") + failedRuns + " with a violation";
     }
 
     String summary(double real) {
       return String.format(
           Locale.ROOT,
-          "%s; %.2f hours of clusters in %.0f s%nfaults: %s",
+          "%s; %.2f simulated hours in %.0f s%nfaults: %s",
           counts(),
           seconds / 3600,
           real,
@@ -266,7 +270,8 @@ public final class FaultTestCommand extends LocalCommand {
 
   private void print(FaultRun.Outcome outcome) {
     ObjectNode found =
-        JsonText.object()
+        JsonNodeFactory.instance
+            .objectNode()
             .put("seed", outcome.plan().seed())
             .put("replicas", outcome.plan().replicas())
             .put("partitions", outcome.plan().partitions())
@@ -278,13 +283,27 @@ public final class FaultTestCommand extends LocalCommand {
             .put("restores", outcome.restores())
             .put("seconds", outcome.seconds())
             .put("trace", String.format("%016x", outcome.trace()))
-            .putPOJO("faults", outcome.story())
+            .putPOJO("faults", outcome.history())
             .putPOJO("violations", outcome.violations())
             .put("command", command(outcome.plan().seed()));
     if (json) {
       out().println(found);
     } else {
-      out().println(JsonText.fill(FOUND, found));
+      Plan plan = outcome.plan();
+      out()
+          .printf(
+              "seed %d: %d replicas, %d data partitions, %s links, SEER %s, %d requests answered,"
+                  + " %d failed, %d leaderships, %d restores, trace %016x%n",
+              plan.seed(),
+              plan.replicas(),
+              plan.partitions(),
+              plan.noisy() ? "noisy" : "quiet",
+              plan.strategy(),
+              outcome.answered(),
+              outcome.failed(),
+              outcome.leaderships(),
+              outcome.restores(),
+              outcome.trace());
       outcome.violations().forEach(each -> out().println("  VIOLATION " + each));
       if (!outcome.isClean()) {
         out().println("  to repeat it: " + command(outcome.plan().seed()));
@@ -292,7 +311,7 @@ public final class FaultTestCommand extends LocalCommand {
     }
   }
 
-  /** Returns the command that shows a seed, with the options that its history depends on. */
+  /** Returns the command that reproduces the run of a seed. */
   private String command(long number) {
     String sizes = Joiner.on(',').join(replicas);
 

@@ -21,52 +21,55 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Observes all replicas, and records violations. */
+/** Observes all replicas during a run, and records violations of the invariants. */
 final class InvariantChecker {
-  /** Name of the app whose entries each count up. */
-  static final String APP = "hunt";
+  /** The name of the app that owns the clients' counters. */
+  static final String APP = "faults";
 
   private static final int MAX_VIOLATIONS = 20;
 
   /**
-   * A change that was given up must not undo newer ones much later. Up to four deadlines may pass:
-   * one until its batch is sent, one until the wait for that ends, and two more. Messages that a
-   * frozen replica has not read arrive later by the length of the freeze.
+   * The longest time by which an update may be logged after newer ones. An update that has timed
+   * out must not overwrite newer ones much later.
+   *
+   * <p>Up to four deadlines may pass: one until its batch is sent, one until the wait for that
+   * batch ends, and two more. A freeze of a replica delays the messages that it has not read, so
+   * its length is added.
    */
-  private static final Duration LATEST = Duration.ofSeconds(9);
+  private static final Duration MAX_LATENESS = Duration.ofSeconds(9);
 
   private record Term(PartitionId partition, long term) {}
 
-  private record Place(PartitionId partition, long index) {}
+  private record LogPosition(PartitionId partition, long index) {}
 
-  private record Step(StateKey key, long value) {}
+  private record Update(StateKey key, long value) {}
 
-  private final long latestNanos;
+  private final long maxLatenessNanos;
   private final Simulation simulation;
   private final List<String> violations = new ArrayList<>();
   private final Map<Term, ReplicaId> leaders = new HashMap<>();
-  private final Map<Place, Integer> agreed = new HashMap<>();
-  private final Map<Place, Place> predecessors = new HashMap<>();
-  private final Set<Step> applied = new HashSet<>();
-  private final Map<Step, Long> askedAt = new HashMap<>();
+  private final Map<LogPosition, Integer> agreed = new HashMap<>();
+  private final Map<LogPosition, LogPosition> predecessors = new HashMap<>();
+  private final Set<Update> applied = new HashSet<>();
+  private final Map<Update, Long> requestedAt = new HashMap<>();
   private final Map<PartitionId, Long> newest = new HashMap<>();
   private final Map<StateKey, Long> acknowledged = new HashMap<>();
-  private final Set<Step> answered = new HashSet<>();
+  private final Set<Update> answered = new HashSet<>();
   private final Map<Integer, Map<StateKey, Long>> beforeStart = new HashMap<>();
   private int restores;
   private boolean counting = true;
 
   /**
-   * @param longestFreeze longest freeze of a process
+   * Creates a checker for a run in which no process freezes for longer than {@code longestFreeze}.
    */
   InvariantChecker(Simulation simulation, Duration longestFreeze) {
     this.simulation = simulation;
-    this.latestNanos = LATEST.plus(longestFreeze).toNanos();
+    this.maxLatenessNanos = MAX_LATENESS.plus(longestFreeze).toNanos();
   }
 
   void violation(String what) {
     if (violations.size() < MAX_VIOLATIONS) {
-      violations.add(Story.line(simulation, what));
+      violations.add(RunHistory.line(simulation, what));
     }
   }
 
@@ -83,13 +86,13 @@ final class InvariantChecker {
     return restores;
   }
 
-  /** Starts to observe a replica that does not act yet. */
+  /** Starts to observe a replica. Call this before the replica starts. */
   void watch(SimulatedReplica replica) {
     beforeStart.put(replica.process(), Map.copyOf(acknowledged));
     Controller controller = replica.controller();
     NetworkView view = controller.network().view();
     view.subscribe(new Log(replica.id(), partition -> counts(view, partition))::onEvent);
-    controller.cluster().onLeadership(this::leads);
+    controller.cluster().onLeadership(this::checkLeader);
   }
 
   private static Map<StateKey, Long> counts(NetworkView view, PartitionId partition) {
@@ -98,7 +101,7 @@ final class InvariantChecker {
         .collect(Collectors.toMap(StateEntry::key, ApiClients::number));
   }
 
-  private void leads(Leadership now) {
+  private void checkLeader(Leadership now) {
     now.leader()
         .ifPresent(
             leader -> {
@@ -109,26 +112,27 @@ final class InvariantChecker {
             });
   }
 
-  /** Records that a caller is about to request an update. */
-  void asked(StateKey key, long value) {
-    askedAt.put(new Step(key, value), simulation.now());
+  /** Records that a client is about to request an update. */
+  void requested(StateKey key, long value) {
+    requestedAt.put(new Update(key, value), simulation.now());
   }
 
   /** Checks that an update is not logged long after others that were requested later. */
-  private void logged(PartitionId partition, Step step) {
-    Long at = askedAt.get(step);
+  private void checkLateness(PartitionId partition, Update update) {
+    Long at = requestedAt.get(update);
     if (at == null) {
-      violation("nobody has asked for " + step);
+      violation("no client has requested " + update);
       return;
     }
     long late = newest.merge(partition, at, Math::max) - at;
-    if (late > latestNanos) {
-      violation(step + " comes " + late / 1_000_000 + " ms after newer ones");
+    if (late > maxLatenessNanos) {
+      violation(update + " was logged " + late / 1_000_000 + " ms after newer ones");
     }
   }
 
   /**
-   * Checks that a replica that reports to be ready shows everything acknowledged before its start.
+   * Checks that a replica that reports it is ready has every update that was acknowledged before it
+   * started.
    */
   void ready(SimulatedReplica replica) {
     NetworkView view = replica.controller().network().view();
@@ -143,7 +147,7 @@ final class InvariantChecker {
     beforeStart.remove(replica.process());
   }
 
-  /** Lets entries go back from now on, as the restore of a backup makes them. */
+  /** Allows counters to decrease from now on, because a backup is about to be restored. */
   void stopCounting() {
     counting = false;
   }
@@ -153,25 +157,27 @@ final class InvariantChecker {
     return acknowledged;
   }
 
-  /** Records an acknowledged update, which must have been applied somewhere by now. */
+  /** Records an acknowledged update, and checks that some replica has applied it. */
   void acknowledged(StateKey key, long value) {
     acknowledged.merge(key, value, Math::max);
-    answered.add(new Step(key, value));
-    if (!applied.contains(new Step(key, value))) {
+    answered.add(new Update(key, value));
+    if (!applied.contains(new Update(key, value))) {
       violation("acknowledged but not applied: " + key + " = " + value);
     }
   }
 
-  /** The updates that one replica applies. */
+  /** Checks the updates that one replica applies against those of the other replicas. */
   final class Log {
     private final ReplicaId replica;
-    private final Map<PartitionId, Place> places = new HashMap<>();
+    private final Map<PartitionId, LogPosition> positions = new HashMap<>();
     private final Map<PartitionId, Integer> hashes = new HashMap<>();
     private final Map<PartitionId, Map<StateKey, Long>> values = new HashMap<>();
     private final Function<PartitionId, Map<StateKey, Long>> shown;
 
     /**
-     * @param shown returns the values that the replica shows of a partition
+     * Creates the checker of a replica.
+     *
+     * @param shown returns the replica's current counters in a partition
      */
     Log(ReplicaId replica, Function<PartitionId, Map<StateKey, Long>> shown) {
       this.replica = replica;
@@ -181,18 +187,18 @@ final class InvariantChecker {
     void onEvent(PartitionId partition, long index, NetworkEvent event) {
       if (event instanceof NetworkEvent.PartitionRestored) {
         restores++;
-        places.remove(partition);
+        positions.remove(partition);
         values.put(partition, new HashMap<>(shown.apply(partition)));
         return;
       }
-      Place place = new Place(partition, index);
-      Place before = places.put(partition, place);
-      if (!place.equals(before)) {
+      LogPosition position = new LogPosition(partition, index);
+      LogPosition before = positions.put(partition, position);
+      if (!position.equals(before)) {
         if (before != null) {
           compare(before, hashes.get(partition));
-          Place other = predecessors.putIfAbsent(place, before);
+          LogPosition other = predecessors.putIfAbsent(position, before);
           if (other != null && !other.equals(before)) {
-            violation(replica + " has applied " + place + " after " + before + ", not " + other);
+            violation(replica + " has applied " + position + " after " + before + ", not " + other);
           }
         }
         hashes.put(partition, 0);
@@ -202,21 +208,21 @@ final class InvariantChecker {
           && event instanceof NetworkEvent.StateChanged state
           && state.change() == Change.PUT
           && state.entry().key().app().equals(APP)) {
-        counted(partition, state.entry().key(), ApiClients.number(state.entry()));
+        checkCounter(partition, state.entry().key(), ApiClients.number(state.entry()));
       }
     }
 
-    private void compare(Place place, int hash) {
-      Integer other = agreed.putIfAbsent(place, hash);
+    private void compare(LogPosition position, int hash) {
+      Integer other = agreed.putIfAbsent(position, hash);
       if (other != null && other != hash) {
-        violation(replica + " has applied something else than others at " + place);
+        violation(replica + " has applied a different update than the others at " + position);
       }
     }
 
-    private void counted(PartitionId partition, StateKey key, long value) {
-      Step step = new Step(key, value);
-      if (applied.add(step)) {
-        logged(partition, step);
+    private void checkCounter(PartitionId partition, StateKey key, long value) {
+      Update update = new Update(key, value);
+      if (applied.add(update)) {
+        checkLateness(partition, update);
       }
       Long before = values.computeIfAbsent(partition, each -> new HashMap<>()).put(key, value);
       if (before == null) {
@@ -225,9 +231,9 @@ final class InvariantChecker {
       if (before >= value) {
         violation(replica + " has applied " + key + " = " + value + " after " + before);
       }
-      // At the end, newer updates of the caller would hide the loss.
+      // Check this now, because newer updates of the client would hide the loss later.
       for (long skipped = before + 1; skipped < value; skipped++) {
-        if (answered.contains(new Step(key, skipped))) {
+        if (answered.contains(new Update(key, skipped))) {
           violation(replica + " has applied " + key + " = " + value + ", but not " + skipped);
         }
       }

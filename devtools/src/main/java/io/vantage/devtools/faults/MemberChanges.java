@@ -17,47 +17,56 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** An operator who adds, removes and replaces replicas, whatever else happens. */
+/**
+ * Simulates an operator who adds, removes and replaces replicas while other faults are injected.
+ */
 final class MemberChanges {
-  private static final int MOST_REPLICAS = 6;
-  private static final Duration GLANCE = Duration.ofMillis(200);
+  private static final int MAX_REPLICAS = 6;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  /** A change takes some ten round trips per partition, and a new replica has to catch up. */
-  private static final Duration COMPLETION = Duration.ofSeconds(20);
+  /**
+   * The time in which a change must complete. It takes about ten round trips per partition, and a
+   * new replica has to catch up.
+   */
+  private static final Duration COMPLETION_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Interruptions come within this time, which most changes take. */
+  /** The time that most changes take. Interruptions are injected within it. */
   private static final long DURATION_MILLIS = 3000;
 
-  /** How long a removed replica goes on running after it has said so. */
+  /** The time for which a replica keeps running after it has reported its removal. */
   private static final long LINGER_MILLIS = 2000;
 
   private final World world;
   private final SimulatedCluster cluster;
-  private final Story story;
-  private final InvariantChecker witness;
+  private final RunHistory history;
+  private final InvariantChecker checker;
   private final Consumer<ReplicaId> added;
 
   /**
-   * @param added called for each new replica
+   * Creates the operator.
+   *
+   * @param added is called for each new replica
    */
-  MemberChanges(World world, Story story, InvariantChecker witness, Consumer<ReplicaId> added) {
+  MemberChanges(
+      World world, RunHistory history, InvariantChecker checker, Consumer<ReplicaId> added) {
     this.world = world;
     this.cluster = world.cluster;
-    this.story = story;
-    this.witness = witness;
+    this.history = history;
+    this.checker = checker;
     this.added = added;
   }
 
   /**
-   * Asks a replica for a change; two of three are cancelled, or see a replica die.
+   * Requests a change of the membership. Two out of three changes are interrupted, either by a
+   * cancellation or by killing a replica.
    *
    * @param leaving the replica to remove or replace
    * @param kill kills a replica for a while
    */
   void begin(Fault fault, ReplicaId leaving, BiConsumer<ReplicaId, Fault> kill) {
     List<SimulatedReplica> ready = ready();
-    boolean adds = fault.kind() != Kind.REMOVE_MEMBER;
-    if (ready.isEmpty() || (adds && cluster.ids().size() >= MOST_REPLICAS)) {
+    boolean adds = fault.kind() != Kind.REMOVE_REPLICA;
+    if (ready.isEmpty() || (adds && cluster.ids().size() >= MAX_REPLICAS)) {
       return;
     }
     SimulatedReplica asked = ready.get(fault.other() % ready.size());
@@ -65,13 +74,13 @@ final class MemberChanges {
     joining.map(Replica::id).ifPresent(added);
     MemberChange change =
         new MemberChange(
-            joining, Optional.of(leaving).filter(id -> fault.kind() != Kind.ADD_MEMBER));
-    story.tell(fault.kind(), "at " + asked.id() + ": " + change);
+            joining, Optional.of(leaving).filter(id -> fault.kind() != Kind.ADD_REPLICA));
+    history.add(fault.kind(), "at " + asked.id() + ": " + change);
     ask(asked, change);
     if (change.leaving().isPresent()) {
-      dismissOnceRemoved(leaving);
+      retireOnceRemoved(leaving);
     }
-    joining.ifPresent(replica -> dismissOnceRemoved(replica.id()));
+    joining.ifPresent(replica -> retireOnceRemoved(replica.id()));
     long delay = fault.millis() % DURATION_MILLIS;
     if (fault.atMillis() + delay < Plan.LOAD_MILLIS) {
       after(delay, () -> interrupt(fault, joining.map(Replica::id).orElse(leaving), kill));
@@ -98,60 +107,62 @@ final class MemberChanges {
                 .whenComplete(
                     (done, error) -> {
                       Throwable cause = error == null ? null : Throwables.getRootCause(error);
-                      story.tell(
+                      history.add(
                           what
                               + (cause == null ? " is accepted" : " fails: " + cause.getMessage()));
                       if (cause instanceof MemberChangeException) {
                         change
                             .joining()
                             .map(Replica::id)
-                            .ifPresent(id -> after(0, () -> dismissUnlessListed(id)));
+                            .ifPresent(id -> after(0, () -> retireUnlessListed(id)));
                       }
                     }));
   }
 
-  private void dismissUnlessListed(ReplicaId id) {
+  private void retireUnlessListed(ReplicaId id) {
     if (ready().stream().noneMatch(replica -> roster(replica).find(id).isPresent())) {
-      world.dismiss(id);
+      world.retire(id);
     }
   }
 
-  private void dismissOnceRemoved(ReplicaId id) {
+  private void retireOnceRemoved(ReplicaId id) {
     if (cluster.replica(id).filter(it -> roster(it).removed().contains(id)).isPresent()) {
-      after(LINGER_MILLIS, () -> world.dismiss(id));
+      after(LINGER_MILLIS, () -> world.retire(id));
     } else if (cluster.ids().contains(id)) {
-      after(GLANCE.toMillis(), () -> dismissOnceRemoved(id));
+      after(POLL_INTERVAL.toMillis(), () -> retireOnceRemoved(id));
     }
   }
 
   /**
-   * Waits until the cluster has finished its change and removed replicas know that they are; then
-   * ends all that are no members. To be called after the faults.
+   * Waits until the current change is complete and the removed replicas know about it. Then it
+   * stops all replicas that are not part of the cluster. Call this after the faults.
    */
   void finish() {
-    if (!story.has(Kind.ADD_MEMBER)
-        && !story.has(Kind.REMOVE_MEMBER)
-        && !story.has(Kind.REPLACE_MEMBER)) {
+    if (!history.has(Kind.ADD_REPLICA)
+        && !history.has(Kind.REMOVE_REPLICA)
+        && !history.has(Kind.REPLACE_REPLICA)) {
       return;
     }
-    long end = world.simulation.now() + COMPLETION.toNanos();
-    // Requests that are still being repeated end meanwhile.
+    long end = world.simulation.now() + COMPLETION_TIMEOUT.toNanos();
+    // Wait for requests that are still being retried.
     world.simulation.sleep(Duration.ofMillis(DURATION_MILLIS));
     while (settled().isEmpty() && world.simulation.now() < end) {
-      world.simulation.sleep(GLANCE);
+      world.simulation.sleep(POLL_INTERVAL);
     }
     Optional<Roster> roster = settled();
     if (roster.isEmpty()) {
       cluster
           .running()
           .forEach(
-              it -> witness.violation("members are unsettled at " + it.id() + ": " + roster(it)));
+              it ->
+                  checker.violation(
+                      "the membership change is not complete at " + it.id() + ": " + roster(it)));
       return;
     }
-    cluster.ids().stream().filter(id -> roster.get().find(id).isEmpty()).forEach(world::dismiss);
-    story.tell("the members are " + roster.get().ids());
+    cluster.ids().stream().filter(id -> roster.get().find(id).isEmpty()).forEach(world::retire);
+    history.add("the replicas are " + roster.get().ids());
     if (!cluster.ids().containsAll(roster.get().ids())) {
-      witness.violation("the members include one that was refused or removed");
+      checker.violation("the cluster includes a replica that was refused or removed");
     }
   }
 
@@ -166,15 +177,18 @@ final class MemberChanges {
   }
 
   private boolean knows(ReplicaId id, Roster roster) {
-    Optional<Cluster> there = cluster.replica(id).map(replica -> replica.controller().cluster());
+    Optional<Cluster> view = cluster.replica(id).map(replica -> replica.controller().cluster());
     return roster.find(id).isPresent()
-        ? there.map(Cluster::roster).equals(Optional.of(roster))
-        : there.flatMap(Cluster::exclusion).isPresent() || !knowsAMember(there, roster);
+        ? view.map(Cluster::roster).equals(Optional.of(roster))
+        : view.flatMap(Cluster::exclusion).isPresent() || !knowsAMember(view, roster);
   }
 
-  /** A removed replica can only be told by somebody whose address it has. */
-  private static boolean knowsAMember(Optional<Cluster> there, Roster roster) {
-    return there.stream().flatMap(it -> it.ids().stream()).anyMatch(roster.ids()::contains);
+  /**
+   * Returns whether a replica knows the address of a current replica. Otherwise it cannot learn
+   * that it was removed.
+   */
+  private static boolean knowsAMember(Optional<Cluster> view, Roster roster) {
+    return view.stream().flatMap(it -> it.ids().stream()).anyMatch(roster.ids()::contains);
   }
 
   private static Roster roster(SimulatedReplica replica) {

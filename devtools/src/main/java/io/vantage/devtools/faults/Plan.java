@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Everything that a seed determines in advance.
+ * Describes a run: the shape of the cluster and the faults, which are all derived from a seed.
  *
- * @param seed also determines random events during the run
- * @param partitions number of data partitions
- * @param noisy whether links lose, duplicate and delay messages all the time
- * @param strategy strategy of SEER
- * @param faults in chronological order
+ * @param seed also determines the random events during the run
+ * @param partitions the number of data partitions
+ * @param noisy whether the links lose, duplicate and delay messages throughout the run
+ * @param strategy the placement strategy of SEER
+ * @param faults the faults in chronological order
  */
 record Plan(
     long seed, int replicas, int partitions, boolean noisy, String strategy, List<Fault> faults) {
-  /** Duration of the load and the faults. */
+  /** The time for which the load runs and faults are injected. */
   static final long LOAD_MILLIS = 20_000;
 
   private static final int MAX_FAULTS = 25;

@@ -29,42 +29,45 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks that everything is as it should be while there are no faults. */
+/**
+ * Checks that the cluster is fully in service. These checks only have to pass while there are no
+ * faults.
+ */
 final class ServiceChecks {
   private ServiceChecks() {}
 
-  /** Returns everything that is wrong; empty if all is well. */
-  static List<String> gaps(World world) {
-    List<String> gaps = new ArrayList<>();
+  /** Returns a message for each problem, or an empty list if there is none. */
+  static List<String> problems(World world) {
+    List<String> problems = new ArrayList<>();
     Optional<List<Object>> same = Optional.empty();
     for (SimulatedReplica replica : world.cluster.running()) {
       if (!replica.isReady()) {
-        gaps.add(replica.id() + " is not ready" + reasons(replica));
+        problems.add(replica.id() + " is not ready" + reasons(replica));
         continue;
       }
       for (PartitionLog log : replica.controller().cluster().partitions().values()) {
         if (log.leadership().leader().isEmpty()) {
-          gaps.add(replica.id() + " knows no leader of " + log.id());
+          problems.add(replica.id() + " knows no leader of " + log.id());
         }
       }
       List<Object> state = state(world, replica.controller().network().view());
       if (same.isPresent() && !same.get().equals(state)) {
-        gaps.add(replica.id() + " has a different state");
+        problems.add(replica.id() + " has a different state");
       }
       same = Optional.of(state);
     }
-    if (gaps.isEmpty()) {
+    if (problems.isEmpty()) {
       NetworkView view = world.cluster.running().iterator().next().controller().network().view();
       for (FaultySwitch sw : world.switches) {
-        wrongMaster(sw, view, world).ifPresent(gaps::add);
-        differences(sw, view).forEach(what -> gaps.add("switch " + sw.id() + ": " + what));
+        wrongMaster(sw, view, world).ifPresent(problems::add);
+        differences(sw, view).forEach(what -> problems.add("switch " + sw.id() + ": " + what));
       }
-      difference("links", world.links(), view.topology().links()).ifPresent(gaps::add);
-      gaps.addAll(world.hosts.misplaced(view));
-      DampedPort.stored(view).forEach(each -> gaps.add("port " + each.port() + " is damped"));
+      difference("links", world.links(), view.topology().links()).ifPresent(problems::add);
+      problems.addAll(world.hosts.misplaced(view));
+      DampedPort.stored(view).forEach(each -> problems.add("port " + each.port() + " is damped"));
     }
-    world.homeless.forEach(id -> gaps.add(id + " runs without its directory"));
-    return gaps;
+    world.withoutDirectory.forEach(id -> problems.add(id + " runs without its directory"));
+    return problems;
   }
 
   private static String reasons(SimulatedReplica replica) {
@@ -91,7 +94,7 @@ final class ServiceChecks {
         Iterables.concat(view.flows(dpid), view.groups(dpid), view.meters(dpid)));
   }
 
-  /** The leader of its partition must be the master, and every other replica a slave. */
+  /** Checks that the leader of the switch's partition is its only master. */
   private static Optional<String> wrongMaster(FaultySwitch sw, NetworkView view, World world) {
     Optional<ReplicaId> leader = view.partitionOf(sw.id()).flatMap(world.cluster::leader);
     Map<ReplicaId, Role> roles = new TreeMap<>();

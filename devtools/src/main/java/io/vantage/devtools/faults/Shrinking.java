@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the fewest faults that still show a violation, by removing halves first, then smaller
- * parts, until none can be removed alone.
+ * Finds a minimal set of faults that still causes a violation. It removes large groups of faults
+ * first and then smaller ones, until no single fault can be removed.
  */
 final class Shrinking {
   /** Runs a plan. */
@@ -17,34 +17,34 @@ final class Shrinking {
   private Shrinking() {}
 
   static FaultRun.Outcome shrink(FaultRun.Outcome found, Trial trial) throws Exception {
-    FaultRun.Outcome least = found;
+    FaultRun.Outcome smallest = found;
     FaultRun.Outcome before;
-    do { // what was needed at first may not be without the faults that were removed later
-      before = least;
-      least = shrinkOnce(before, trial);
-    } while (!least.plan().equals(before.plan()));
-    return least;
+    do { // removing later faults may have made an earlier one unnecessary
+      before = smallest;
+      smallest = shrinkOnce(before, trial);
+    } while (!smallest.plan().equals(before.plan()));
+    return smallest;
   }
 
   private static FaultRun.Outcome shrinkOnce(FaultRun.Outcome found, Trial trial) throws Exception {
-    FaultRun.Outcome least = found;
+    FaultRun.Outcome smallest = found;
     if (found.plan().noisy()) {
       FaultRun.Outcome quiet = trial.run(found.plan().quiet());
-      least = quiet.isClean() ? found : quiet;
+      smallest = quiet.isClean() ? found : quiet;
     }
-    for (int part = least.plan().faults().size(); part >= 1; part /= 2) {
+    for (int part = smallest.plan().faults().size(); part >= 1; part /= 2) {
       int from = 0;
-      while (from < least.plan().faults().size()) {
-        List<Fault> rest = new ArrayList<>(least.plan().faults());
+      while (from < smallest.plan().faults().size()) {
+        List<Fault> rest = new ArrayList<>(smallest.plan().faults());
         rest.subList(from, Math.min(from + part, rest.size())).clear();
-        FaultRun.Outcome tried = trial.run(least.plan().with(rest));
+        FaultRun.Outcome tried = trial.run(smallest.plan().with(rest));
         if (tried.isClean()) {
           from += part;
         } else {
-          least = tried;
+          smallest = tried;
         }
       }
     }
-    return least;
+    return smallest;
   }
 }

@@ -27,7 +27,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** Replicas at different distances, and a ring of switches with hosts. */
+/**
+ * The system under test: replicas with random delays between them, and a ring of switches with
+ * hosts.
+ */
 final class World {
   private static final int SWITCHES = 4;
   private static final int PORTS = 3;
@@ -37,34 +40,42 @@ final class World {
   private static final long TASK_NANOS = 50_000;
   private static final long RESTART_NANOS = 2_000_000_000;
 
-  /** Five times the maximum seen in hundreds of lives. */
+  /** This limit is five times the longest queue that was seen in hundreds of runs. */
   private static final int MAX_QUEUE = 1000;
 
-  /** Small files, so that logs are compacted and snapshots sent within seconds. */
+  /**
+   * These limits keep files small, so that logs are compacted and snapshots are sent within
+   * seconds.
+   */
   private static final Limits LIMITS = new Limits(8, 20_000, 8 << 10, 32 << 10, 32 << 10);
 
   final Simulation simulation;
   final SimulatedCluster cluster;
   final List<FaultySwitch> switches = new ArrayList<>();
-  final Hosts hosts;
-  private final InvariantChecker witness;
-  private final Story story;
-  private final List<MasterWitness> masters = new ArrayList<>();
+  final SimulatedHosts hosts;
+  private final InvariantChecker checker;
+  private final RunHistory history;
+  private final List<MastershipChecker> masters = new ArrayList<>();
   private final Map<SwitchListener, Controller> controllers = new HashMap<>();
   private boolean noisy;
 
-  /** Replicas that run although their directories are gone. */
-  final Set<ReplicaId> homeless = new HashSet<>();
+  /** The replicas that still run although their directories were deleted. */
+  final Set<ReplicaId> withoutDirectory = new HashSet<>();
 
-  World(Simulation simulation, Plan plan, Path directory, InvariantChecker witness, Story story) {
+  World(
+      Simulation simulation,
+      Plan plan,
+      Path directory,
+      InvariantChecker checker,
+      RunHistory history) {
     this.simulation = simulation;
-    this.witness = witness;
-    this.story = story;
+    this.checker = checker;
+    this.history = history;
     simulation.disk().track();
     this.cluster =
         new SimulatedCluster(
             simulation,
-            new SimulatedCluster.Shape(
+            new SimulatedCluster.Config(
                 plan.replicas(),
                 Map.of(
                     "partitions", plan.partitions(),
@@ -78,8 +89,8 @@ final class World {
     ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
     SplittableRandom random = simulation.random("switches");
     for (int number = 1; number <= SWITCHES; number++) {
-      MasterWitness master =
-          new MasterWitness(new DatapathId(number), controllers::get, witness::violation);
+      MastershipChecker master =
+          new MastershipChecker(new DatapathId(number), controllers::get, checker::violation);
       Duration distance = Duration.ofNanos(500_000L << random.nextInt(7));
       masters.add(master);
       switches.add(new FaultySwitch(time, number, PORTS, distance, random, master));
@@ -87,7 +98,7 @@ final class World {
     for (int i = 0; i < SWITCHES; i++) {
       switches.get(i).wire(EAST, next(i), WEST);
     }
-    hosts = new Hosts(List.copyOf(switches), simulation.random("sendSpoofedPacket"));
+    hosts = new SimulatedHosts(List.copyOf(switches), simulation.random("sendSpoofedPacket"));
   }
 
   private FaultySwitch next(int number) {
@@ -100,12 +111,12 @@ final class World {
     next(number).setPort(WEST, there);
   }
 
-  /** Brings any port of a switch up or down; the other end of its cable does not notice. */
+  /** Brings one port of a switch up or down. The other end of its link does not notice. */
   void port(int number, int port, boolean up) {
     switches.get(number).setPort(1 + port % PORTS, up);
   }
 
-  /** Makes the cable from a switch to the next one carry nothing, or ends that. */
+  /** Makes the link from a switch to the next one drop all frames, or carry them again. */
   void silence(int number, boolean bothWays, boolean silent) {
     next(number).silence(WEST, silent);
     switches.get(number).silence(EAST, silent && bothWays);
@@ -127,7 +138,7 @@ final class World {
     return links;
   }
 
-  /** Sets a random delay for each pair. */
+  /** Sets a random delay for each pair of replicas. */
   private void distances(SplittableRandom random) {
     List<ReplicaId> ids = cluster.ids();
     for (int i = 0; i < ids.size(); i++) {
@@ -143,8 +154,8 @@ final class World {
     cluster.network().delay(other, one, delay);
   }
 
-  /** Makes links lose, duplicate and delay messages, or stops that. */
-  void disturb(boolean on) {
+  /** Turns the loss, duplication and jitter of messages on or off. */
+  void setNoise(boolean on) {
     noisy = on;
     SplittableRandom random = simulation.random("jitter");
     SimulatedTransport network = cluster.network();
@@ -165,10 +176,10 @@ final class World {
     }
   }
 
-  /** Starts a process, unless it is running. */
+  /** Starts the process of a replica, unless it is already running. */
   void launch(ReplicaId id) {
     if (!cluster.isRunning(id) && cluster.ids().contains(id)) {
-      cluster.launch(id, this::begun, error -> ended(id, error));
+      cluster.launch(id, this::onCreated, error -> onExit(id, error));
     }
   }
 
@@ -177,55 +188,61 @@ final class World {
     Replica added = cluster.add();
     SplittableRandom random = simulation.random("distances of " + added.id());
     cluster.ids().forEach(other -> distance(added.id(), other, random));
-    disturb(noisy);
+    setNoise(noisy);
     launch(added.id());
     return added;
   }
 
-  /** Ends a replica for good. */
-  void dismiss(ReplicaId id) {
+  /** Stops a replica permanently. */
+  void retire(ReplicaId id) {
     if (cluster.isRunning(id)) {
-      story.tell(id + " is no member, and is switched off");
+      history.add(id + " is not part of the cluster, and is stopped");
       kill(id, true);
     }
     cluster.forget(id);
   }
 
-  /** Restarts a process whose disk was at fault, as a service manager would. */
-  private void ended(ReplicaId id, Throwable error) {
-    if (simulation.disk().isValid(cluster.disk(id)) && !homeless.contains(id)) {
-      witness.violation(id + " does not start: " + error);
+  /**
+   * Restarts a process that has exited because of its disk, as a service manager would. Any other
+   * exit is a violation.
+   */
+  private void onExit(ReplicaId id, Throwable error) {
+    if (simulation.disk().isValid(cluster.disk(id)) && !withoutDirectory.contains(id)) {
+      checker.violation(id + " does not start: " + error);
     } else if (cluster.isRunning(id)) {
-      story.tell(id + " ends: " + Throwables.getRootCause(error));
+      history.add(id + " exits: " + Throwables.getRootCause(error));
       kill(id, true);
       simulation.at(simulation.now() + RESTART_NANOS, () -> launch(id));
     }
   }
 
-  private void begun(SimulatedReplica replica) {
-    witness.watch(replica);
+  private void onCreated(SimulatedReplica replica) {
+    checker.watch(replica);
     controllers.put(replica.controller().southbound(), replica.controller());
     switches.forEach(sw -> sw.connect(replica.controller().southbound(), replica.switchLoop()));
   }
 
-  /** Returns whether a process is running, and a majority would be without it. */
-  boolean canSpare(ReplicaId id) {
+  /** Returns whether a replica is running, and a majority would remain without it. */
+  boolean canStop(ReplicaId id) {
     return cluster.isRunning(id) && cluster.running().size() - 1 > cluster.ids().size() / 2;
   }
 
-  /** Returns whether every replica is up to date and has its directory: one may then lose it. */
+  /**
+   * Returns whether every replica is up to date and has its directory. Only then may one of them
+   * lose its data.
+   */
   boolean hasAllDisks() {
-    return cluster.isComplete() && homeless.isEmpty();
+    return cluster.isComplete() && withoutDirectory.isEmpty();
   }
 
   /** Deletes the directory of a running replica. */
   void deleteDirectory(ReplicaId id) {
-    homeless.add(id);
+    withoutDirectory.add(id);
     Scratch.delete(cluster.disk(id));
   }
 
   /** Flips a bit in each snapshot on the disk of a replica that is not running. */
-  void damage(ReplicaId id, int bit) {
+  void corruptSnapshots(ReplicaId id, int bit) {
     Map<Path, byte[]> files = simulation.disk().copy(cluster.disk(id));
     files.forEach(
         (file, bytes) -> {
@@ -236,18 +253,21 @@ final class World {
     simulation.disk().restore(cluster.disk(id), files);
   }
 
-  /** Checks that no queue of tasks of a process has grown without bound. */
+  /** Checks that no task queue of a replica has grown beyond the limit. */
   void checkQueues(ReplicaId id) {
     int longest = cluster.machine(id).longestQueue();
     if (longest > MAX_QUEUE) {
-      witness.violation(id + " had a queue of " + longest + " tasks");
+      checker.violation(id + " had a queue of " + longest + " tasks");
     }
   }
 
-  /** Kills a process. */
+  /**
+   * Kills the process of a replica. If {@code announced}, the other replicas notice at once, as
+   * when its TCP connections are closed.
+   */
   void kill(ReplicaId id, boolean announced) {
     checkQueues(id);
-    homeless.remove(id);
+    withoutDirectory.remove(id);
     SimulatedReplica replica = cluster.kill(id);
     if (replica.controller() != null) {
       Southbound southbound = replica.controller().southbound();
@@ -255,7 +275,7 @@ final class World {
       controllers.remove(southbound);
     }
     if (announced) {
-      cluster.running().forEach(other -> other.hearOfEnd(id));
+      cluster.running().forEach(other -> other.notifyExit(id));
     }
   }
 }

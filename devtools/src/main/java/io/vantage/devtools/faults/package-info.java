@@ -1,6 +1,6 @@
 /**
- * Looks for defects of the real controller in virtual time. Replicas that are assembled as by
- * {@code vantage node} live through crashes, cuts and load determined by a seed, while a witness
- * checks the promises of docs/guarantees.md.
+ * Runs fault-injection tests of the real controller in deterministic simulation. The replicas are
+ * assembled as in {@code vantage node}. A seed determines their load and their faults, such as
+ * crashes and network cuts, while checkers verify the guarantees of docs/guarantees.md.
  */
 package io.vantage.devtools.faults;

@@ -46,11 +46,13 @@ class ExperimentTest {
         .containsExactly("r1", "r2", "vantage");
     assertThat(runs)
         .allMatch(run -> run.path("liveMs").asDouble() > 0 && run.path("httpMs").asDouble() > 0)
-        .allMatch(run -> run.path("virtualMs").asDouble() > 0);
+        .allMatch(run -> run.path("simulatedMs").asDouble() > 0);
     assertThat(said.toString())
         .containsPattern("r1 +[0-9.]+ +[0-9.]+ ")
         .containsPattern("Virtual time is [0-9.]+ % off on average");
-    assertThat(out.resolve("results.csv")).content().startsWith("leader,liveMs,httpMs,virtualMs,");
+    assertThat(out.resolve("results.csv"))
+        .content()
+        .startsWith("leader,liveMs,httpMs,simulatedMs,");
     assertThat(out.resolve("command.txt"))
         .content()
         .isEqualTo("vantage experiment " + words + "\n");
@@ -60,7 +62,7 @@ class ExperimentTest {
   @Test
   void shouldNameAnOptionThatIsWrong() {
     assertThat(experiment("run --topology ring,4 --at s1,s9")).isEqualTo(2);
-    assertThat(said.toString()).contains("--at 's9': no place of that name");
+    assertThat(said.toString()).contains("--at 's9': no site of that name");
     assertThat(experiment("run --replicas 1")).isEqualTo(2);
     assertThat(experiment("run --out /dev/null")).isEqualTo(2);
   }

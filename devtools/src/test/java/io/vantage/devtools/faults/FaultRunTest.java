@@ -54,7 +54,7 @@ class FaultRunTest {
         .allSatisfy(
             outcome ->
                 assertThat(outcome.violations()).as("seed %d", outcome.plan().seed()).isEmpty());
-    assertThat(outcomes.stream().flatMap(outcome -> outcome.story().stream()))
+    assertThat(outcomes.stream().flatMap(outcome -> outcome.history().stream()))
         .as("events that say what they affect")
         .noneMatch(event -> event.endsWith(" "));
     assertThat(other.waitFor()).isZero();
@@ -115,15 +115,15 @@ class FaultRunTest {
     public static void main(String[] args) throws Exception {
       List<Fault> faults =
           List.of(
-              new Fault(200, Fault.Kind.NARROW, 730, 378, 3731),
+              new Fault(200, Fault.Kind.LOW_BANDWIDTH, 730, 378, 3731),
               new Fault(720, Fault.Kind.LOSE_POWER, 880, 741, 3203),
               new Fault(1630, Fault.Kind.FREEZE, 272, 468, 8958),
               new Fault(2443, Fault.Kind.DRIFT, 722, 167, 282),
               new Fault(3711, Fault.Kind.FREEZE, 485, 57, 3189),
               new Fault(4246, Fault.Kind.PULL_CABLE, 68, 540, 144),
-              new Fault(4659, Fault.Kind.CONTEND, 596, 508, 2440),
+              new Fault(4659, Fault.Kind.CPU_CONTENTION, 596, 508, 2440),
               new Fault(6566, Fault.Kind.KILL_LEADER, 701, 761, 2160),
-              new Fault(8968, Fault.Kind.NARROW, 416, 672, 614),
+              new Fault(8968, Fault.Kind.LOW_BANDWIDTH, 416, 672, 614),
               new Fault(9662, Fault.Kind.ROLL_BACK, 576, 449, 2146),
               new Fault(9739, Fault.Kind.FULL_DISK, 586, 190, 3158),
               new Fault(10220, Fault.Kind.FULL_DISK, 458, 34, 1872),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.LoggingEvent;
 import io.vantage.simulator.Simulation;
-import io.vantage.testbed.simulated.LogPlace;
+import io.vantage.testbed.simulated.LogPrefix;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -39,7 +39,7 @@ class FaultTestCommandTest {
 
   /** Exit code 1 would report a violation; a full disk would crash the JVM. */
   @Test
-  void shouldNotHuntWithoutRoomForTheFiles() {
+  void shouldNotRunWithoutRoomForTheFiles() {
     StringWriter errors = new StringWriter();
     CommandLine command = new CommandLine(new FaultTestCommand()).setErr(new PrintWriter(errors));
 
@@ -48,18 +48,18 @@ class FaultTestCommandTest {
   }
 
   @Test
-  void shouldTryOtherNewSeedsThanAHuntAtTheSameTime() {
+  void shouldTryOtherNewSeedsThanARunAtTheSameTime() {
     assertThat(FaultTestCommand.newSeeds()).isNotEqualTo(FaultTestCommand.newSeeds());
   }
 
   @Test
-  void shouldLogTheTimeOfTheStoryAndTheMachine() throws Exception {
+  void shouldLogTheTimeOfTheSimulationAndTheMachine() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       String place =
           simulation.run(
               () -> {
                 simulation.sleep(Duration.ofMillis(1500));
-                return new LogPlace().convert(new LoggingEvent());
+                return new LogPrefix().convert(new LoggingEvent());
               });
 
       assertThat(place).isEqualTo("    1.500 s  outside");

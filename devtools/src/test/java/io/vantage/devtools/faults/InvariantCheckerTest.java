@@ -37,7 +37,7 @@ class InvariantCheckerTest {
 
   private void ask(long upTo) {
     for (long value = 1; value <= upTo; value++) {
-      checker.asked(KEY, value);
+      checker.requested(KEY, value);
     }
   }
 

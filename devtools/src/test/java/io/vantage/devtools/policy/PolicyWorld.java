@@ -105,7 +105,7 @@ final class PolicyWorld {
     cluster =
         new SimulatedCluster(
             simulation,
-            new SimulatedCluster.Shape(3, settings, Limits.defaults(), 2, thread -> 20_000),
+            new SimulatedCluster.Config(3, settings, Limits.defaults(), 2, thread -> 20_000),
             directory);
     for (ReplicaId one : cluster.ids()) {
       cluster
@@ -177,7 +177,7 @@ final class PolicyWorld {
     diedNanos = simulation.now() - QUIET.toNanos(); // packet-outs may wait behind rules
     SimulatedReplica dead = cluster.kill(leader);
     switches.forEach(each -> each.disconnect(dead.controller().southbound()));
-    cluster.running().forEach(other -> other.hearOfEnd(leader));
+    cluster.running().forEach(other -> other.notifyExit(leader));
     simulation.sleep(Duration.ofSeconds(4));
   }
 

@@ -253,7 +253,7 @@ class RemoteAppsTest {
     Network(Simulation simulation, Path directory) {
       this.simulation = simulation;
       Map<String, ?> settings = Map.of("partitions", 2, "seer.strategy", "off", "apps", List.of());
-      var shape = new SimulatedCluster.Shape(3, settings, Limits.defaults(), 2, thread -> 20_000);
+      var shape = new SimulatedCluster.Config(3, settings, Limits.defaults(), 2, thread -> 20_000);
       cluster = new SimulatedCluster(simulation, shape, directory);
       ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
       for (int number = 1; number <= 3; number++) {
@@ -317,7 +317,7 @@ class RemoteAppsTest {
     void kill(int index) {
       SimulatedReplica dead = cluster.kill(cluster.ids().get(index));
       switches.forEach(each -> each.disconnect(dead.controller().southbound()));
-      cluster.running().forEach(other -> other.hearOfEnd(dead.id()));
+      cluster.running().forEach(other -> other.notifyExit(dead.id()));
     }
 
     void inject(int count) {

@@ -23,15 +23,19 @@ final class NextRelease {
 
   private NextRelease() {}
 
-  /** Builds the release in an empty directory, and returns a loader of its classes. */
-  static ClassLoader build(Path directory) throws IOException {
+  /** Compiles the classes that differ from this build into an empty directory. */
+  static void compile(Path directory) throws IOException {
     String declaration = "SUPPORTED = new Level(%d)";
     Mutation.Edit edit =
         new Mutation.Edit(
             "cluster/Level.java", declaration.formatted(LEVEL - 1), declaration.formatted(LEVEL));
     new Mutation("next-release", "Supports one more level.", List.of(edit))
         .compile(Path.of(System.getProperty("vantage.home")), directory);
+  }
 
+  /** Builds the release in an empty directory, and returns a loader of its classes. */
+  static ClassLoader build(Path directory) throws IOException {
+    compile(directory);
     List<URL> path = new ArrayList<>(List.of(directory.toUri().toURL()));
     for (String entry :
         Splitter.on(File.pathSeparator).split(System.getProperty("java.class.path"))) {

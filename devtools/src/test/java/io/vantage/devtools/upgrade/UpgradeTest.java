@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.server.cli.NodeProcess;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -13,9 +14,9 @@ import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.lab.RestClient;
 import io.vantage.testbed.topology.Topologies;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,12 +27,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A rolling upgrade of real processes, as docs/upgrade.md describes it. Prints the pauses. */
+/**
+ * Tests a rolling upgrade of real processes from this build to the {@link NextRelease}, as
+ * docs/upgrade.md describes it. It prints the pauses that clients see.
+ */
 @Tag("slow")
 class UpgradeTest {
-  private static final Path CURRENT = Path.of(System.getProperty("vantage.home"));
+  private enum Release {
+    CURRENT,
+    NEXT
+  }
 
   @TempDir private Path directory;
+  @TempDir private Path nextClasses;
   private List<LocalReplica> replicas;
   private RestClient rest;
 
@@ -42,13 +50,13 @@ class UpgradeTest {
 
   @Test
   void shouldUpgradeReplicaByReplicaUnderLoadAndGoBackUntilTheLevelIsRaised() throws Exception {
-    Path old = PreviousRelease.home();
+    NextRelease.compile(nextClasses);
     replicas =
         new LocalCluster(directory)
             .setUp(new LocalClusterPlan(3, 2, List.of("forwarding"), "text"));
     rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), TIMEOUT);
     for (LocalReplica replica : replicas) {
-      start(replica, old);
+      start(replica, Release.CURRENT);
     }
     replicas.forEach(this::awaitReady);
     List<InetSocketAddress> controllers =
@@ -58,22 +66,19 @@ class UpgradeTest {
     try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4"), controllers)) {
       ClusterProcesses.await("switches", TIMEOUT, () -> switches().size() == 4);
       try (CommandLoad load = new CommandLoad(rest, switches(), 2, Duration.ofMillis(20))) {
-        replace(0, CURRENT, load);
+        replace(0, Release.NEXT, load);
         assertThatThrownBy(() -> rest.post(0, "/api/v1/upgrade/finish", Map.of()))
             .hasMessageContainingAll("409", "r2 still runs an older release");
-        replace(1, CURRENT, load);
-        replace(0, old, load);
-        replace(2, CURRENT, load);
-        replace(0, CURRENT, load);
-        assertThat(rest.get(0, "/api/v1/upgrade").path("level").asInt()).isZero();
-        assertThat(replicas.get(1).data().resolve("tls-only")).doesNotExist();
-        assertThat(rest.post(1, "/api/v1/upgrade/finish", Map.of()).path("level").asInt()).isOne();
+        replace(1, Release.NEXT, load);
+        replace(0, Release.CURRENT, load);
+        replace(2, Release.NEXT, load);
+        replace(0, Release.NEXT, load);
+        assertThat(rest.get(0, "/api/v1/upgrade").path("level").asInt())
+            .isEqualTo(NextRelease.LEVEL - 1);
+        assertThat(rest.post(1, "/api/v1/upgrade/finish", Map.of()).path("level").asInt())
+            .isEqualTo(NextRelease.LEVEL);
         JsonNode compared = rest.post(2, "/api/v1/comparisons", Map.of());
         report("level raised", load);
-        for (LocalReplica replica : replicas) {
-          ClusterProcesses.await(
-              "TLS only", TIMEOUT, () -> Files.exists(replica.data().resolve("tls-only")));
-        }
         load.close();
         assertThat(compared.findValues("hash")).hasSize(9).allMatch(JsonNode::isTextual);
         assertThat(compared.findValuesAsText("equal")).containsOnly("true");
@@ -90,7 +95,7 @@ class UpgradeTest {
     return rest.get(0, "/api/v1/switches").path("switches").findValuesAsText("id");
   }
 
-  private void replace(int number, Path release, CommandLoad load) throws IOException {
+  private void replace(int number, Release release, CommandLoad load) throws IOException {
     LocalReplica replica = replicas.get(number);
     String drain = "/api/v1/replicas/" + replica.id() + "/drain";
     rest.put(number, drain, Map.of());
@@ -105,7 +110,7 @@ class UpgradeTest {
     start(replica, release);
     awaitReady(replica);
     rest.delete(number, drain);
-    report(replica.id() + " runs " + release.getFileName(), load);
+    report(replica.id() + " runs " + release, load);
   }
 
   private static void report(String step, CommandLoad load) {
@@ -114,11 +119,14 @@ class UpgradeTest {
         step, load.acknowledgedCount(), load.takeLongestGapMillis());
   }
 
-  private static void start(LocalReplica replica, Path release) throws IOException {
-    String launcher = release.resolve("vantage").toString();
-    String quick = "VANTAGE_OPTS=-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
-    replica.start(
-        List.of("env", quick, launcher, "node", "--config", replica.configFile().toString()));
+  private void start(LocalReplica replica, Release release) throws IOException {
+    List<String> command =
+        NodeProcess.commandWith(ProcessHandle.current(), replica, NodeProcess.Jit.QUICK, List.of());
+    if (release == Release.NEXT) {
+      int classPath = command.indexOf("-cp") + 1;
+      command.set(classPath, nextClasses + File.pathSeparator + command.get(classPath));
+    }
+    replica.start(command);
   }
 
   private void awaitReady(LocalReplica replica) {

@@ -16,7 +16,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
  * What a controller costs at the least: Netty, a frame decoder and a hand-written codec that reads
  * every packet-in (OpenFlow 1.0 and 1.3) into a record and answers with a flow-mod to its ethernet
  * destination. No limits, no liveness, no error handling: the yardstick, not a controller. {@code
- * vantage bench packet-in} measures it.
+ * vantage bench} measures it.
  */
 public final class BareNettyController {
   private BareNettyController() {}

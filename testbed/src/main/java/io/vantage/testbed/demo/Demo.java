@@ -27,9 +27,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The steps of the demo on a running cluster: ping, delay a leader's site, watch SEER move that
- * leader, and kill the new one. A step that does not end as promised throws an {@link
- * IllegalStateException} with the reason. Not thread-safe.
+ * Runs the steps of the demo on a running cluster. It pings, delays the site of a leader, waits
+ * until SEER moves that leader, and kills the new one.
+ *
+ * <p>A step that fails throws an {@link IllegalStateException} with the reason. Not thread-safe.
  */
 final class Demo {
   private static final int DELAY_MILLIS = 100;
@@ -95,7 +96,7 @@ final class Demo {
     }
   }
 
-  /** Sends requests until the process ends, because SEER moves an idle leader only slowly. */
+  /** Sends requests until the process ends, because SEER is slow to move an idle leader. */
   void sendRequestsForever() throws InterruptedException {
     ResponseTimer timer = new ResponseTimer(network, region.hosts);
     while (true) {
@@ -279,7 +280,7 @@ final class Demo {
     cluster.kill(leader);
     wan.wan().reset();
     ClusterProcesses.await("a new leader", TIMEOUT, () -> leader(other(leader)) != leader);
-    TimeUnit.SECONDS.sleep(1); // so that every client has had an answer from the new leader
+    TimeUnit.SECONDS.sleep(1); // until every client has had a response from the new leader
     double gap = rules.takeLongestGapMillis();
     transcript.say(
         "%s took over. Clients waited for at most %.1f s.", name(leader(other(leader))), gap / 1e3);

@@ -28,18 +28,21 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code vantage demo}: sets up the replicas and the network on which {@link Demo} runs. */
+/**
+ * Implements {@code vantage demo}. It starts the replicas and the network on which the {@link Demo}
+ * runs.
+ */
 @Command(
     name = "demo",
     description = {
-      "Shows in one minute how SEER moves a leader, and how the network survives a crash.",
-      "It starts replicas at different sites of an emulated wide-area network, delays the site of"
-          + " one leader, and measures the response time until SEER has moved that leader. Then it"
-          + " kills the new leader.",
-      "As root, it uses Open vSwitch in Mininet, which it installs on Debian and Ubuntu if"
-          + " necessary. Without root, it emulates the switches.",
-      "Example: sudo ./vantage demo --topology internet2 --keep"
-    })
+      "Shows SEER and a fail-over in one minute.",
+      "The demo starts replicas at different sites of an emulated wide-area network. It"
+          + " delays the site of one leader, and measures the response time until SEER has"
+          + " moved that leader. Then it kills the new leader.",
+      "As root, it uses Open vSwitch in Mininet, which it installs on Debian and Ubuntu"
+          + " if necessary. Without root, it emulates the switches."
+    },
+    footer = {"", "Example:", "  sudo vantage demo --topology internet2 --keep"})
 public final class DemoCommand extends LocalCommand {
   private static final Path HOME = Path.of(System.getProperty("vantage.home", ""));
   private static final long INSTALL_MINUTES = 10;
@@ -76,13 +79,13 @@ public final class DemoCommand extends LocalCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Sites sites = checked(() -> new Sites(Topologies.of(topology)));
-    int[] places = checked(() -> places(sites));
+    int[] replicaSites = checked(() -> replicaSites(sites));
     sites.topology().warnings().forEach(err()::println);
     boolean emulated = embedded || !hasOpenVSwitch();
     Transcript transcript = new Transcript(err());
     transcript.step("Start %d replicas", replicas);
     try (Scratch scratch = Scratch.onDisk("vantage-demo");
-        WanEmulator wan = new WanEmulator(sites, places);
+        WanEmulator wan = new WanEmulator(sites, replicaSites);
         ClusterProcesses cluster = startReplicas(scratch.path(), wan, transcript);
         LabNetwork network = startNetwork(emulated, sites.topology(), cluster, wan, transcript)) {
       LabNetwork.Size size = network.size();
@@ -104,7 +107,7 @@ public final class DemoCommand extends LocalCommand {
     }
   }
 
-  private int[] places(Sites sites) {
+  private int[] replicaSites(Sites sites) {
     checkArgument(
         replicas >= 3 && replicas <= LocalCluster.MAX_REPLICAS && replicas % 2 == 1,
         "--replicas must be an odd number from 3 to %s, not %s, because the demo kills one replica"
@@ -186,7 +189,8 @@ public final class DemoCommand extends LocalCommand {
   }
 
   /**
-   * Spells the indented commands of a text as this user must type them, with sudo or in a clone.
+   * Adapts the indented commands in a text to this user, by adding {@code sudo} or {@code ./} where
+   * needed.
    */
   private static String asTyped(String text) {
     String sudo = LocalCluster.sudoUser().isPresent() ? "sudo " : "";

@@ -40,7 +40,7 @@ record DemoReport(
       double movedMs,
       int requests) {}
 
-  /** Returns the summary for people. */
+  /** Returns the summary as text. */
   String summary() {
     return """
     The controller's response time:

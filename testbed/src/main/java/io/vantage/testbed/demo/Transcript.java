@@ -24,7 +24,7 @@ final class Transcript {
     out.println("           " + format.formatted(arguments));
   }
 
-  /** Names the current step for an error message, for example {@code step 2 (Ping all hosts)}. */
+  /** Returns the current step for an error message, for example {@code step 2 (Ping all hosts)}. */
   String currentStep() {
     return "step %d (%s)".formatted(number, title);
   }

@@ -45,14 +45,14 @@ public final class ControllerRoles<C> {
    * @return its role now, with the latest generation ID
    * @throws SwitchRefusedException if the generation ID is stale
    */
-  public RoleReply change(C controller, RoleReply wanted) {
-    Role role = wanted.role();
+  public RoleReply change(C controller, RoleReply target) {
+    Role role = target.role();
     if (role == Role.MASTER || role == Role.SLAVE) {
       // The difference is signed, so that the counter may wrap around.
-      if (generation != -1 && wanted.generation() - generation < 0) {
+      if (generation != -1 && target.generation() - generation < 0) {
         throw new SwitchRefusedException(Errors.named("OFPRRFC_STALE"));
       }
-      generation = wanted.generation();
+      generation = target.generation();
     }
     if (role == Role.MASTER) {
       roles.replaceAll((other, before) -> before == Role.MASTER ? Role.SLAVE : before);

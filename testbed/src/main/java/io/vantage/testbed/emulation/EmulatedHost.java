@@ -32,8 +32,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A host with one IPv4 address, which answers ARP and ICMP echo requests, and pings. Public methods
- * are thread-safe; its state belongs to the event loop of its switch.
+ * An emulated host with one IPv4 address. It answers ARP and ICMP echo requests, and can ping other
+ * hosts.
+ *
+ * <p>Public methods are thread-safe. The state is confined to the event loop of the host's switch.
  */
 public final class EmulatedHost {
   private static final Duration ARP_RETRY = Duration.ofMillis(250);
@@ -42,9 +44,9 @@ public final class EmulatedHost {
   private static final int ECHO_REPLY = 0;
   private static final int ECHO_BYTES = 64;
   private static final int KEPT_FRAMES = 1_000;
-  private static final AtomicLong MARKS = new AtomicLong(1L << 62);
+  private static final AtomicLong NEXT_TAG = new AtomicLong(1L << 62);
 
-  /** Offset of the sequence number in an IPv4 packet with an echo message. */
+  /** The offset of the sequence number in an IPv4 packet with an ICMP echo message. */
   private static final int ECHO_SEQUENCE = 26;
 
   private final MacAddress mac;
@@ -52,19 +54,21 @@ public final class EmulatedHost {
   private final EventLoop loop;
   private final Consumer<Frame> uplink;
   private final Map<InetAddress, MacAddress> neighbours = new HashMap<>();
-  private final ListMultimap<InetAddress, CompletableFuture<Void>> inquiries =
+  private final ListMultimap<InetAddress, CompletableFuture<Void>> arpRequests =
       ArrayListMultimap.create();
 
-  /** The latest pings without an answer, by sequence number. */
+  /** The pings that have no reply yet, by sequence number. */
   private final Map<Integer, CompletableFuture<Void>> pings = new HashMap<>();
 
-  /** Packets that others have sent here, by the mark that follows them in their frame. */
+  /** The test packets on their way to this host, by the unique tag at the end of their frame. */
   private final Map<Long, CompletableFuture<Void>> expected = new ConcurrentHashMap<>();
 
   private final Queue<byte[]> received = EvictingQueue.create(KEPT_FRAMES);
   private int sequence;
 
   /**
+   * Creates a host.
+   *
    * @param uplink receives the frames that this host sends, on the event loop
    */
   EmulatedHost(TopologySpec.HostNode node, EventLoop loop, Consumer<Frame> uplink) {
@@ -79,9 +83,9 @@ public final class EmulatedHost {
   }
 
   /**
-   * Sends one ICMP echo request, after an ARP request if need be.
+   * Sends one ICMP echo request, after resolving the address if necessary.
    *
-   * @return completes with the answer, or with a {@link TimeoutException} after the deadline
+   * @return a future that completes with the reply, or with a {@link TimeoutException}
    */
   public CompletableFuture<Void> ping(InetAddress to, Duration deadline) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
@@ -100,48 +104,51 @@ public final class EmulatedHost {
   }
 
   /**
-   * Sends a single ARP request, even if the address is known. Wherever a controller answers ARP,
-   * that causes a packet-in.
+   * Sends one ARP request, even if the address is already known. If the controller answers ARP
+   * requests, this causes a packet-in.
    *
-   * @return completes with the next answer for that address, or with a {@link TimeoutException}
+   * @return a future that completes with the next reply for that address, or with a {@link
+   *     TimeoutException}
    */
-  public CompletableFuture<Void> inquire(InetAddress to, Duration deadline) {
+  public CompletableFuture<Void> requestArp(InetAddress to, Duration deadline) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     loop.execute(
         () -> {
-          inquiries.get(to).removeIf(CompletableFuture::isDone);
-          inquiries.put(to, answer);
+          arpRequests.get(to).removeIf(CompletableFuture::isDone);
+          arpRequests.put(to, answer);
           send(Frames.arpRequest(mac, address, to, 0));
         });
     return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Makes itself known as if the controller had asked, which spares the network a broadcast. */
+  /** Announces this host with an ARP reply to the controller, which avoids a broadcast. */
   public void announce() {
     loop.execute(() -> send(Frames.arpReply(mac, address, Frames.CONTROLLER, address, 0)));
   }
 
   /**
-   * Sends one packet to a host, after an ARP request if need be.
+   * Sends one test packet to a host, after resolving its address if necessary.
    *
-   * @return completes when it arrives, or with a {@link TimeoutException} after the deadline
+   * @return a future that completes when the packet arrives, or with a {@link TimeoutException}
    */
-  CompletableFuture<Void> reach(EmulatedHost to, TestTraffic traffic, Duration deadline) {
+  CompletableFuture<Void> sendTestPacket(EmulatedHost to, TestTraffic traffic, Duration deadline) {
     CompletableFuture<Void> arrival = new CompletableFuture<>();
-    long mark = MARKS.incrementAndGet();
-    to.expected.put(mark, arrival);
+    long tag = NEXT_TAG.incrementAndGet();
+    to.expected.put(tag, arrival);
     Consumer<MacAddress> sending =
         known -> {
           byte[] frame = traffic.frame(mac, known, address, to.address);
-          send(ByteBuffer.allocate(frame.length + Long.BYTES).put(frame).putLong(mark).array());
+          send(ByteBuffer.allocate(frame.length + Long.BYTES).put(frame).putLong(tag).array());
         };
     loop.execute(() -> resolve(to.address, arrival, 0, sending));
     return arrival
         .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((done, late) -> to.expected.remove(mark));
+        .whenComplete((done, late) -> to.expected.remove(tag));
   }
 
-  /** Returns the latest frames that have reached this host, except those of the controller. */
+  /**
+   * Returns the most recent frames that this host has received, except those from the controller.
+   */
   List<byte[]> received() {
     return CompletableFuture.supplyAsync(() -> List.copyOf(received), loop).join();
   }
@@ -150,7 +157,10 @@ public final class EmulatedHost {
     uplink.accept(Frame.of(frame));
   }
 
-  /** Goes on once an address is known, for which it asks less and less often until the end. */
+  /**
+   * Resolves an address and passes it to {@code then}. ARP requests are retried with back-off until
+   * {@code end} is done.
+   */
   private void resolve(
       InetAddress to, CompletableFuture<?> end, int attempt, Consumer<MacAddress> then) {
     if (end.isDone()) {
@@ -160,11 +170,11 @@ public final class EmulatedHost {
       then.accept(neighbours.get(to));
       return;
     }
-    inquire(to, ARP_RETRY.multipliedBy(1L << Math.min(attempt, 3)))
+    requestArp(to, ARP_RETRY.multipliedBy(1L << Math.min(attempt, 3)))
         .whenCompleteAsync((known, late) -> resolve(to, end, attempt + 1, then), loop);
   }
 
-  /** Returns an ICMP echo message (RFC 792), like those of ping. */
+  /** Returns a frame with an ICMP echo message (RFC 792). */
   private byte[] echo(int type, MacAddress to, InetAddress toAddress, int id) {
     ByteBuffer packet = Frames.ipv4(ICMP, address, toAddress, ECHO_BYTES);
     // All other bytes are 0, which keeps the checksum simple.
@@ -211,6 +221,6 @@ public final class EmulatedHost {
     if (arp.operation() == Arp.REQUEST) {
       send(Frames.arpReply(mac, address, arp.senderMac(), sender, 0));
     }
-    inquiries.removeAll(sender).forEach(answer -> answer.complete(null));
+    arpRequests.removeAll(sender).forEach(answer -> answer.complete(null));
   }
 }

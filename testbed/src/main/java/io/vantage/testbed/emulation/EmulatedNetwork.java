@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A network of emulated switches, hosts and links in this process. Carries frames from port to port
- * over the event loops of the switches, and drops those that loop. Thread-safe.
+ * Emulates a network of switches, hosts and links in this process. Frames travel from port to port
+ * on the event loops of the switches, and those that loop are dropped. Thread-safe.
  */
 public final class EmulatedNetwork implements LabNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(EmulatedNetwork.class);
@@ -45,18 +45,21 @@ public final class EmulatedNetwork implements LabNetwork {
   private static final long SPEED_KBPS = 10_000_000;
   private static final long CLOSE_SECONDS = 5;
 
-  /** Limit on frames in flight; further ones are dropped and counted as a storm. */
-  private static final int MOST_IN_FLIGHT = 50_000;
+  /** The maximum number of frames in flight. Further frames are dropped and counted as a storm. */
+  private static final int MAX_IN_FLIGHT = 50_000;
 
-  /** As long as the ping of a real host waits: on a busy machine, an answer is late, not lost. */
-  private static final Duration PATIENT_PING = Duration.ofSeconds(10);
+  /**
+   * The same timeout as that of a real {@code ping}, so that a reply on a busy machine does not
+   * count as lost.
+   */
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration SWEEP_DEADLINE = Duration.ofSeconds(110);
   private static final int PARALLEL_PINGS = 64;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Where a port leads: the event loop of the far end runs {@code deliver}. */
+  /** The far end of a link: its event loop, and the function that receives frames there. */
   private record Wire(EventLoop loop, Consumer<Frame> deliver) {}
 
   private final TopologySpec topology;
@@ -65,9 +68,12 @@ public final class EmulatedNetwork implements LabNetwork {
   private final Map<Long, EmulatedSwitch> switches = new HashMap<>();
   private final List<EmulatedHost> hosts = new ArrayList<>();
   private final Map<TopologySpec.End, Wire> wires = new ConcurrentHashMap<>();
-  private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
+  private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
-  /** Frames dropped because they looped or were too many: above zero means a storm. */
+  /**
+   * The number of frames that were dropped because they looped or were too many. Any value above
+   * zero indicates a broadcast storm.
+   */
   final LongAdder stormDrops = new LongAdder();
 
   /** Builds a network and connects every switch to every controller. */
@@ -79,16 +85,18 @@ public final class EmulatedNetwork implements LabNetwork {
   public EmulatedNetwork(
       TopologySpec topology,
       Function<TopologySpec.SwitchNode, List<InetSocketAddress>> controllers) {
-    this(topology, PATIENCE, controllers);
+    this(topology, IDLE_TIMEOUT, controllers);
   }
 
   /**
-   * @param patience silence after which a switch sends an echo request; after the same time without
-   *     an answer, it reconnects
+   * Builds a network with a custom idle timeout.
+   *
+   * @param idleTimeout the idle time after which a switch sends an echo request. After the same
+   *     time without a reply, it reconnects.
    */
   EmulatedNetwork(
       TopologySpec topology,
-      Duration patience,
+      Duration idleTimeout,
       Function<TopologySpec.SwitchNode, List<InetSocketAddress>> controllers) {
     this.topology = topology;
     Multimap<Long, TopologySpec.End> ends =
@@ -99,7 +107,7 @@ public final class EmulatedNetwork implements LabNetwork {
                 .distinct()
                 .iterator(),
             TopologySpec.End::datapathId);
-    topology.switches().forEach(node -> addSwitch(node, ends.get(node.datapathId()), patience));
+    topology.switches().forEach(node -> addSwitch(node, ends.get(node.datapathId()), idleTimeout));
     topology.hosts().forEach(this::addHost);
     for (TopologySpec.SwitchLink link : topology.links()) {
       wires.put(link.a(), wireTo(link.b()));
@@ -111,7 +119,7 @@ public final class EmulatedNetwork implements LabNetwork {
   }
 
   private void addSwitch(
-      TopologySpec.SwitchNode node, Collection<TopologySpec.End> ends, Duration patience) {
+      TopologySpec.SwitchNode node, Collection<TopologySpec.End> ends, Duration idleTimeout) {
     long id = node.datapathId();
     List<Port> ports = ends.stream().map(end -> port(node, end.port())).toList();
     switches.put(
@@ -119,7 +127,7 @@ public final class EmulatedNetwork implements LabNetwork {
         new EmulatedSwitch(
             new DatapathId(id),
             node.name(),
-            patience,
+            idleTimeout,
             ports,
             loops.next(),
             (port, frame) ->
@@ -154,20 +162,20 @@ public final class EmulatedNetwork implements LabNetwork {
   }
 
   private void carry(Wire wire, Frame frame) {
-    if (frame.exhausted() || !room.tryAcquire()) {
+    if (frame.exhausted() || !inFlight.tryAcquire()) {
       stormDrops.increment();
       return;
     }
     Frame crossed = frame.crossed();
-    // Always use the queue: direct delivery would nest a call per hop.
+    // Always go through the queue, because direct delivery would nest one call per hop.
     wire.loop.execute(
         () -> {
-          room.release();
+          inFlight.release();
           wire.deliver.accept(crossed);
         });
   }
 
-  /** Cuts or mends a link: both its ports go down or come up. */
+  /** Brings both ports of a link up or down. */
   public void setUp(TopologySpec.SwitchLink link, boolean up) {
     Stream.of(link.a(), link.b()).forEach(end -> setUp(end, up));
   }
@@ -219,25 +227,25 @@ public final class EmulatedNetwork implements LabNetwork {
     }
   }
 
-  /** Sends one ping after the other until none is left. */
+  /** Sends the pings one after another, until the queue is empty. */
   private static CompletableFuture<Void> pingNext(Queue<Ping> pings, Queue<Ping> unanswered) {
     Ping next = pings.poll();
     return next == null
         ? CompletableFuture.completedFuture(null)
         : next.from
-            .ping(next.to.address(), PATIENT_PING)
+            .ping(next.to.address(), PING_TIMEOUT)
             .handle((done, failure) -> failure == null || unanswered.add(next))
             .thenCompose(any -> pingNext(pings, unanswered));
   }
 
   @Override
   public List<Duration> timeArpRequests(
-      List<InetAddress> askers, InetAddress wanted, Duration timeout) {
+      List<InetAddress> senders, InetAddress target, Duration timeout) {
     long start = System.nanoTime();
     List<CompletableFuture<Optional<Duration>>> replies =
         hosts.stream()
-            .filter(host -> askers.contains(host.address()))
-            .map(host -> host.inquire(wanted, timeout))
+            .filter(host -> senders.contains(host.address()))
+            .map(host -> host.requestArp(target, timeout))
             .map(reply -> reply.thenApply(done -> Duration.ofNanos(System.nanoTime() - start)))
             .map(reply -> reply.handle((took, late) -> Optional.ofNullable(took)))
             .toList();
@@ -246,7 +254,7 @@ public final class EmulatedNetwork implements LabNetwork {
 
   @Override
   public void close() {
-    wires.clear(); // ends a storm, which would go on until the event loops refuse its frames
+    wires.clear(); // ends a storm, which would otherwise keep the event loops busy
     boolean terminated =
         loops
             .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)

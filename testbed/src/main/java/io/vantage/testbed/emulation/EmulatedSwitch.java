@@ -48,8 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An OpenFlow 1.3 switch in this process, which talks to its controllers over TCP. All state
- * belongs to one event loop.
+ * Emulates an OpenFlow 1.3 switch, which connects to its controllers over TCP. All state is
+ * confined to one event loop.
  */
 final class EmulatedSwitch implements Datapath.Outlet {
   private static final Logger LOG = LoggerFactory.getLogger(EmulatedSwitch.class);
@@ -59,9 +59,9 @@ final class EmulatedSwitch implements Datapath.Outlet {
   final EventLoop loop;
   final Datapath datapath;
   private final DatapathId dpid;
-  private final Duration patience;
+  private final Duration idleTimeout;
 
-  /** Those that have said hello on their present connection. */
+  /** The controllers that have sent a hello on their current connection. */
   private final ControllerRoles<ControllerSession> controllers = new ControllerRoles<>();
 
   private final BiConsumer<Integer, Frame> wires;
@@ -70,19 +70,19 @@ final class EmulatedSwitch implements Datapath.Outlet {
   /**
    * Creates a switch that is not connected yet.
    *
-   * @param patience silence after which it sends an echo request, and then reconnects
-   * @param loop event loop that owns the switch and all its connections
-   * @param wires receives frames that leave a port, on the event loop
+   * @param idleTimeout the idle time after which it sends an echo request, and later reconnects
+   * @param loop the event loop that owns the switch and all its connections
+   * @param wires receives the frames that leave a port, on the event loop
    */
   public EmulatedSwitch(
       DatapathId dpid,
       String name,
-      Duration patience,
+      Duration idleTimeout,
       List<Port> ports,
       EventLoop loop,
       BiConsumer<Integer, Frame> wires) {
     this.dpid = dpid;
-    this.patience = patience;
+    this.idleTimeout = idleTimeout;
     this.loop = loop;
     this.wires = wires;
     this.datapath = new Datapath(dpid, ports, System::nanoTime, this);
@@ -93,7 +93,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
         datapath::expire, EXPIRY_PERIOD_MILLIS, EXPIRY_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  // ---- what leaves the datapath, on the event loop
+  // ---- output of the datapath, on the event loop
 
   @Override
   public void transmit(int port, Frame frame) {
@@ -121,7 +121,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
     loop.execute(() -> addresses.forEach(address -> new ControllerSession(address).open()));
   }
 
-  /** Brings a port up or down, and tells the controllers. */
+  /** Brings a port up or down, and notifies the controllers. */
   void setUp(int port, boolean up) {
     loop.execute(
         () -> {
@@ -132,29 +132,29 @@ final class EmulatedSwitch implements Datapath.Outlet {
         });
   }
 
-  private static List<EntryCounters> uncounted(List<Integer> ids) {
+  private static List<EntryCounters> withoutCounters(List<Integer> ids) {
     return ids.stream().map(EntryCounters::unsupported).toList();
   }
 
-  /** Returns the parts of the reply to a multipart request; runs on the event loop. */
+  /** Returns the parts of the reply to a multipart request. It runs on the event loop. */
   private List<ByteBuf> answer(ByteBuf request, ByteBufAllocator alloc) {
     return switch (MultipartType.of(request)) {
       case 0 -> MultipartType.DESCRIPTION.reply(request, List.of(description), alloc);
       case 1 -> MultipartType.FLOWS.reply(request, datapath.flowStatistics(), alloc);
       case 4 -> MultipartType.PORT_COUNTERS.reply(request, datapath.portStatistics(), alloc);
-      case 6 -> MultipartType.GROUPS.reply(request, uncounted(datapath.groups()), alloc);
-      case 9 -> MultipartType.METERS.reply(request, uncounted(datapath.meters()), alloc);
+      case 6 -> MultipartType.GROUPS.reply(request, withoutCounters(datapath.groups()), alloc);
+      case 9 -> MultipartType.METERS.reply(request, withoutCounters(datapath.meters()), alloc);
       case 13 -> MultipartType.PORTS.reply(request, datapath.ports(), alloc);
       default -> throw new SwitchRefusedException(Errors.named("OFPBRC_BAD_TYPE"));
     };
   }
 
   /**
-   * Connects the switch to one controller, and reconnects after a loss with exponential back-off;
-   * answers requests in order, and checks that the controller is still there. Runs on the event
+   * Connects the switch to one controller, and reconnects with exponential back-off. It answers
+   * requests in order, and sends echo requests when the connection is idle. It runs on the event
    * loop.
    */
-  @ChannelHandler.Sharable // by one connection after the other
+  @ChannelHandler.Sharable // reused for each new connection
   private final class ControllerSession extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final Duration FIRST_WAIT = Duration.ofMillis(100);
@@ -181,10 +181,10 @@ final class EmulatedSwitch implements Datapath.Outlet {
     private final class Pipeline extends ChannelInitializer<Channel> {
       @Override
       protected void initChannel(Channel open) {
-        long patienceMillis = patience.toMillis();
+        long idleMillis = idleTimeout.toMillis();
         open.pipeline()
             .addLast(new FlushConsolidationHandler())
-            .addLast(new IdleStateHandler(patienceMillis, 0, 0, TimeUnit.MILLISECONDS))
+            .addLast(new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS))
             .addLast(new LengthFieldBasedFrameDecoder(0xffff, 2, 2, -4, 0))
             .addLast(ControllerSession.this);
       }
@@ -193,7 +193,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
     // ---- the connection
 
     void open() {
-      // A loop that shuts down closes its channels, but none that is opened after that.
+      // A loop that is shutting down would not close a channel that is opened now.
       if (!loop.isShuttingDown()) {
         channel = connector.connect().channel();
         // Netty also closes a channel that could not connect.
@@ -202,13 +202,13 @@ final class EmulatedSwitch implements Datapath.Outlet {
     }
 
     private void retry() {
-      // Jitter keeps a thousand switches from reconnecting in step.
+      // Jitter prevents many switches from reconnecting at the same time.
       long half = backoff.next().toMillis() / 2;
       long wait = half + ThreadLocalRandom.current().nextLong(half + 1);
       loop.schedule(this::open, wait, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns whether the controller keeps up with what it is sent. */
+    /** Returns whether the controller reads fast enough for the channel to accept more data. */
     boolean isWritable() {
       return channel.isWritable();
     }
@@ -254,7 +254,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext changed) {
-      // Reads no more requests from a controller that does not read its answers.
+      // Stop reading requests from a controller that does not read the replies.
       changed.channel().config().setAutoRead(isWritable());
     }
 
@@ -295,7 +295,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
           send(out -> Setup.write(MessageType.ROLE_REPLY, reply, xid, out));
         }
         case MessageType.ERROR, MessageType.ECHO_REPLY, MessageType.SET_CONFIG -> {
-          // Nothing to do: the switch always sends whole packets.
+          // SET_CONFIG is ignored, because the switch always sends whole packets.
         }
         default -> {
           if (controllers.isSlave(this)) {

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
-/** {@code vantage simulate}: the other end of {@code vantage_sdn.testing}. */
+/**
+ * Implements the hidden command {@code vantage simulate}, which runs emulated networks for the
+ * Python test kit {@code vantage_sdn.testing}.
+ */
 @Command(
     name = "simulate",
     hidden = true,
@@ -121,7 +124,7 @@ public final class SimulateCommand extends LocalCommand {
         case "ping-all" -> network.pingAll().lossPercent() == 0;
         case "reach" -> {
           TestTraffic traffic = TestTraffic.parse(src, dst, request.path("traffic").asText());
-          yield succeeds(host(src).reach(host(dst), traffic, limit));
+          yield succeeds(host(src).sendTestPacket(host(dst), traffic, limit));
         }
         case "send" -> {
           host(src).send(request.path("data").binaryValue());

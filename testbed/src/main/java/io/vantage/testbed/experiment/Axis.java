@@ -4,36 +4,36 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * A scale along one side of a drawing.
+ * An axis of a chart, which maps values to pixels.
  *
- * @param from position of the smallest value, in pixels
- * @param to position of the largest value
+ * @param from the position of the smallest value, in pixels
+ * @param to the position of the largest value, in pixels
  */
-record Axis(double least, double most, double from, double to) {
+record Axis(double min, double max, double from, double to) {
   private static final double PIXELS_PER_TICK = 50;
 
-  /** The range is never empty, so that equal values can be drawn, too. */
+  /** Widens an empty range, so that equal values can be drawn too. */
   Axis {
-    if (!(most > least)) {
-      most = least + 1;
+    if (!(max > min)) {
+      max = min + 1;
     }
   }
 
   /** Returns the position of a value. */
   double at(double value) {
-    return from + (to - from) * (value - least) / (most - least);
+    return from + (to - from) * (value - min) / (max - min);
   }
 
-  /** Returns round values within the range. */
+  /** Returns the values for the tick marks, which are round numbers within the range. */
   double[] ticks() {
-    double step = step((most - least) * PIXELS_PER_TICK / Math.abs(to - from));
-    double first = Math.ceil(least / step - 1e-9);
-    double[] ticks = new double[(int) (Math.floor(most / step + 1e-9) - first) + 1];
+    double step = step((max - min) * PIXELS_PER_TICK / Math.abs(to - from));
+    double first = Math.ceil(min / step - 1e-9);
+    double[] ticks = new double[(int) (Math.floor(max / step + 1e-9) - first) + 1];
     Arrays.setAll(ticks, i -> (first + i) * step);
     return ticks;
   }
 
-  /** Returns 1, 2 or 5 times a power of ten. */
+  /** Rounds a step up to 1, 2 or 5 times a power of ten. */
   private static double step(double atLeast) {
     double power = Math.pow(10, Math.floor(Math.log10(atLeast)));
     double times = atLeast / power;

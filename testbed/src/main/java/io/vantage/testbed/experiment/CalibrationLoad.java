@@ -44,7 +44,7 @@ public final class CalibrationLoad {
   public Multiset<String> countTasks(Path scratch) throws Exception {
     Multiset<String> tasks = TreeMultiset.create();
     Runner counting =
-        VirtualRun.in(
+        SimulatedRun.in(
             scratch,
             thread -> {
               tasks.add(TaskCosts.kind(thread));
@@ -62,7 +62,7 @@ public final class CalibrationLoad {
       int number = i;
       var unused =
           clients.schedule(
-              () -> network.submit(VirtualRun.request(number, experiment)),
+              () -> network.submit(SimulatedRun.request(number, experiment)),
               request.atNanos(),
               TimeUnit.NANOSECONDS);
     }

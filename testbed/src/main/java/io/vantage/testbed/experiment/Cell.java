@@ -11,17 +11,18 @@ import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 
 /**
- * One setting in which strategies are compared, over many seeds.
+ * One combination of topology, scenario and cluster size, in which strategies are compared over
+ * many seeds. It is a cell of the experiment's factorial design.
  *
- * @param places switches next to which the replicas are
- * @param scenario name of the scenario
- * @param spacingMillis mean time between two requests of a client
- * @param trace returns the trace for a seed
- * @param strategies without {@code native} and the oracle, which are always compared
+ * @param replicaSites the number of the switch next to which each replica is
+ * @param scenario the name of the scenario
+ * @param spacingMillis the mean time between two requests of a client
+ * @param trace returns the injections for a seed
+ * @param strategies the strategies to compare. {@code native} and the oracle are always added.
  */
 record Cell(
     Sites sites,
-    int[] places,
+    int[] replicaSites,
     String scenario,
     Partitioning partitioning,
     Balance balance,
@@ -29,21 +30,26 @@ record Cell(
     LongFunction<InjectionTrace> trace,
     List<String> strategies,
     List<Long> seeds) {
-  /** Source of the requests: a client next to each replica, as in the paper. */
+  /** Names the source of the requests, which is a client next to each replica, as in the paper. */
   static final String REQUESTS = "replicas";
 
-  /** Makes the requests of a seed independent of its injections. */
-  private static final long OF_REQUESTS = 0x5DEECE66DL;
+  /** Is mixed into the seed, so that the requests are independent of the injections. */
+  private static final long REQUEST_SALT = 0x5DEECE66DL;
 
   /** The assignment of switches to partitions. */
   enum Partitioning {
     /** One partition has all switches. */
     SINGLE,
-    /** One partition per replica; a switch belongs to that of the nearest replica. */
+    /**
+     * There is one partition per replica, and each switch belongs to that of the nearest replica.
+     */
     REGIONAL
   }
 
-  /** If imbalanced, the mean spacing of every source is multiplied by U(2,5). */
+  /**
+   * The distribution of the load. If it is imbalanced, each client's mean spacing is multiplied by
+   * a random factor from 2 to 5.
+   */
   enum Balance {
     BALANCED,
     IMBALANCED
@@ -59,7 +65,7 @@ record Cell(
   }
 
   int replicas() {
-    return places.length;
+    return replicaSites.length;
   }
 
   int partitions() {
@@ -71,7 +77,7 @@ record Cell(
     return seeds.size() * (replicas() + strategies.size());
   }
 
-  /** Returns a title for people. */
+  /** Returns a human-readable title. */
   String title() {
     return "%s, %s, %d replicas, %s, from %s"
         .formatted(topology(), scenario, replicas(), word(partitioning), REQUESTS);
@@ -81,19 +87,19 @@ record Cell(
     return experiment(trace.apply(seed), spacingMillis, seed);
   }
 
-  /** Returns a short experiment with twice the load and no disturbance. */
+  /** Returns a short experiment with twice the load and no injections. */
   Experiment warmUp() {
     return experiment(
         new InjectionTrace(List.of(), Scenario.WARM_UP_SECONDS), spacingMillis / 2, 0);
   }
 
   /**
-   * Draws the requests in advance, so that every strategy and every fixed leader serves the same
-   * ones: exponential arrivals, each for a switch that is drawn uniformly.
+   * Generates the requests in advance, so that every run serves the same ones. Arrivals are
+   * exponentially distributed, and each request concerns a random switch.
    */
   private Experiment experiment(InjectionTrace drawn, double spacing, long seed) {
-    double[][] delays = sites.delaysTo(places);
-    SplittableRandom random = new SplittableRandom(seed ^ OF_REQUESTS);
+    double[][] delays = sites.delaysTo(replicaSites);
+    SplittableRandom random = new SplittableRandom(seed ^ REQUEST_SALT);
     List<Request> requests = new ArrayList<>();
     for (int source = 0; source < replicas(); source++) {
       double mean = spacing * (balance == Balance.IMBALANCED ? 2 + 3 * random.nextDouble() : 1);

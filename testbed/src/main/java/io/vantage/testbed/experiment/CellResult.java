@@ -12,18 +12,21 @@ import org.apache.commons.math3.distribution.TDistribution;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * The results of a cell.
+ * The results of a {@link Cell}.
  *
- * @param rows one per strategy, {@code native} first
- * @param quantiles quantiles of the delays in milliseconds, by strategy: from 0 to 1 in equal steps
- * @param timeline drawing of the first seed; empty if there are only fixed leaders
+ * @param rows one row per strategy, with {@code native} first
+ * @param quantiles for each strategy, equally spaced quantiles of the delay in milliseconds
+ * @param timeline the chart of the first seed, or empty if there are only fixed leaders
  */
 record CellResult(
-    Cell cell, List<Row> rows, Map<String, double[]> quantiles, Optional<String> timeline) {
+    Cell cell, List<ResultRow> rows, Map<String, double[]> quantiles, Optional<String> timeline) {
   private static final int STEPS = 200;
 
-  /** If the oracle gains less, shares of it are noise. */
-  private static final double LEAST_POSSIBLE_PERCENT = 1;
+  /**
+   * The smallest gain of the oracle for which a strategy's share of it is reported. Below that, the
+   * share is mostly noise.
+   */
+  private static final double MIN_ORACLE_GAIN_PERCENT = 1;
 
   /** Summarises the trials of a cell. */
   static CellResult of(List<Trial> trials) {
@@ -34,13 +37,13 @@ record CellResult(
   /**
    * Summarises the outcomes of a cell.
    *
-   * @param trials outcomes by strategy, for each seed
+   * @param trials for each seed, the outcomes by strategy
    */
   static CellResult of(Cell cell, List<Map<String, Outcome>> trials, Optional<String> timeline) {
     double reference = StatUtils.mean(means(trials, Trial.NATIVE));
     double possible = reference - StatUtils.mean(means(trials, Trial.ORACLE));
-    boolean canGain = 100 * possible / reference >= LEAST_POSSIBLE_PERCENT;
-    List<Row> rows = new ArrayList<>();
+    boolean canGain = 100 * possible / reference >= MIN_ORACLE_GAIN_PERCENT;
+    List<ResultRow> rows = new ArrayList<>();
     Map<String, double[]> quantiles = new LinkedHashMap<>();
     for (String strategy : trials.get(0).keySet()) {
       List<Outcome> outcomes = trials.stream().map(trial -> trial.get(strategy)).toList();
@@ -51,7 +54,7 @@ record CellResult(
           Doubles.concat(outcomes.stream().map(Outcome::delaysMillis).toArray(double[][]::new));
       Arrays.sort(sorted);
       rows.add(
-          new Row(
+          new ResultRow(
               cell.topology(),
               cell.scenario(),
               cell.replicas(),
@@ -78,12 +81,12 @@ record CellResult(
   }
 
   /** Returns the results of all strategies but {@code native}. */
-  List<Row> compared() {
+  List<ResultRow> compared() {
     return rows.subList(1, rows.size());
   }
 
-  /** Returns half the width of the confidence interval of a gain; 0 if unknown. */
-  double spreadPercent(Row row) {
+  /** Returns half the width of the confidence interval of a gain, or 0 if it is unknown. */
+  double spreadPercent(ResultRow row) {
     double spread = 100 * row.ci95Ms() / rows.get(0).meanMs();
     return Double.isFinite(spread) ? spread : 0;
   }
@@ -92,7 +95,10 @@ record CellResult(
     return trials.stream().mapToDouble(trial -> trial.get(strategy).mean()).toArray();
   }
 
-  /** Returns the differences from {@code native}; for that itself, its means. */
+  /**
+   * Returns the differences between a strategy and {@code native}. For {@code native} itself, it
+   * returns the means.
+   */
   private static double[] compared(List<Map<String, Outcome>> trials, String strategy) {
     double[] values = samples(trials, strategy);
     if (!strategy.equals(Trial.NATIVE)) {
@@ -103,8 +109,8 @@ record CellResult(
   }
 
   /**
-   * Returns the means of the seeds or, if there is only one, of the intervals between its
-   * injections.
+   * Returns the mean delay of each seed. With only one seed, it returns the mean delay of each
+   * interval between two injections.
    */
   private static double[] samples(List<Map<String, Outcome>> trials, String strategy) {
     return trials.size() > 1
@@ -113,8 +119,8 @@ record CellResult(
   }
 
   /**
-   * Returns half the width of the 95 % confidence interval of the mean (Student's t); NaN for fewer
-   * than two values.
+   * Returns half the width of the 95 % confidence interval of the mean (Student's t), or NaN for
+   * fewer than two values.
    */
   static double halfWidth(double[] values) {
     int degrees = values.length - 1;
@@ -124,7 +130,7 @@ record CellResult(
             * Math.sqrt(StatUtils.variance(values) / values.length);
   }
 
-  /** Returns a value of a sorted list; NaN if it is empty. */
+  /** Returns a quantile of sorted values, or NaN if there are none. */
   static double quantile(double[] sorted, double share) {
     return sorted.length == 0
         ? Double.NaN

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The charts of a report. */
+/** Draws the charts of a report. */
 final class Charts {
-  // Pixels of the chart of gains.
+  // The layout of the chart of gains, in pixels.
   private static final double LEFT = 150;
   private static final double RIGHT = 670;
   private static final double TOP = 34;
@@ -19,12 +19,12 @@ final class Charts {
   private static final double ROW = 20;
   private static final double BAR = 14;
 
-  /** Share of the requests that a chart of delays shows. */
+  /** The share of the requests that a chart of delays shows. */
   private static final double SHOWN = 0.99;
 
   private Charts() {}
 
-  /** Returns the charts by title: the gains of each network, then two charts of each cell. */
+  /** Returns all charts by title: one with the gains for each network, and two for each cell. */
   static Map<String, String> of(List<CellResult> results) {
     Map<String, String> charts = new LinkedHashMap<>();
     Multimaps.index(results, result -> result.cell().topology())
@@ -38,9 +38,9 @@ final class Charts {
     return charts;
   }
 
-  /** Draws the share of requests answered within a time, with a curve for every strategy. */
+  /** Draws the cumulative distribution of the delays, with one curve for each strategy. */
   private static String delays(CellResult result) {
-    double most =
+    double max =
         result.quantiles().values().stream()
             .mapToDouble(values -> values[(int) (SHOWN * (values.length - 1))])
             .max()
@@ -50,12 +50,12 @@ final class Charts {
             result.quantiles(),
             values ->
                 IntStream.range(0, values.length)
-                    .filter(i -> values[i] <= most)
+                    .filter(i -> values[i] <= max)
                     .mapToObj(i -> new double[] {values[i], 100 * i / (values.length - 1.0)})
                     .toList());
     Svg svg = new Svg(810, 404, result.cell().title());
     svg.plot(
-        new Axis(0, most, 60, 620),
+        new Axis(0, max, 60, 620),
         "delay in ms",
         new Axis(0, 100, 360, 50),
         "requests answered, in %",
@@ -63,29 +63,29 @@ final class Charts {
     return svg.finish();
   }
 
-  /** Draws a bar for the gain of every strategy with its 95 % interval, cell by cell. */
+  /** Draws the gain of each strategy in each cell as a bar with its 95 % confidence interval. */
   private static String gains(String network, Collection<CellResult> results) {
-    double least = 0;
-    double most = 0;
+    double min = 0;
+    double max = 0;
     double bottom = TOP;
     for (CellResult result : results) {
       bottom += HEAD + ROW * result.compared().size();
-      for (Row row : result.compared()) {
-        least = Math.min(least, row.gainPercent() - result.spreadPercent(row));
-        most = Math.max(most, row.gainPercent() + result.spreadPercent(row));
+      for (ResultRow row : result.compared()) {
+        min = Math.min(min, row.gainPercent() - result.spreadPercent(row));
+        max = Math.max(max, row.gainPercent() + result.spreadPercent(row));
       }
     }
     String title = network + ": reduction of mean delay compared with native";
     Svg svg = new Svg(RIGHT + 110, bottom + 44, title);
-    Axis axis = new Axis(least, most, LEFT, RIGHT);
-    svg.across(axis, TOP, bottom, "gain in %, with 95 % intervals");
+    Axis axis = new Axis(min, max, LEFT, RIGHT);
+    svg.xAxis(axis, TOP, bottom, "gain in %, with 95 % intervals");
     svg.line(axis.at(0), TOP, axis.at(0), bottom, "#000000");
     double y = TOP;
     for (CellResult result : results) {
       Cell cell = result.cell();
       svg.heading(8, y + 18, cell.scenario() + ", " + cell.replicas() + " replicas");
       y += HEAD;
-      for (Row row : result.compared()) {
+      for (ResultRow row : result.compared()) {
         gain(svg, axis, row, result.spreadPercent(row), y);
         y += ROW;
       }
@@ -93,7 +93,7 @@ final class Charts {
     return svg.finish();
   }
 
-  private static void gain(Svg svg, Axis axis, Row row, double spread, double y) {
+  private static void gain(Svg svg, Axis axis, ResultRow row, double spread, double y) {
     double gain = row.gainPercent();
     double from = axis.at(Math.min(0, gain));
     double to = axis.at(Math.max(0, gain));
@@ -102,7 +102,7 @@ final class Charts {
     double middle = y + 1 + BAR / 2;
     String number = String.format(Locale.ROOT, "%.1f ± %.1f", gain, spread);
     svg.text(LEFT - 8, y + 12, "end", row.strategy());
-    svg.box(from, y + 1, to - from, BAR, Look.of(row.strategy()).colour(), number);
+    svg.box(from, y + 1, to - from, BAR, LineStyle.of(row.strategy()).colour(), number);
     svg.line(low, middle, high, middle, "#000000");
     svg.line(low, middle - 4, low, middle + 4, "#000000");
     svg.line(high, middle - 4, high, middle + 4, "#000000");

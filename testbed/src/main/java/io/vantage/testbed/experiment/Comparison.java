@@ -9,101 +9,103 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A live run beside the same one in virtual time.
+ * Compares a live run with the same run in simulation.
  *
- * @param leader the replica that led all the time, or the strategy that chose the leader
- * @param liveMs mean delay as measured by the clients, less {@code httpMs}
- * @param httpMs mean duration of a request without a commit, which virtual time leaves out
- * @param virtualMs mean delay in virtual time
- * @param differencePercent difference of {@code virtualMs} from {@code liveMs}
- * @param liveMoves leader changes
- * @param failures live requests that failed and were sent again
- * @param busyPercent share of the seconds in which this machine had hardly any CPU time left
+ * @param leader the replica that led throughout, or the strategy that chose the leader
+ * @param liveMs the mean delay that the clients measured, minus {@code httpMs}
+ * @param httpMs the mean duration of a request without a commit, which is not simulated
+ * @param simulatedMs the mean delay in simulation
+ * @param differencePercent the difference of {@code simulatedMs} from {@code liveMs}
+ * @param liveMoves the number of leader changes in the live run
+ * @param failures the number of live requests that failed and were retried
+ * @param busyPercent the share of the time in which this machine's CPU was saturated
  */
 record Comparison(
     String leader,
     double liveMs,
     double httpMs,
-    double virtualMs,
+    double simulatedMs,
     double differencePercent,
     int liveMoves,
-    int virtualMoves,
+    int simulatedMoves,
     int failures,
     double busyPercent) {
-  /** Share of busy seconds that distorts the mean delay of a run. */
-  private static final double MOST_BUSY_PERCENT = 10;
+  /**
+   * The share of the time with a saturated CPU above which the mean delay of a run is distorted.
+   */
+  private static final double MAX_BUSY_PERCENT = 10;
 
   /** Compares all runs of two trials, those with fixed leaders first. */
-  static List<Comparison> of(Trial live, Trial virtual) {
-    return live.runs().keySet().stream().map(leader -> of(leader, live, virtual)).toList();
+  static List<Comparison> of(Trial live, Trial simulated) {
+    return live.runs().keySet().stream().map(leader -> of(leader, live, simulated)).toList();
   }
 
-  private static Comparison of(String leader, Trial live, Trial virtual) {
+  private static Comparison of(String leader, Trial live, Trial simulated) {
     Run run = live.runs().get(leader);
     double liveMs = live.mean(leader) - run.httpMillis();
-    double virtualMs = virtual.mean(leader);
+    double simulatedMs = simulated.mean(leader);
     return new Comparison(
         leader,
         liveMs,
         run.httpMillis(),
-        virtualMs,
-        100 * (virtualMs / liveMs - 1),
+        simulatedMs,
+        100 * (simulatedMs / liveMs - 1),
         run.moves(),
-        virtual.runs().get(leader).moves(),
+        simulated.runs().get(leader).moves(),
         run.failures(),
         run.busyPercent());
   }
 
   /**
-   * Prints all runs, and how far virtual time is from real time.
+   * Prints all runs, and how much the simulation differs from the live results.
    *
-   * @param fixed number of runs with fixed leaders
+   * @param fixed the number of runs with fixed leaders
    */
   static void report(List<Comparison> runs, int fixed, PrintWriter out) {
-    Table table = new Table("LEADER", "LIVE MS", "VIRTUAL MS", "DIFFERENCE %", "MOVES");
+    Table table = new Table("LEADER", "LIVE MS", "SIMULATED MS", "DIFFERENCE %", "MOVES");
     for (Comparison run : runs) {
       table.row(
           run.leader,
           number(run.liveMs),
-          number(run.virtualMs),
+          number(run.simulatedMs),
           number(run.differencePercent),
-          run.liveMoves + ", " + run.virtualMoves);
+          run.liveMoves + ", " + run.simulatedMoves);
     }
     table.print(out);
     out.printf(
         """
 
-        LIVE: without HTTP, which virtual time leaves out (%s ms).
-        MOVES: changes of leader, live and in virtual time.
+        LIVE: without HTTP, which is not simulated (%s ms).
+        MOVES: leader changes, live and simulated.
 
         """,
         number(mean(runs, Comparison::httpMs)));
     ToDoubleFunction<Comparison> distance = run -> Math.abs(run.differencePercent);
     Comparison worst = Collections.max(runs, Comparator.comparingDouble(distance));
     out.printf(
-        "Virtual time is %s %% off on average, and %s %% at most (%s).%n",
+        "The simulation differs by %s %% on average, and by %s %% at most (%s).%n",
         number(mean(runs, distance)), number(distance.applyAsDouble(worst)), worst.leader);
-    List<Comparison> stay = runs.subList(0, fixed);
+    List<Comparison> fixedLeaders = runs.subList(0, fixed);
     for (Comparison strategy : runs.subList(fixed, runs.size())) {
       out.printf(
-          "Compared with leaders that stay, %s saves %s %% live and %s %% in virtual time.%n",
+          "Compared with fixed leaders, %s saves %s %% live and %s %% in simulation.%n",
           strategy.leader,
-          number(gain(strategy, stay, Comparison::liveMs)),
-          number(gain(strategy, stay, Comparison::virtualMs)));
+          number(gain(strategy, fixedLeaders, Comparison::liveMs)),
+          number(gain(strategy, fixedLeaders, Comparison::simulatedMs)));
     }
-    long busy = runs.stream().filter(run -> run.busyPercent > MOST_BUSY_PERCENT).count();
+    long busy = runs.stream().filter(run -> run.busyPercent > MAX_BUSY_PERCENT).count();
     int failures = runs.stream().mapToInt(Comparison::failures).sum();
     if (busy > 0 || failures > 0) {
       out.printf(
           "Live delays are too long: this machine was busy in %d of %d runs, and %d requests were"
-              + " sent again. Repeat this while nothing else runs.%n",
+              + " retried. Repeat this while nothing else runs.%n",
           busy, runs.size(), failures);
     }
   }
 
   private static double gain(
-      Comparison strategy, List<Comparison> stay, ToDoubleFunction<Comparison> delay) {
-    return 100 * (1 - delay.applyAsDouble(strategy) / mean(stay, delay));
+      Comparison strategy, List<Comparison> fixedLeaders, ToDoubleFunction<Comparison> delay) {
+    return 100 * (1 - delay.applyAsDouble(strategy) / mean(fixedLeaders, delay));
   }
 
   private static double mean(List<Comparison> runs, ToDoubleFunction<Comparison> value) {

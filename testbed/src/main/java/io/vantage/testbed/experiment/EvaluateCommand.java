@@ -21,17 +21,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code vantage evaluate}. Exit code 0 if all was run, else 1. */
+/**
+ * Implements {@code vantage evaluate}, which compares placement strategies in simulation. The exit
+ * code is 1 if a run failed.
+ */
 @Command(
     name = "evaluate",
     description = {
-      "Compares leader placement strategies: real replicas with SEER serve requests in"
-          + " virtual time; no network is needed. Every strategy serves the same requests under the"
-          + " same injections.",
-      "Always included: native (leaders stay where they were elected; the mean over all"
-          + " initial leaders), best-fixed (the best of these leaders), oracle (the best leader"
-          + " of every interval, in hindsight).",
-      "By default: 3, 5 and 7 replicas, scenarios delay, cpu and limit."
+      "Compares leader placement strategies in simulation.",
+      "Real replicas serve requests in deterministic simulation, so no network is"
+          + " needed. Every strategy serves the same requests under the same injected"
+          + " disturbances.",
+      "Three baselines are always included. With native, leaders never move, and the"
+          + " result is the mean over all initial leaders. With best-fixed, the best of these"
+          + " leaders stays. The oracle picks the best leader for each interval in hindsight."
+    },
+    footer = {
+      "",
+      "Example:",
+      "  vantage evaluate --replicas 5 --scenario delay --strategy vantage"
     })
 public final class EvaluateCommand extends LocalCommand {
   @Mixin private EvaluateOptions options;
@@ -39,8 +47,7 @@ public final class EvaluateCommand extends LocalCommand {
   @Option(
       names = "--log",
       paramLabel = "LEVEL",
-      description =
-          "Log level of the replicas, which log in virtual time (default: ${DEFAULT-VALUE}).")
+      description = "Log level of the simulated replicas (default: ${DEFAULT-VALUE}).")
   private SimulatedCluster.LogLevel log = SimulatedCluster.LogLevel.OFF;
 
   @Option(names = "--json", description = "Prints a list of objects, one per cell and strategy.")
@@ -70,7 +77,8 @@ public final class EvaluateCommand extends LocalCommand {
     List<CellResult> results;
     try (Scratch scratch = SimulatedCluster.scratch(Runtime.getRuntime().availableProcessors())) {
       Runner runner =
-          VirtualRun.in(scratch.path(), TaskCosts::nanos, jitter, jars).showing(progress, runs);
+          SimulatedRun.in(scratch.path(), TaskCosts::nanos, jitter, jars)
+              .withProgress(progress, runs);
       results = run(cells, runner, progress);
     }
     if (results.isEmpty()) {
@@ -89,10 +97,10 @@ public final class EvaluateCommand extends LocalCommand {
   }
 
   /**
-   * Runs all cells on all cores of this machine. Prints each result and writes its data as soon as
-   * it is available, in the order of the cells.
+   * Runs all cells, using all cores of this machine. Each result is printed and saved as soon as it
+   * is available, in the order of the cells.
    *
-   * @return the results, without those of cells in which a run failed
+   * @return the results, except those of cells in which a run failed
    */
   private List<CellResult> run(List<Cell> cells, Runner runner, ProgressLine progress)
       throws IOException, InterruptedException {
@@ -126,7 +134,7 @@ public final class EvaluateCommand extends LocalCommand {
         } catch (ExecutionException e) {
           cell.forEach(trial -> trial.cancel(false));
           progress.clear();
-          err().println("left out: " + e.getCause().getMessage());
+          err().println("skipped: " + e.getCause().getMessage());
         }
       }
       return results;

@@ -25,11 +25,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Options that select what to compare; see their descriptions. */
+/** Holds the options of {@code vantage evaluate} that select what to compare. */
 final class EvaluateOptions {
-  private static final int MOST_REPLICAS = 25;
-  private static final int MOST_SEEDS = 1_000;
-  private static final int MOST_MEGABYTES = 16;
+  private static final int MAX_REPLICAS = 25;
+  private static final int MAX_SEEDS = 1_000;
+  private static final int MAX_MEGABYTES = 16;
   private static final String JAR = ".jar";
   private static final Set<String> ALWAYS = Set.of(Trial.NATIVE, Trial.BEST_FIXED, Trial.ORACLE);
 
@@ -46,37 +46,40 @@ final class EvaluateOptions {
       names = "--replicas",
       split = ",",
       paramLabel = "N",
-      description = "Numbers of replicas (default: one for each place of --at, or else as above).")
+      description = "Numbers of replicas (default: 3,5,7, or the number of sites in --at).")
   private List<Integer> replicas = List.of();
 
   @Option(
       names = "--at",
       split = ",",
-      paramLabel = "PLACE",
-      description = "Places of the replicas by name (default: the k-median of the network).")
+      paramLabel = "SITE",
+      description = "Sites of the replicas by name (default: the k-median of the network).")
   private List<String> at = List.of();
 
   @Option(
       names = "--scenario",
       split = ",",
       paramLabel = "NAME",
-      description = "delay, cpu, limit, mixed, quiet, busy (default: as above).")
+      description =
+          "Disturbances to inject: delay, cpu, limit, mixed, quiet or busy (default:"
+              + " delay,cpu,limit).")
   private List<String> scenarios = List.of();
 
   @Option(
       names = "--trace",
       paramLabel = "FILE",
       description =
-          "Injections from a file instead of a scenario: CSV time_s,kind,replica,value with kinds"
-              + " delay_ms, cpu_percent, limit_percent and replicas r1, r2, ...")
+          "Reads the injections from a CSV file with the columns time_s,kind,replica,value."
+              + " The kinds are delay_ms, cpu_percent and limit_percent, and the replicas are r1,"
+              + " r2 and so on.")
   private Optional<Path> trace = Optional.empty();
 
   @Option(
       names = "--jitter",
       paramLabel = "FILE",
       description =
-          "Replays the jitter of a real network on all links between replicas: the output of"
-              + " 'ping -i 0.2 HOST'.")
+          "Replays the jitter of a real network on all links between replicas. The file is"
+              + " the output of 'ping -i 0.2 HOST'.")
   private Optional<Path> jitter = Optional.empty();
 
   @Option(
@@ -86,12 +89,13 @@ final class EvaluateOptions {
       defaultValue = "all",
       completionCandidates = StrategyNames.class,
       description =
-          "Strategies (default: ${DEFAULT-VALUE}); native and the oracle are always included:"
-              + " ${COMPLETION-CANDIDATES}. p0 is the paper's SEER without intermediate predictions,"
-              + " h0 without rehearsal. A name that ends in .jar is the file of your own strategy.")
+          "Strategies to compare with the baselines (default: ${DEFAULT-VALUE}). The"
+              + " choices are ${COMPLETION-CANDIDATES}. The suffix p0 means the paper's SEER"
+              + " without intermediate predictions, and h0 means without rehearsal. A name that"
+              + " ends in .jar is the file of your own strategy.")
   private List<String> strategies;
 
-  /** The names that {@code --strategy} takes. */
+  /** Lists the names that {@code --strategy} accepts. */
   static final class StrategyNames extends ArrayList<String> {
     StrategyNames() {
       add("all");
@@ -104,14 +108,15 @@ final class EvaluateOptions {
       names = "--partitions",
       paramLabel = "RULE",
       description =
-          "single, or regional: one per replica, with the switches nearest to it (default:"
-              + " ${DEFAULT-VALUE}).")
+          "Either single, or regional for one partition per replica with the switches"
+              + " nearest to it (default: ${DEFAULT-VALUE}).")
   private String partitions = "single";
 
   @Option(
       names = "--balance",
       paramLabel = "HOW",
-      description = "balanced, or imbalanced sources (default: ${DEFAULT-VALUE}).")
+      description =
+          "Load of the clients, either balanced or imbalanced (default: ${DEFAULT-VALUE}).")
   private String balance = "balanced";
 
   @Option(
@@ -119,8 +124,8 @@ final class EvaluateOptions {
       paramLabel = "MS",
       defaultValue = "0",
       description =
-          "Mean time between two requests of a client; 0 for the paper's, 50 ms with 3 replicas to"
-              + " 65 with 7 (default: ${DEFAULT-VALUE}).")
+          "Mean time between two requests of a client. 0 selects the paper's values, from"
+              + " 50 ms for 3 replicas to 65 ms for 7 (default: ${DEFAULT-VALUE}).")
   private double spacing;
 
   @Option(
@@ -151,16 +156,13 @@ final class EvaluateOptions {
   /**
    * Returns the cells that these options select.
    *
-   * @param own names of the strategies in {@link #jars}
-   * @param warnings gets what was left out and why
+   * @param own the names of the strategies in {@link #jars}
+   * @param warnings receives a message for each topology that is incomplete or skipped
    * @throws IllegalArgumentException with a message that names the option and the rule
    */
   List<Cell> cells(Set<String> own, List<String> warnings) {
     checkArgument(
-        seeds >= 1 && seeds <= MOST_SEEDS,
-        "--seeds must be from 1 to %s, not %s",
-        MOST_SEEDS,
-        seeds);
+        seeds >= 1 && seeds <= MAX_SEEDS, "--seeds must be from 1 to %s, not %s", MAX_SEEDS, seeds);
     checkArgument(
         seed <= Long.MAX_VALUE - seeds,
         "--seed must be at most %s with --seeds %s, not %s",
@@ -197,7 +199,7 @@ final class EvaluateOptions {
   }
 
   /**
-   * Returns the jars among the strategies, by the name of the strategy in each.
+   * Returns the jar files given with {@code --strategy}, by the name of the strategy in each.
    *
    * @throws IllegalArgumentException with a message that names the file and the rule
    */
@@ -215,10 +217,10 @@ final class EvaluateOptions {
   }
 
   /**
-   * Returns the strategies that names of {@code --strategy} select, without those that are always
+   * Expands the names given with {@code --strategy}, and omits the strategies that are always
    * included.
    *
-   * @throws IllegalArgumentException if there is no such strategy
+   * @throws IllegalArgumentException if a strategy does not exist
    */
   static List<String> compared(List<String> names) {
     Set<String> chosen = new LinkedHashSet<>();
@@ -254,27 +256,27 @@ final class EvaluateOptions {
   }
 
   private void addCells(Sites sites, List<String> compared, List<Cell> cells) {
-    List<Integer> usual = at.isEmpty() ? List.of(3, 5, 7) : List.of(at.size());
-    for (int count : replicas.isEmpty() ? usual : replicas) {
+    List<Integer> defaultCounts = at.isEmpty() ? List.of(3, 5, 7) : List.of(at.size());
+    for (int count : replicas.isEmpty() ? defaultCounts : replicas) {
       checkArgument(
-          count >= 2 && count <= MOST_REPLICAS,
+          count >= 2 && count <= MAX_REPLICAS,
           "the number of replicas must be from 2 to %s, not %s",
-          MOST_REPLICAS,
+          MAX_REPLICAS,
           count);
-      double millis = spacing > 0 ? spacing : spacingOfThePaper(count);
+      double millis = spacing > 0 ? spacing : paperSpacing(count);
       checkArgument(
           millis <= 1_000 * interval,
           "--spacing must be at most the --interval of %s s, not %s ms",
           interval,
           millis);
-      int[] places = sites.places(count, at);
+      int[] replicaSites = sites.replicaSites(count, at);
       traces(count)
           .forEach(
               (name, drawn) ->
                   cells.add(
                       new Cell(
                           sites,
-                          places,
+                          replicaSites,
                           name,
                           one(Cell.Partitioning.class, "--partitions", partitions),
                           one(Cell.Balance.class, "--balance", balance),
@@ -285,7 +287,7 @@ final class EvaluateOptions {
     }
   }
 
-  /** Returns the trace for each seed, by the name of its scenario. */
+  /** Returns, for each scenario name, a function that generates the injections for a seed. */
   private Map<String, LongFunction<InjectionTrace>> traces(int count) {
     if (trace.isPresent()) {
       Path file = trace.get();
@@ -315,14 +317,14 @@ final class EvaluateOptions {
 
   private static String text(String kind, Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes((MOST_MEGABYTES << 20) + 1);
+      byte[] bytes = in.readNBytes((MAX_MEGABYTES << 20) + 1);
       checkArgument(
-          bytes.length <= MOST_MEGABYTES << 20,
+          bytes.length <= MAX_MEGABYTES << 20,
           "%s file '%s' must be at most %s MB",
           kind,
           file,
-          MOST_MEGABYTES);
-      // Comments may be in any encoding. Excel puts a byte order mark before the head.
+          MAX_MEGABYTES);
+      // Comments may be in any encoding. Excel writes a byte order mark before the header.
       return new String(bytes, UTF_8).replace("\uFEFF", "");
     } catch (IOException e) {
       throw new IllegalArgumentException(kind + " file '" + file + "' cannot be read", e);
@@ -330,7 +332,7 @@ final class EvaluateOptions {
   }
 
   /** Returns the paper's mean time between two requests of a client, in milliseconds. */
-  private static double spacingOfThePaper(int replicas) {
+  private static double paperSpacing(int replicas) {
     return 50 + 15 * Math.max(0, Math.min(1, (replicas - 3) / 4.0));
   }
 

@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes results as data, as charts, and all together on a page. */
+/** Writes results as CSV and JSON, as charts, and as an HTML report. */
 final class EvaluationFiles {
   private static final ObjectMapper JSON =
       new ObjectMapper()
@@ -49,8 +49,9 @@ final class EvaluationFiles {
       </html>
       """;
 
-  /** What only {@link #write(Path, String, String, List)} writes. */
-  private static final String DRAWN = "{ecdf-*.svg,gains-*.svg,timeline-*.svg,report.html}";
+  /** Matches the files that only {@link #write(Path, String, String, List)} writes. */
+  private static final String CHARTS_AND_REPORT =
+      "{ecdf-*.svg,gains-*.svg,timeline-*.svg,report.html}";
 
   private EvaluationFiles() {}
 
@@ -67,11 +68,11 @@ final class EvaluationFiles {
     }
   }
 
-  static List<Row> rows(List<CellResult> results) {
+  static List<ResultRow> rows(List<CellResult> results) {
     return results.stream().flatMap(result -> result.rows().stream()).toList();
   }
 
-  /** Returns a list of objects; unknown values are null. */
+  /** Returns the rows as a JSON array. Unknown values are null. */
   static String json(List<? extends Record> rows) throws IOException {
     return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(rows);
   }
@@ -94,10 +95,10 @@ final class EvaluationFiles {
   }
 
   /**
-   * Checks that results can be written to the directory of {@code --out}, before the work that
-   * leads to them. Does not create it.
+   * Checks that the directory of {@code --out} is writable, so that a long run does not fail at its
+   * end. It does not create the directory.
    *
-   * @throws IllegalArgumentException if they cannot
+   * @throws IllegalArgumentException if it is not writable
    */
   static void checkWritable(Path directory) {
     Path existing = directory.toAbsolutePath();
@@ -112,13 +113,13 @@ final class EvaluationFiles {
   }
 
   /**
-   * Writes results as data, and the command; creates the directory if necessary. Deletes the charts
-   * and the page of earlier results.
+   * Writes the data and the command line, and deletes the charts and the report of earlier results.
+   * It creates the directory if necessary.
    */
   static void write(Path directory, String command, List<? extends Record> rows)
       throws IOException {
     Files.createDirectories(directory);
-    try (DirectoryStream<Path> drawn = Files.newDirectoryStream(directory, DRAWN)) {
+    try (DirectoryStream<Path> drawn = Files.newDirectoryStream(directory, CHARTS_AND_REPORT)) {
       for (Path file : drawn) {
         Files.delete(file);
       }
@@ -129,9 +130,9 @@ final class EvaluationFiles {
   }
 
   /**
-   * Writes everything; creates the directory if necessary.
+   * Writes the data, the charts and the report. It creates the directory if necessary.
    *
-   * @param words text below the charts
+   * @param words the text below the charts
    */
   static void write(Path directory, String command, String words, List<CellResult> results)
       throws IOException {

@@ -9,20 +9,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Results as text, 80 characters wide. */
+/** Formats results as text tables that are 80 characters wide. */
 final class EvaluationTable {
   private static final String LEGEND =
       """
-      gain: reduction of the mean delay compared with native, whose figures are over
-      all initial leaders; paper: the gain stated in the paper; share: of the gain of
-      the oracle, the best leader of each interval in hindsight, if it gains 1 % or
-      more; moves: changes of leader per partition and hour; pause: seconds without
-      service per partition and hour; ±: 95 % confidence interval of the difference
-      from native, paired over the seeds (with one seed: over the intervals between
-      its injections); for native itself, of its mean.""";
+      gain%  reduction of the mean delay compared with native
+      paper  the gain that the paper reports
+      share  the gain as a share of the oracle's, if the oracle gains at least 1 %
+      moves  leader changes per partition and hour
+      pause  seconds without a leader per partition and hour
+      ±      95 % confidence interval of the paired difference from native (for native
+             itself, of its mean), over the seeds or the intervals of a single seed""";
 
-  /** Gains in percent that the paper states (arXiv 2104.01355, section VI), for Internet2. */
-  private static final Map<String, Double> OF_THE_PAPER =
+  /** The gains in percent that the paper reports for Internet2 (arXiv 2104.01355, section VI). */
+  private static final Map<String, Double> PAPER_GAINS =
       Map.of(
           "delay 7 seer-en", 23.4,
           "delay 7 seer-ann", 18.9,
@@ -38,7 +38,7 @@ final class EvaluationTable {
 
   /** Renders the rows of a cell. */
   static String of(CellResult result) {
-    Row first = result.rows().get(0);
+    ResultRow first = result.rows().get(0);
     List<Long> seeds = result.cell().seeds();
     StringBuilder table =
         new StringBuilder(
@@ -54,7 +54,7 @@ final class EvaluationTable {
                         : "seeds " + seeds.get(0) + "-" + seeds.get(seeds.size() - 1)));
     table.append(
         "  strategy             mean ms     ±    p50    p99 gain% paper share moves pause\n");
-    for (Row row : result.rows()) {
+    for (ResultRow row : result.rows()) {
       table.append(
           String.format(
               Locale.ROOT,
@@ -65,7 +65,7 @@ final class EvaluationTable {
               row.p50Ms(),
               row.p99Ms(),
               row.gainPercent(),
-              known("%.1f", gainOfThePaper(row)),
+              known("%.1f", paperGain(row)),
               known("%.0f%%", row.oracleSharePercent()),
               row.transfersPerHour(),
               known("%.1f", row.unavailableMsPerHour() / 1e3)));
@@ -73,10 +73,10 @@ final class EvaluationTable {
     return table.toString();
   }
 
-  private static double gainOfThePaper(Row row) {
-    boolean isOfPaper = row.topology().equals("internet2") && row.partitions().equals("single");
+  private static double paperGain(ResultRow row) {
+    boolean isInPaper = row.topology().equals("internet2") && row.partitions().equals("single");
     String key = row.scenario() + " " + row.replicas() + " " + row.strategy();
-    return isOfPaper ? OF_THE_PAPER.getOrDefault(key, Double.NaN) : Double.NaN;
+    return isInPaper ? PAPER_GAINS.getOrDefault(key, Double.NaN) : Double.NaN;
   }
 
   private static String known(String format, double value) {
@@ -90,8 +90,8 @@ final class EvaluationTable {
   }
 
   /**
-   * Returns the meaning of the columns and, if there are many networks, the distribution of gains
-   * over them.
+   * Returns the legend of the columns. If there are several networks, it adds the distribution of
+   * the gains over them.
    */
   static String notes(List<CellResult> results) {
     boolean many = results.stream().map(each -> each.cell().topology()).distinct().count() > 1;
@@ -101,7 +101,7 @@ final class EvaluationTable {
   private static String overNetworks(List<CellResult> results) {
     Map<String, List<Double>> gains = new LinkedHashMap<>();
     for (CellResult result : results) {
-      for (Row row : result.compared()) {
+      for (ResultRow row : result.compared()) {
         String key = "  %-7s %2d %-20s".formatted(row.scenario(), row.replicas(), row.strategy());
         gains.computeIfAbsent(key, k -> new ArrayList<>()).add(row.gainPercent());
       }
@@ -109,7 +109,7 @@ final class EvaluationTable {
     StringBuilder table =
         new StringBuilder("Gain in % over networks\n")
             .append(" ".repeat(33))
-            .append(" count  least    p25 median    p75   most\n");
+            .append(" count    min    p25 median    p75    max\n");
     gains.forEach(
         (key, values) -> {
           double[] sorted = Doubles.toArray(values);

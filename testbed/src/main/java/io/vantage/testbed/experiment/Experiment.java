@@ -5,38 +5,41 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Everything that is the same for all compared strategies.
+ * Holds the inputs that are the same for all strategies in a comparison.
  *
- * @param delays as of {@code Sites.delaysTo}
- * @param partitions number of partitions
- * @param requests in chronological order
+ * @param delays the propagation delays, as returned by {@code Sites.delaysTo}
+ * @param partitions the number of partitions
+ * @param requests the requests in chronological order
  */
 record Experiment(
     double[][] delays, int partitions, List<Request> requests, InjectionTrace trace, long seed) {
 
   /**
-   * A request of the client beside a replica.
+   * A request from the client next to a replica.
    *
-   * @param atNanos arrival, since the start of the run
-   * @param source replica at which it arrives
-   * @param partition partition that it concerns
+   * @param atNanos the time of arrival since the start of the run
+   * @param source the replica at which it arrives
+   * @param partition the partition that it changes
    */
   record Request(long atNanos, int source, int partition) {}
 
-  /** Returns the number of initial leaderships to compare; see {@link #leaders}. */
+  /** Returns the number of different initial placements. See {@link #leaders}. */
   int rotations() {
     return delays[0].length;
   }
 
   /**
-   * Returns the initial leaders of the partitions: of each, replica {@code partition + rotation}.
-   * Over all rotations, every replica leads every partition once, and none leads more than another.
+   * Returns the initial leader of each partition, which is replica {@code partition + rotation}.
+   * Over all rotations, every replica leads every partition exactly once.
    */
   int[] leaders(int rotation) {
     return IntStream.range(0, partitions).map(p -> (p + rotation) % rotations()).toArray();
   }
 
-  /** Returns the interval of the trace in which each request arrives; -1 in the warm-up. */
+  /**
+   * Returns for each request the interval of the trace in which it arrives, or -1 during the
+   * warm-up.
+   */
   int[] intervals() {
     long[] boundaries = trace.boundaries();
     return requests.stream()

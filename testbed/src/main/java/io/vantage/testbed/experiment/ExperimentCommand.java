@@ -2,9 +2,10 @@ package io.vantage.testbed.experiment;
 
 import picocli.CommandLine.Command;
 
-/** {@code vantage experiment}. */
+/** Implements {@code vantage experiment}, which only groups its subcommands. */
 @Command(
     name = "experiment",
-    description = "Checks on a live cluster what 'vantage evaluate' finds in virtual time.",
+    description = "Validates the simulation against a live cluster.",
+    footer = {"", "Example:", "  vantage experiment run --replicas 3"},
     subcommands = ExperimentRunCommand.class)
 public final class ExperimentCommand {}

@@ -10,7 +10,7 @@ import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.ProgressLine;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.TaskCosts;
-import io.vantage.testbed.topology.PlacingCommand;
+import io.vantage.testbed.topology.ReplicaSitesCommand;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.wan.WanEmulator;
 import java.nio.file.Path;
@@ -21,21 +21,26 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code vantage experiment run}. Exit code 0 if all was run, else 1. */
+/** Implements {@code vantage experiment run}, which compares a live cluster with the simulation. */
 @Command(
     name = "run",
     description = {
-      "Serves the same requests on a live cluster and in virtual time, while delays are injected,"
-          + " and shows how far the results are apart.",
-      "Every replica leads for one run; in another, SEER chooses the leader. The live replicas are"
-          + " processes on this machine, behind the emulated wide-area network, and serve emulated"
-          + " switches. Takes less than 10 minutes by default."
-    })
-final class ExperimentRunCommand extends PlacingCommand {
+      "Runs one experiment both live and in simulation.",
+      "Both serve the same requests while delays are injected, and the command shows"
+          + " how much the results differ. There is one run for each fixed leader, and one for"
+          + " each strategy.",
+      "The live replicas are processes on this machine, with emulated switches and an"
+          + " emulated wide-area network. With the defaults, this takes less than 10 minutes."
+    },
+    footer = {"", "Example:", "  vantage experiment run --replicas 3 --out results"})
+final class ExperimentRunCommand extends ReplicaSitesCommand {
   private static final int REPLICAS = 5;
   private static final double INTERVAL_SECONDS = 5;
 
-  /** Two cores carry five replicas with this load, but not with the paper's. */
+  /**
+   * The mean time between two requests of a client. Five replicas on two cores can serve this load,
+   * but not that of the paper.
+   */
   private static final double SPACING_MILLIS = 200;
 
   @Option(
@@ -51,7 +56,8 @@ final class ExperimentRunCommand extends PlacingCommand {
       defaultValue = "vantage",
       completionCandidates = EvaluateOptions.StrategyNames.class,
       description =
-          "Strategies as in 'vantage evaluate'; native for none (default: ${DEFAULT-VALUE}).")
+          "Strategies as in 'vantage evaluate', or native for none (default:"
+              + " ${DEFAULT-VALUE}).")
   private List<String> strategies;
 
   @Option(
@@ -82,14 +88,14 @@ final class ExperimentRunCommand extends PlacingCommand {
               EvaluationFiles.checkWritable(folder);
               return cell();
             });
-    // Hides warnings of simulated replicas that are common on live ones, too.
+    // Hide the warnings of simulated replicas, which live replicas log too.
     SimulatedCluster.log(SimulatedCluster.LogLevel.ERROR);
     Trial live = live(cell);
-    Trial virtual;
+    Trial simulated;
     try (Scratch scratch = SimulatedCluster.scratch(1)) {
-      virtual = Trial.run(cell, seed, VirtualRun.in(scratch.path(), TaskCosts::nanos));
+      simulated = Trial.run(cell, seed, SimulatedRun.in(scratch.path(), TaskCosts::nanos));
     }
-    List<Comparison> runs = Comparison.of(live, virtual);
+    List<Comparison> runs = Comparison.of(live, simulated);
     EvaluationFiles.write(folder, typed(), runs);
     Comparison.report(runs, cell.replicas(), out());
     out().println("The data is in " + folder + ".");
@@ -97,7 +103,7 @@ final class ExperimentRunCommand extends PlacingCommand {
   }
 
   /**
-   * Returns what is run, both live and in virtual time.
+   * Returns the cell that is run both live and in simulation.
    *
    * @throws IllegalArgumentException with a message that names the option and the rule
    */
@@ -107,16 +113,16 @@ final class ExperimentRunCommand extends PlacingCommand {
         "--injections must be from 1 to 720, not %s",
         injections);
     Sites sites = sites();
-    int[] places = places(sites, replicas, REPLICAS);
-    checkArgument(places.length >= 2, "the number of replicas must be at least 2, not 1");
+    int[] replicaSites = replicaSites(sites, replicas, REPLICAS);
+    checkArgument(replicaSites.length >= 2, "the number of replicas must be at least 2, not 1");
     return new Cell(
         sites,
-        places,
+        replicaSites,
         Cell.word(Scenario.DELAY),
         Cell.Partitioning.SINGLE,
         Cell.Balance.BALANCED,
         SPACING_MILLIS,
-        drawn -> Scenario.DELAY.trace(places.length, injections, INTERVAL_SECONDS, drawn),
+        drawn -> Scenario.DELAY.trace(replicaSites.length, injections, INTERVAL_SECONDS, drawn),
         EvaluateOptions.compared(strategies),
         List.of(seed));
   }
@@ -126,14 +132,14 @@ final class ExperimentRunCommand extends PlacingCommand {
     LocalClusterPlan plan =
         new LocalClusterPlan(cell.replicas(), cell.partitions(), List.of(), "text").throughRelay();
     try (Scratch files = Scratch.onDisk("vantage-experiment");
-        WanEmulator emulator = new WanEmulator(cell.sites(), cell.places());
+        WanEmulator emulator = new WanEmulator(cell.sites(), cell.replicaSites());
         ClusterProcesses cluster = new ClusterProcesses(files.path(), plan, NodeProcess.Jit.QUICK);
         EmulatedNetwork network =
             new EmulatedNetwork(cell.sites().topology(), emulator::controllers)) {
       List<String> switches = cluster.awaitNetwork(network.size());
       LiveRunner runner = new LiveRunner(cluster, switches, emulator.wan());
       runner.warmUp(cell, cell.experiment(seed).trace().endSeconds());
-      return Trial.run(cell, seed, runner.showing(new ProgressLine(err()), cell.runs()));
+      return Trial.run(cell, seed, runner.withProgress(new ProgressLine(err()), cell.runs()));
     }
   }
 }

@@ -11,22 +11,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The injections of a run, recorded once and replayed identically for every strategy.
+ * The injections of a run. The same trace is replayed for every strategy.
  *
- * <p>As text: a header line {@code time_s,kind,replica,value}, then one injection per line. Kinds:
- * {@code delay_ms}, {@code cpu_percent} (share that others use), {@code limit_percent} (share that
- * the replica may use). Empty lines and lines that begin with {@code #} are ignored.
+ * <p>A trace file has the header {@code time_s,kind,replica,value}, followed by one injection per
+ * line. The kinds are {@code delay_ms}, {@code cpu_percent} (the share that other processes use)
+ * and {@code limit_percent} (the share that the replica may use). Empty lines and lines that begin
+ * with {@code #} are ignored.
  *
- * @param injections in chronological order
- * @param endSeconds no request arrives later
+ * @param injections the injections in chronological order
+ * @param endSeconds the time after which no more requests arrive
  */
 record InjectionTrace(List<Injection> injections, double endSeconds) {
-  private static final String HEAD = "time_s,kind,replica,value";
+  private static final String HEADER = "time_s,kind,replica,value";
   private static final int LAST_SECOND = 3_600;
 
   /**
-   * Returns the times at which conditions change: interval k lasts from the k-th of them to the
-   * next. The time before the first is warm-up, which is not evaluated.
+   * Returns the times in nanoseconds at which the conditions change. Interval k lasts from boundary
+   * k to the next one. The time before the first boundary is the warm-up, which is not evaluated.
    */
   long[] boundaries() {
     return injections.isEmpty()
@@ -38,16 +39,16 @@ record InjectionTrace(List<Injection> injections, double endSeconds) {
   }
 
   /**
-   * Parses a trace.
+   * Parses a trace file.
    *
-   * @param name name of the file, for messages
-   * @param replicas number of replicas, whose names are r1, r2, ...
+   * @param name the name of the file, for error messages
+   * @param replicas the number of replicas, which are named r1, r2 and so on
    * @param tailSeconds how long the run continues after the last injection
-   * @throws IllegalArgumentException with file, line and rule
+   * @throws IllegalArgumentException with a message that names the file, the line and the rule
    */
   static InjectionTrace parse(String name, List<String> lines, int replicas, double tailSeconds) {
     List<Injection> injections = new ArrayList<>();
-    boolean headed = false;
+    boolean hasHeader = false;
     int line = 0;
     try {
       for (String text : lines) {
@@ -56,16 +57,16 @@ record InjectionTrace(List<Injection> injections, double endSeconds) {
         if (content.isEmpty() || content.startsWith("#")) {
           continue;
         }
-        if (headed) {
+        if (hasHeader) {
           Injection next = injection(content.split(",", -1), replicas);
           Injection last = Iterables.getLast(injections, next);
-          checkArgument(last.timeSeconds() <= next.timeSeconds(), "times must not go back");
+          checkArgument(last.timeSeconds() <= next.timeSeconds(), "times must not decrease");
           injections.add(next);
         }
-        headed = headed || content.replace(" ", "").equals(HEAD);
-        checkArgument(headed, "the head must be '%s'", HEAD);
+        hasHeader = hasHeader || content.replace(" ", "").equals(HEADER);
+        checkArgument(hasHeader, "the header must be '%s'", HEADER);
       }
-      checkArgument(headed, "the head must be '%s'", HEAD);
+      checkArgument(hasHeader, "the header must be '%s'", HEADER);
       checkArgument(!injections.isEmpty(), "there must be at least one injection");
       return new InjectionTrace(
           injections, Iterables.getLast(injections).timeSeconds() + tailSeconds);
@@ -86,18 +87,18 @@ record InjectionTrace(List<Injection> injections, double endSeconds) {
     String id = fields[2].strip();
     int replica = IntStream.rangeClosed(1, replicas).mapToObj(r -> "r" + r).toList().indexOf(id);
     checkArgument(replica >= 0, "replica must be one of r1 to r%s, not '%s'", replicas, id);
-    double value = number("a " + kind, fields[3], kind.least, kind.most) / kind.scale;
+    double value = number("a " + kind, fields[3], kind.min, kind.max) / kind.scale;
     return new Injection(time, kind, replica, value);
   }
 
-  private static double number(String what, String field, int least, int most) {
+  private static double number(String what, String field, int min, int max) {
     Double value = Doubles.tryParse(field.strip());
     checkArgument(
-        value != null && value >= least && value <= most,
+        value != null && value >= min && value <= max,
         "%s must be a number from %s to %s, not '%s'",
         what,
-        least,
-        most,
+        min,
+        max,
         field.strip());
     return value;
   }

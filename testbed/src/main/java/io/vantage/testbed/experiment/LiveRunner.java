@@ -24,49 +24,58 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * Runs experiments with injected delays on a cluster of processes with one partition. A request
- * adds a rule to a switch, through the API of its replica. Not thread-safe.
+ * Runs experiments with injected delays on a live cluster with one partition. Each request adds a
+ * flow rule through the REST API of its replica. Not thread-safe.
  *
- * @param switches datapath IDs of the switches, which must be connected
+ * @param switches the datapath IDs of the switches, which must be connected
  */
 record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) implements Runner {
   private static final PartitionId PARTITION = PartitionId.data(1);
 
-  private static final int MOST_ROUNDS = 6;
+  private static final int MAX_ROUNDS = 6;
 
-  /** The warm-up ends after a round that takes more than this share of the previous one. */
+  /**
+   * The warm-up ends when the delay of a round is more than this share of that of the previous
+   * round.
+   */
   private static final double STEADY = 0.9;
 
   private static final long LEAD_IN_NANOS = 500_000_000;
   private static final long WATCH_MILLIS = 100;
   private static final long RETRY_NANOS = 10_000_000;
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
-  /** With less left in a second, replicas, switches and clients wait for each other. */
+  /** The CPU utilisation above which replicas, switches and clients delay each other. */
   private static final double BUSY = 0.95;
 
-  /** Limit on requests in flight; for further ones, the wait is part of their delay. */
-  private static final int MOST_UNDER_WAY = 64;
+  /**
+   * The maximum number of requests in flight. Further requests wait, which counts as part of their
+   * delay.
+   */
+  private static final int MAX_IN_FLIGHT = 64;
 
-  /** Few enough that a late run finds as many rules as an early one. */
+  /**
+   * The number of different rules. It is small, so that late runs do not find larger flow tables
+   * than early runs.
+   */
   private static final int ADDRESSES = 1_000;
 
   private static final long FIRST_ADDRESS = 0x020e_0000_0000L;
 
   /**
-   * Serves requests under every leader until that gets no faster, since the code of the replicas is
-   * being compiled, and then with each strategy. Takes no longer per leader than what is measured.
+   * Warms up the JIT compilers of the replicas. It serves requests under every leader until the
+   * delay stops falling, and then once with each strategy.
    *
-   * @param seconds length of a run that is measured
+   * @param seconds the length of a measured run, which also limits the warm-up of each leader
    */
   void warmUp(Cell cell, double seconds) throws IOException, InterruptedException {
-    Experiment calm = cell.warmUp();
-    double rounds = Math.min(MOST_ROUNDS, seconds / calm.trace().endSeconds());
+    Experiment warmUp = cell.warmUp();
+    double rounds = Math.min(MAX_ROUNDS, seconds / warmUp.trace().endSeconds());
     double before = Double.POSITIVE_INFINITY;
     for (int round = 0; round < rounds; round++) {
       double now = 0;
-      for (int leader = 0; leader < calm.rotations(); leader++) {
-        now += StatUtils.mean(run(calm, leader, SeerSettings.OFF).delaysMillis());
+      for (int leader = 0; leader < warmUp.rotations(); leader++) {
+        now += StatUtils.mean(run(warmUp, leader, SeerSettings.OFF).delaysMillis());
       }
       if (now > STEADY * before) {
         break;
@@ -74,7 +83,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
       before = now;
     }
     for (String strategy : cell.strategies()) {
-      run(calm, 0, strategy);
+      run(warmUp, 0, strategy);
     }
   }
 
@@ -85,7 +94,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
     try {
       cluster.setStrategy(SeerSettings.OFF);
       cluster.lead(PARTITION.name(), leader);
-      // Otherwise SEER would leave the leader in place.
+      // Unpin the leader, because SEER would not move it otherwise.
       cluster.configure(Map.of(ManualTransfers.key(PARTITION), ""));
       cluster.setStrategy(strategy);
       return new LiveRun(experiment, leader).serve();
@@ -104,7 +113,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
     private final AtomicInteger busySeconds = new AtomicInteger();
     private final LongSummaryStatistics httpNanos = new LongSummaryStatistics();
     private long term;
-    private int asked;
+    private int polls;
 
     LiveRun(Experiment experiment, int leader) {
       this.experiment = experiment;
@@ -113,7 +122,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
     }
 
     Run serve() throws InterruptedException {
-      ScheduledExecutorService clients = Executors.newScheduledThreadPool(MOST_UNDER_WAY);
+      ScheduledExecutorService clients = Executors.newScheduledThreadPool(MAX_IN_FLIGHT);
       try {
         clients.scheduleWithFixedDelay(
             this::watch, LEAD_IN_NANOS / 1_000_000, WATCH_MILLIS, TimeUnit.MILLISECONDS);
@@ -129,13 +138,13 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
         }
         sleepUntil(experiment.trace().endSeconds());
         clients.shutdown();
-        if (!clients.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!clients.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
           throw new IllegalStateException(
               "requests are unanswered: the load exceeds the capacity of the replicas");
         }
         if (httpNanos.getCount() == 0) {
           throw new IllegalStateException(
-              "no status request succeeded: how long HTTP takes and who led is unknown");
+              "no status request succeeded, so the HTTP overhead and the leaders are unknown");
         }
         double seconds = Math.max(busySeconds.get(), experiment.trace().endSeconds());
         return new Run(
@@ -155,7 +164,7 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
       TimeUnit.NANOSECONDS.sleep(begin + (long) (seconds * 1e9) - System.nanoTime());
     }
 
-    /** Sends a request until it is answered; its delay includes all attempts. */
+    /** Sends a request until it succeeds. Its delay includes all attempts. */
     private void request(int number) {
       Experiment.Request request = experiment.requests().get(number);
       String path = "/api/v1/switches/" + switches.get(number % switches.size()) + "/flows";
@@ -177,23 +186,26 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
       busySeconds.addAndGet(machine.sample().cpu() > BUSY ? 1 : 0);
     }
 
-    /** Replicas learn of a change one after the other: only a later term is news. */
+    /**
+     * Records leader changes. Only a higher term counts, because the replicas learn of a change at
+     * different times.
+     */
     private void watch() {
       try {
         String path = "/api/v1/partitions/" + PARTITION.name();
         long sent = System.nanoTime();
-        JsonNode now = cluster.rest().get(asked++ % cluster.replicas().size(), path);
+        JsonNode now = cluster.rest().get(polls++ % cluster.replicas().size(), path);
         httpNanos.accept(System.nanoTime() - sent);
         List<String> ids = cluster.replicas().stream().map(LocalReplica::id).toList();
-        int led = ids.indexOf(now.path("leader").asText());
-        if (led >= 0 && now.path("term").asLong() > term) {
+        int leaderNumber = ids.indexOf(now.path("leader").asText());
+        if (leaderNumber >= 0 && now.path("term").asLong() > term) {
           term = now.path("term").asLong();
-          if (led != Iterables.getLast(leads).replica()) {
-            leads.add(new Lead((System.nanoTime() - begin) / 1e9, 0, led));
+          if (leaderNumber != Iterables.getLast(leads).replica()) {
+            leads.add(new Lead((System.nanoTime() - begin) / 1e9, 0, leaderNumber));
           }
         }
       } catch (IOException e) {
-        // The replica is busy; the next request goes to another one.
+        // The replica is busy. The next poll asks another one.
       }
     }
   }

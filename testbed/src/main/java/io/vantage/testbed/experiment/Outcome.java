@@ -3,17 +3,18 @@ package io.vantage.testbed.experiment;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * The result of a strategy with one seed.
+ * The result of one strategy with one seed.
  *
- * @param delaysMillis delays of the requests after the warm-up; for {@code native}, under all
- *     initial leaders
- * @param intervalMeansMillis means of the intervals between injections; NaN without requests
- * @param hours simulated time, summed over partitions
- * @param transfers transfers and elections in that time
- * @param unavailableMillis time without a leader in that time
- * @param failures requests that failed and were sent again
- * @param savingError percentage points by which SEER reports more savings than there were; NaN if
- *     it reports none
+ * @param delaysMillis the delays of the requests after the warm-up. For {@code native}, they
+ *     include all initial leaders.
+ * @param intervalMeansMillis the mean delay in each interval between injections, or NaN if it has
+ *     no requests
+ * @param hours the simulated time, summed over the partitions
+ * @param transfers the number of transfers and elections in that time
+ * @param unavailableMillis the time without a leader
+ * @param failures the number of requests that failed and were retried
+ * @param savingError the percentage points by which SEER overestimates its savings, or NaN if it
+ *     reports none
  */
 record Outcome(
     double[] delaysMillis,

@@ -11,23 +11,24 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * The variation of a real link's delay, as {@code ping} has recorded it. It is replayed by the
- * clock, not by the message, so that all strategies meet the same delays at the same times.
+ * The jitter of a real link, as recorded by {@code ping}. It is replayed by time rather than per
+ * message, so that all strategies see the same delays at the same times.
  *
- * @param extraMillis for each ping, half of what it took longer than the fastest one
+ * @param extraMillis for each ping, half the difference between its round-trip time and the
+ *     shortest one
  */
 record RecordedJitter(List<Double> extraMillis) {
   static final RecordedJitter NONE = new RecordedJitter(List.of(0.0));
 
-  /** How long each value lasts: the interval of {@code ping -i 0.2}. */
+  /** The time for which each value applies, which is the interval of {@code ping -i 0.2}. */
   static final Duration STEP = Duration.ofMillis(200);
 
   private static final Pattern ROUND_TRIP = Pattern.compile("time=(\\d{1,6}(?:\\.\\d+)?) ?ms");
 
   /**
-   * Parses the output of {@code ping}; lines without a round-trip time are ignored.
+   * Parses the output of {@code ping}. Lines without a round-trip time are ignored.
    *
-   * @param name name of the file, for messages
+   * @param name the name of the file, for error messages
    * @throws IllegalArgumentException if there are fewer than two times
    */
   static RecordedJitter parse(String name, String text) {
@@ -41,7 +42,10 @@ record RecordedJitter(List<Double> extraMillis) {
     return new RecordedJitter(times.stream().map(time -> (time - fastest) / 2).toList());
   }
 
-  /** Returns the values of one link, a {@link #STEP} apart: from a random one on, without end. */
+  /**
+   * Returns an endless sequence of delays for one link, one per {@link #STEP}, starting at a random
+   * position.
+   */
   Iterator<Double> replay(RandomGenerator random) {
     int first = random.nextInt(extraMillis.size());
     return Iterables.skip(Iterables.cycle(extraMillis), first).iterator();

@@ -3,18 +3,19 @@ package io.vantage.testbed.experiment;
 import java.util.List;
 
 /**
- * The results of a run.
+ * The measurements of one run.
  *
- * @param delaysMillis time from arrival to answer for every request of the experiment
- * @param leads leaders of the partitions in chronological order; the first ones since 0
- * @param failures number of requests that failed and were sent again
- * @param busyPercent share of the seconds in which this machine had hardly any CPU time left; 0 in
- *     virtual time
- * @param httpMillis mean duration of a request without a commit; 0 in virtual time
- * @param unavailableMillis time without a ready leader, summed over the partitions; NaN if not
- *     measured
- * @param savedPercent share of the response time that SEER itself reports to have saved; NaN if it
- *     is off
+ * @param delaysMillis the time from arrival to response for each request of the experiment
+ * @param leads the leaders of the partitions in chronological order, beginning with the initial
+ *     ones at time 0
+ * @param failures the number of requests that failed and were retried
+ * @param busyPercent the share of the time in which this machine's CPU was saturated, or 0 in
+ *     simulation
+ * @param httpMillis the mean duration of a request without a commit, or 0 in simulation
+ * @param unavailableMillis the time without a ready leader, summed over the partitions, or NaN if
+ *     it was not measured
+ * @param savedPercent the share of the response time that SEER reports to have saved, or NaN if
+ *     SEER is off
  */
 record Run(
     double[] delaysMillis,
@@ -28,7 +29,9 @@ record Run(
     leads = List.copyOf(leads);
   }
 
-  /** The leader of a partition from this time on; both are numbered from 0. */
+  /**
+   * The leader of a partition from the given time on. Partitions and replicas are counted from 0.
+   */
   record Lead(double timeSeconds, int partition, int replica) {}
 
   /** Returns the number of leader changes. */

@@ -3,24 +3,24 @@ package io.vantage.testbed.experiment;
 import io.vantage.testbed.lab.ProgressLine;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Serves the requests of experiments under their injections, in virtual time or live. */
+/** Runs experiments, either in simulation or on a live cluster. */
 interface Runner {
   /**
    * Runs an experiment until all requests are answered.
    *
-   * @param rotation determines the initial leaders; see {@link Experiment#leaders}
-   * @param strategy strategy of SEER, or {@code off}
-   * @throws IllegalStateException if the replicas cannot carry the load
+   * @param rotation selects the initial leaders, see {@link Experiment#leaders}
+   * @param strategy the placement strategy, or {@code off}
+   * @throws IllegalStateException if the replicas cannot serve the load
    */
   Run run(Experiment experiment, int rotation, String strategy) throws Exception;
 
   /**
-   * Returns a runner that does the same and shows how many runs are done. Thread-safe if this one
-   * is.
+   * Returns a runner that delegates to this one and shows its progress. It is thread-safe if this
+   * one is.
    *
-   * @param steps number of all runs, which begin now
+   * @param steps the total number of runs
    */
-  default Runner showing(ProgressLine progress, int steps) {
+  default Runner withProgress(ProgressLine progress, int steps) {
     AtomicInteger done = new AtomicInteger();
     long begin = System.nanoTime();
     return (experiment, rotation, strategy) -> {

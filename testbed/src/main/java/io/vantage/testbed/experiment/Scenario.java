@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The injections of the paper (section VI): at regular intervals, one random replica is disturbed,
- * and the previously disturbed one recovers. The paper does not say whether injections replace each
- * other; see {@code docs/adr} for the choice.
+ * Generates the injections of the paper (section VI). At regular intervals, one random replica is
+ * disturbed, and the previously disturbed one recovers. The paper does not say whether an injection
+ * ends the previous one. See {@code docs/adr} for our choice.
  */
 enum Scenario {
   DELAY(Kind.DELAY_MS),
   CPU(Kind.CPU_PERCENT),
   LIMIT(Kind.LIMIT_PERCENT),
   MIXED(Kind.DELAY_MS, Kind.CPU_PERCENT, Kind.LIMIT_PERCENT),
-  /** Nothing is injected. Like the next one, not in the paper. */
+  /** Nothing is injected. This scenario is not in the paper. */
   QUIET,
-  /** All replicas are about equally busy all the time. */
+  /** All replicas are about equally busy all the time. This scenario is not in the paper. */
   BUSY;
 
-  /** Time before the first injection. */
+  /** The time before the first injection. */
   static final double WARM_UP_SECONDS = 5;
 
   private final List<Kind> kinds;
@@ -29,7 +29,7 @@ enum Scenario {
     this.kinds = List.of(kinds);
   }
 
-  /** Draws a trace. */
+  /** Generates the injections for a seed. */
   InjectionTrace trace(int replicas, int injections, double intervalSeconds, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Injection> drawn = new ArrayList<>();
@@ -55,7 +55,8 @@ enum Scenario {
   }
 
   /**
-   * The ranges depend on the number of replicas: 3, 5 or 7; other numbers use those of the nearest.
+   * Returns the value of an injection. The paper gives ranges for 3, 5 and 7 replicas, and other
+   * sizes use the nearest of these.
    */
   private static double draw(Kind kind, int replicas, double uniform) {
     double easier = 0.05 * Math.max(0, Math.min(2, (replicas - 3) / 2));

@@ -6,14 +6,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A drawing on a white background, with coordinates in pixels. */
+/** Builds an SVG drawing with a white background. Coordinates are in pixels. */
 final class Svg {
   private static final String GRID = "#dddddd";
   private static final double ROW = 18;
 
   private final StringBuilder text = new StringBuilder();
 
-  /** Creates a drawing of this size with only its title, in the top 30 pixels. */
+  /** Creates a drawing of the given size, with its title in the top 30 pixels. */
   Svg(double width, double height, String title) {
     add(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%1$.0f\" height=\"%2$.0f\""
@@ -27,7 +27,7 @@ final class Svg {
     text.append(String.format(Locale.ROOT, format, arguments));
   }
 
-  /** Adds a filled rectangle; the hint is a tooltip. */
+  /** Adds a filled rectangle, with the hint as its tooltip. */
   void box(double x, double y, double width, double height, String colour, String hint) {
     add(
         "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"><title>%s</title>"
@@ -42,13 +42,13 @@ final class Svg {
         x1, y1, x2, y2, colour);
   }
 
-  /** Adds the line of a strategy through points, given as text. */
+  /** Adds the curve of a strategy through the points, which are in SVG syntax. */
   private void curve(String points, String strategy) {
-    Look look = Look.of(strategy);
+    LineStyle style = LineStyle.of(strategy);
     add(
         "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"1.6\""
             + " stroke-dasharray=\"%s\"><title>%s</title></polyline>%n",
-        points, look.colour(), look.dash(), escaped(strategy));
+        points, style.colour(), style.dash(), escaped(strategy));
   }
 
   /**
@@ -65,8 +65,8 @@ final class Svg {
     add("<text x=\"%.1f\" y=\"%.1f\" font-weight=\"bold\">%s</text>%n", x, y, escaped(words));
   }
 
-  /** Adds a horizontal axis: grid lines and numbers, with a label below. */
-  void across(Axis axis, double top, double bottom, String label) {
+  /** Adds a horizontal axis with grid lines, numbers and a label below. */
+  void xAxis(Axis axis, double top, double bottom, String label) {
     for (double tick : axis.ticks()) {
       line(axis.at(tick), top, axis.at(tick), bottom, GRID);
       text(axis.at(tick), bottom + 16, "middle", Axis.label(tick));
@@ -75,30 +75,25 @@ final class Svg {
   }
 
   /**
-   * Adds a curve for every strategy, with axes and, on the right, a legend.
+   * Adds a plot with both axes, one curve for each strategy, and a legend on the right.
    *
-   * @param up its label is on top
-   * @param curves points as pairs of values; those that are not numbers are left out
+   * @param curves the points as pairs of x and y. Points that are not finite are omitted.
    */
   void plot(
-      Axis across,
-      String acrossLabel,
-      Axis up,
-      String upLabel,
-      Map<String, List<double[]>> curves) {
-    across(across, up.to(), up.from(), acrossLabel);
-    for (double tick : up.ticks()) {
-      line(across.from(), up.at(tick), across.to(), up.at(tick), GRID);
-      text(across.from() - 6, up.at(tick) + 4, "end", Axis.label(tick));
+      Axis xAxis, String xLabel, Axis yAxis, String yLabel, Map<String, List<double[]>> curves) {
+    xAxis(xAxis, yAxis.to(), yAxis.from(), xLabel);
+    for (double tick : yAxis.ticks()) {
+      line(xAxis.from(), yAxis.at(tick), xAxis.to(), yAxis.at(tick), GRID);
+      text(xAxis.from() - 6, yAxis.at(tick) + 4, "end", Axis.label(tick));
     }
-    text(across.from(), up.to() - 8, "start", upLabel);
-    double x = across.to() + 10;
-    double y = up.to() + 8;
+    text(xAxis.from(), yAxis.to() - 8, "start", yLabel);
+    double x = xAxis.to() + 10;
+    double y = yAxis.to() + 8;
     for (Map.Entry<String, List<double[]>> each : curves.entrySet()) {
       String points =
           each.getValue().stream()
               .filter(point -> Double.isFinite(point[0]) && Double.isFinite(point[1]))
-              .map(point -> point(across.at(point[0]), up.at(point[1])))
+              .map(point -> point(xAxis.at(point[0]), yAxis.at(point[1])))
               .collect(Collectors.joining(" "));
       curve(points, each.getKey());
       curve(point(x, y) + " " + point(x + 34, y), each.getKey());
@@ -111,7 +106,7 @@ final class Svg {
     return String.format(Locale.ROOT, "%.1f,%.1f", x, y);
   }
 
-  /** Returns the drawing as an element. */
+  /** Returns the drawing as an SVG element. */
   String finish() {
     return text + "</svg>\n";
   }

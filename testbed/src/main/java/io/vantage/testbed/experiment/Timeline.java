@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A drawing of a run second by second: injections, leaders, and the delays next to native. */
+/**
+ * Draws a run over time: its injections, its leaders, and its delays compared with {@code native}.
+ */
 final class Timeline {
   private static final String BEST = "vantage";
   private static final double LEFT = 120;
@@ -43,18 +45,21 @@ final class Timeline {
     leaders(run.leads(), led + 8);
     Map<String, List<double[]>> curves =
         ImmutableMap.of(Trial.NATIVE, perSecond(trial.fixed()), strategy, perSecond(List.of(run)));
-    double most =
+    double max =
         curves.values().stream()
             .flatMap(List::stream)
             .mapToDouble(point -> point[1])
             .filter(Double::isFinite)
             .max()
             .orElse(1);
-    Axis up = new Axis(0, most, delays + DELAYS, delays);
+    Axis up = new Axis(0, max, delays + DELAYS, delays);
     svg.plot(time, "seconds", up, "mean delay in ms", curves);
   }
 
-  /** Draws the run of {@code vantage} if it took part, or else of the first strategy. */
+  /**
+   * Draws the run of the strategy {@code vantage}, or of the first strategy if that one was not
+   * run.
+   */
   static Optional<String> draw(Trial trial) {
     List<String> strategies = trial.cell().strategies();
     return (strategies.contains(BEST) ? Stream.of(BEST) : strategies.stream())
@@ -62,7 +67,9 @@ final class Timeline {
         .map(strategy -> new Timeline(trial, strategy).svg.finish());
   }
 
-  /** Returns the middle of every second and the mean delay of its requests; NaN without any. */
+  /**
+   * Returns one point for each second, with the mean delay of its requests, or NaN if it has none.
+   */
   private List<double[]> perSecond(List<Run> runs) {
     double[] sums = new double[(int) Math.ceil(trace.endSeconds())];
     int[] counts = new int[sums.length];
@@ -83,7 +90,7 @@ final class Timeline {
     Cell cell = trial.cell();
     for (int i = 0; i < cell.replicas(); i++) {
       double bottom = 2 * GAP + LANE * (i + 1) - 2;
-      String name = "r" + (i + 1) + " " + cell.sites().label(cell.places()[i]);
+      String name = "r" + (i + 1) + " " + cell.sites().label(cell.replicaSites()[i]);
       svg.text(LEFT - 8, bottom - 3, "end", name);
       svg.line(LEFT, bottom, RIGHT, bottom, "#bbbbbb");
     }
@@ -96,7 +103,7 @@ final class Timeline {
         double top = 2 * GAP + LANE * (injection.replica() + 1) - 2 - height;
         double width = (end == null ? RIGHT : end) - x;
         String hint = injection.kind() + " " + injection.value();
-        svg.box(x, top, width, height, Look.colour(injection.replica()), hint);
+        svg.box(x, top, width, height, LineStyle.colour(injection.replica()), hint);
       }
     }
   }
@@ -120,7 +127,7 @@ final class Timeline {
       Double end = ends.put(lead.partition(), x);
       double width = Math.max(0, (end == null ? RIGHT : end) - x);
       String name = "r" + (lead.replica() + 1);
-      svg.box(x, top, width, LANE - 3, Look.colour(lead.replica()), name);
+      svg.box(x, top, width, LANE - 3, LineStyle.colour(lead.replica()), name);
       if (width > 22) {
         svg.box(x + 2, top + 1.5, 16, LANE - 6, "#ffffff", name);
         svg.text(x + 10, top + 12, "middle", name);

@@ -21,26 +21,27 @@ import java.util.stream.Stream;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * All runs of one cell with one seed.
+ * Holds all runs of one cell with one seed.
  *
- * @param runs by the replica that leads first and stays, then by strategy
+ * @param runs first the runs with fixed leaders, by the name of the replica, and then those of the
+ *     strategies, by their name
  */
 record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
-  /** Leaders stay where they are; every replica leads once. */
+  /** The baseline in which leaders never move, averaged over all initial leaders. */
   static final String NATIVE = "native";
 
-  /** The best of these leaders. */
+  /** The baseline with the best fixed leader. */
   static final String BEST_FIXED = "best-fixed";
 
-  /** The best leader of every interval, in hindsight. */
+  /** The baseline with the best leader for each interval, chosen in hindsight. */
   static final String ORACLE = "oracle";
 
   /**
-   * Runs the trial in a random order given by the seed, so that a drift of the machine affects all
-   * runs alike.
+   * Executes all runs in a random order, so that a slow change of the machine's speed does not
+   * favour any strategy.
    *
-   * @param seed also selects the initial leaders, in turn
-   * @throws IllegalStateException if a run fails; says which and why
+   * @param seed determines the order and the initial leaders
+   * @throws IllegalStateException if a run fails, with its name and the reason
    */
   static Trial run(Cell cell, long seed, Runner runner) {
     Experiment experiment = cell.experiment(seed);
@@ -72,12 +73,12 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
     return (int) Math.floorMod(experiment.seed(), (long) experiment.rotations());
   }
 
-  /** Returns the runs in which leaders stay where they are, one per rotation, in order. */
+  /** Returns the runs with fixed leaders, one for each rotation, in order. */
   List<Run> fixed() {
     return List.copyOf(runs.values()).subList(0, experiment.rotations());
   }
 
-  /** Returns the outcomes by strategy: {@code native} first, the best possible ones last. */
+  /** Returns the outcomes by strategy, with {@code native} first and the other baselines last. */
   Map<String, Outcome> outcomes() {
     List<Run> fixed = fixed();
     Map<String, Outcome> outcomes = new LinkedHashMap<>();
@@ -99,7 +100,7 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
     return outcome(List.of(runs.get(run))).mean();
   }
 
-  /** Summarises a run, or several that have served the same requests. */
+  /** Summarises one run, or several runs that have served the same requests. */
   private Outcome outcome(List<Run> same) {
     int[] intervals = experiment.intervals();
     int first = (int) Arrays.stream(intervals).filter(interval -> interval < 0).count();
@@ -125,22 +126,26 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
         same.stream().mapToDouble(this::savingError).average().orElseThrow());
   }
 
-  /** Returns by how much the savings that SEER reports differ from those against its start. */
+  /**
+   * Returns the percentage points by which SEER overestimates its savings, compared with keeping
+   * the initial leaders.
+   */
   private double savingError(Run run) {
     Run stayed = fixed().get(initial(experiment));
     double saved = 1 - StatUtils.mean(run.delaysMillis()) / StatUtils.mean(stayed.delaysMillis());
     return run.savedPercent() - 100 * saved;
   }
 
-  // ---- in hindsight
+  // ---- the oracle
 
   /**
-   * Returns the delays under the clairvoyant leader: in every interval, each partition is led by
-   * the replica that serves it best over that whole interval. Moving costs nothing. The minimum of
-   * noisy means is too low, so the leader is chosen by one half of the requests and evaluated on
-   * the other.
+   * Returns the delays under the oracle. In each interval, it gives each partition the replica that
+   * serves it best, and moving a leader costs nothing.
    *
-   * @return one delay per request; 0 in the warm-up
+   * <p>Taking the minimum of noisy means would be too optimistic. So the leader is chosen with one
+   * half of the requests, and evaluated on the other half.
+   *
+   * @return one delay per request, which is 0 during the warm-up
    */
   private double[] oracle(List<Run> fixed) {
     int[] intervals = experiment.intervals();

@@ -1,7 +1,9 @@
 /**
- * Compares strategies of leader placement in virtual time ({@code vantage evaluate}), and checks on
- * a live cluster that virtual time tells the truth ({@code vantage experiment}). Every strategy
- * serves the same requests under the same injections. A cell is one setting; with a seed, it is a
- * trial of several runs.
+ * Compares leader placement strategies in deterministic simulation ({@code vantage evaluate}), and
+ * validates the simulation against a live cluster ({@code vantage experiment}).
+ *
+ * <p>Every strategy serves the same requests under the same injections. A <i>cell</i> is one
+ * combination of parameters. A <i>trial</i> is a cell with one seed, and has one <i>run</i> for
+ * each strategy and each fixed leader.
  */
 package io.vantage.testbed.experiment;

@@ -20,27 +20,38 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Replicas as processes on this machine, numbered from 0; they end with this process. */
+/**
+ * Runs the replicas of a cluster as processes on this machine. They are numbered from 0, and stop
+ * when this process exits.
+ */
 public final class ClusterProcesses implements AutoCloseable {
-  /** A replica that returns has to catch up, on a processor that it shares with the others. */
-  private static final Duration READY = Duration.ofSeconds(120);
+  /**
+   * This timeout is long, because a restarted replica has to catch up while it shares the CPU with
+   * the others.
+   */
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
 
-  /** The replicas of a previous cluster may be about to end. */
-  private static final Duration FREE = Duration.ofSeconds(10);
+  /** The time to wait for the replicas of a previous cluster to release their ports. */
+  private static final Duration PORTS_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Seven replicas that share two cores take more than a minute. */
-  private static final Duration NETWORK = Duration.ofSeconds(180);
+  /**
+   * This timeout is long, because seven replicas on two cores need more than a minute to discover a
+   * network.
+   */
+  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(180);
 
-  /** Load average per core at which starting takes a multiple of its time. */
+  /**
+   * The load average per core at which starting a cluster takes several times longer than usual.
+   */
   private static final double OVERLOAD = 4;
 
-  /** Nanoseconds between two looks at a condition, in the beginning and after a while. */
-  private static final long SHORT_PAUSE = 50_000_000;
+  /** The shortest and the longest time between two checks of a condition. */
+  private static final long MIN_POLL_NANOS = 50_000_000;
 
-  private static final long LONG_PAUSE = 400_000_000;
+  private static final long MAX_POLL_NANOS = 400_000_000;
 
-  private static final Duration ANSWER = Duration.ofSeconds(30);
-  private static final Duration STOP = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeProcess.Jit jit;
   private final List<String> jvmOptions;
@@ -54,22 +65,26 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Does the same, with options for the JVMs of the replicas.
+   * Starts the replicas with custom JVM options, and waits until all are ready.
    *
-   * @param jvmOptions overridden by those in the environment variable {@code VANTAGE_NODE_OPTS}
+   * @param jvmOptions additional options. The environment variable {@code VANTAGE_NODE_OPTS}
+   *     overrides them.
    */
   public ClusterProcesses(
       Path directory, LocalClusterPlan plan, NodeProcess.Jit jit, String... jvmOptions) {
     this.jit = jit;
     this.jvmOptions = List.of(jvmOptions);
     cluster = new LocalCluster(directory);
-    await("the addresses of the replicas to be free", FREE, () -> isFree(cluster, plan.replicas()));
+    await(
+        "the addresses of the replicas to be free",
+        PORTS_TIMEOUT,
+        () -> isFree(cluster, plan.replicas()));
     try {
       replicas = cluster.setUp(plan);
     } catch (IOException e) {
       throw new IllegalStateException("the replicas cannot be set up: " + e.getMessage(), e);
     }
-    rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), ANSWER);
+    rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), REQUEST_TIMEOUT);
     try {
       replicas.forEach(this::start);
       IntStream.range(0, replicas.size()).forEach(this::awaitReady);
@@ -87,7 +102,7 @@ public final class ClusterProcesses implements AutoCloseable {
     return true;
   }
 
-  /** Returns a client for the REST API of the replicas; number i is replica {@code r(i+1)}. */
+  /** Returns a client for the REST API of the replicas. Number 0 is replica {@code r1}. */
   public RestClient rest() {
     return rest;
   }
@@ -114,15 +129,6 @@ public final class ClusterProcesses implements AutoCloseable {
     awaitReady(replica);
   }
 
-  /** Starts a replica that waits to be added; it is not among {@link #replicas}. */
-  public LocalReplica startJoining(int number) throws IOException {
-    LocalReplica replica = cluster.setUpJoining(number);
-    start(replica);
-    RestClient api = new RestClient(List.of(replica.url()), ANSWER);
-    await(replica.id() + " to answer", READY, () -> api.get(0, "/api/v1/cluster") != null);
-    return replica;
-  }
-
   private void start(LocalReplica replica) {
     try {
       replica.start(NodeProcess.commandWith(ProcessHandle.current(), replica, jit, jvmOptions));
@@ -135,7 +141,7 @@ public final class ClusterProcesses implements AutoCloseable {
     LocalReplica replica = replicas.get(number);
     await(
         "replica " + replica.id() + " to be ready",
-        READY,
+        READY_TIMEOUT,
         () -> {
           if (replica.process().isEmpty()) {
             throw new IllegalStateException(
@@ -146,7 +152,7 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Waits until every replica knows all switches and links: each leads some of the switches.
+   * Waits until every replica knows all switches and links.
    *
    * @return the datapath IDs of the switches
    */
@@ -156,7 +162,7 @@ public final class ClusterProcesses implements AutoCloseable {
       int replica = i;
       await(
           size.switches() + " switches and " + size.links() + " links at " + replicas.get(i).id(),
-          NETWORK,
+          DISCOVERY_TIMEOUT,
           () -> {
             JsonNode found = rest.get(replica, "/api/v1/topology");
             ids.clear();
@@ -184,17 +190,17 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Returns the number of the replica that leads a partition, as replica {@code at} knows it. Waits
-   * while it knows none, as between two leaders.
+   * Returns the number of a partition's leader, according to replica {@code at}. It waits while
+   * that replica knows no leader.
    *
-   * @throws IllegalStateException if there is none for two minutes
+   * @throws IllegalStateException if there is no leader for two minutes
    */
   public int leaderOf(String partition, int at) {
     List<String> ids = replicas.stream().map(LocalReplica::id).toList();
     int[] leader = {-1};
     await(
         "a leader of " + partition,
-        READY,
+        READY_TIMEOUT,
         () -> {
           JsonNode answer = rest.get(at, "/api/v1/partitions/" + partition);
           leader[0] = ids.indexOf(answer.path("leader").asText());
@@ -204,17 +210,18 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Makes a replica the leader of a partition, with as many attempts as that takes.
+   * Makes a replica the leader of a partition, and retries until that succeeds.
    *
-   * @return how long the last leader held commands, in milliseconds; 0 if the replica led already
-   * @throws IllegalStateException if it does not lead within two minutes
+   * @return the time in milliseconds for which the previous leader paused commands, or 0 if the
+   *     replica was already the leader
+   * @throws IllegalStateException if it is not the leader within two minutes
    */
   public double lead(String partition, int replica) {
     String name = replicas.get(replica).id();
     double[] pause = {0};
     await(
         name + " to lead " + partition,
-        READY,
+        READY_TIMEOUT,
         () -> {
           String path = "/api/v1/partitions/" + partition + "/leader";
           pause[0] = rest.post(replica, path, Map.of("replica", name)).path("pauseMs").asDouble();
@@ -224,14 +231,14 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Waits for a condition, which may fail with an {@link IOException} or {@link CliException} until
-   * it holds.
+   * Waits until a condition holds. An {@link IOException} or {@link CliException} from the
+   * condition counts as false.
    *
-   * @throws IllegalStateException if it does not hold by the deadline
+   * @throws IllegalStateException if it does not hold before the timeout
    */
-  public static void await(String what, Duration deadline, Callable<Boolean> condition) {
+  public static void await(String what, Duration timeout, Callable<Boolean> condition) {
     long begin = System.nanoTime();
-    long end = begin + deadline.toNanos();
+    long end = begin + timeout.toNanos();
     String last = "";
     try {
       while (System.nanoTime() < end) {
@@ -242,13 +249,13 @@ public final class ClusterProcesses implements AutoCloseable {
         } catch (IOException | CliException e) {
           last = " (" + e.getMessage() + ")";
         }
-        // Who starts for seconds needs the processor more than questions whether it is done.
+        // Poll less often over time, to leave the CPU to the processes that are starting.
         long waited = System.nanoTime() - begin;
-        TimeUnit.NANOSECONDS.sleep(Math.max(SHORT_PAUSE, Math.min(LONG_PAUSE, waited / 50)));
+        TimeUnit.NANOSECONDS.sleep(Math.max(MIN_POLL_NANOS, Math.min(MAX_POLL_NANOS, waited / 50)));
       }
       throw new IllegalStateException(
           "timed out after %d s waiting for %s%s%s"
-              .formatted(deadline.toSeconds(), what, last, overload()));
+              .formatted(timeout.toSeconds(), what, last, overload()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for " + what, e);
@@ -259,7 +266,10 @@ public final class ClusterProcesses implements AutoCloseable {
     }
   }
 
-  /** Returns the end of an error if other programs are the likely cause. */
+  /**
+   * Returns a hint to append to an error message if this machine is overloaded, or else an empty
+   * string.
+   */
   public static String overload() {
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     int cores = Runtime.getRuntime().availableProcessors();
@@ -271,6 +281,6 @@ public final class ClusterProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.replicas().forEach(replica -> replica.stop(STOP));
+    cluster.replicas().forEach(replica -> replica.stop(STOP_TIMEOUT));
   }
 }

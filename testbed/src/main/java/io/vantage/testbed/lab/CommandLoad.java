@@ -17,22 +17,22 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients that add flow rules one after the other through the REST API, each rule with a
- * destination address of its own, and record every acknowledgement. A failed request is retried at
- * the next replica until it is acknowledged, so the longest time that a client goes without an
- * acknowledgement is the outage that a user sees.
+ * Generates load with clients that add distinct flow rules through the REST API, and records every
+ * acknowledgement.
+ *
+ * <p>A failed request is retried at the next replica until it succeeds. So the longest time without
+ * an acknowledgement is the outage that a user would see.
  */
 public final class CommandLoad implements AutoCloseable {
   private static final int PRIORITY = 77;
   private static final long FIRST_ADDRESS = 0x020d_0000_0000L;
 
-  /** Shared, so that loads at the same time add different rules. */
+  /** This counter is shared, so that concurrent loads add different rules. */
   private static final AtomicInteger SEQUENCE = new AtomicInteger();
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
-  private static final Duration LAST_REQUEST = Duration.ofSeconds(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Also reaches a replica that has just returned. */
   private final RestClient rest;
 
   private final List<String> switches;
@@ -48,9 +48,9 @@ public final class CommandLoad implements AutoCloseable {
   /**
    * Starts the load.
    *
-   * @param switches switches that get the rules, in turn
-   * @param clients number of concurrent clients
-   * @param pause pause of each client between two requests
+   * @param switches the switches that get the rules, in turn
+   * @param clients the number of concurrent clients
+   * @param pause the pause between two requests of a client
    */
   public CommandLoad(RestClient rest, List<String> switches, int clients, Duration pause) {
     this.rest = rest;
@@ -90,9 +90,8 @@ public final class CommandLoad implements AutoCloseable {
   }
 
   /**
-   * Returns the longest time that a client went without an acknowledgement since the start or the
-   * last call, in milliseconds. Clients whose commands concern other partitions may go on
-   * meanwhile.
+   * Returns the longest time in milliseconds that any client went without an acknowledgement since
+   * the last call. Other clients may have been served during that time.
    */
   public double takeLongestGapMillis() {
     return gaps.stream().mapToDouble(LongestGap::takeMillis).max().orElse(0);
@@ -103,8 +102,8 @@ public final class CommandLoad implements AutoCloseable {
   }
 
   /**
-   * Returns the number of failed requests that were retried, which a client of one replica would
-   * have seen.
+   * Returns the number of failed requests that were retried. A client of a single replica would
+   * have seen them as errors.
    */
   public int retries() {
     return retries.get();
@@ -114,20 +113,20 @@ public final class CommandLoad implements AutoCloseable {
   @Override
   public void close() {
     running = false;
-    clients.forEach(client -> joinUninterruptibly(client, LAST_REQUEST));
+    clients.forEach(client -> joinUninterruptibly(client, STOP_TIMEOUT));
   }
 
   /**
-   * Returns acknowledged rules that some replica does not have.
+   * Returns the acknowledged rules that are missing on at least one replica.
    *
-   * @param catchUp how long each replica may take to get them
-   * @throws IOException if a replica does not answer
+   * @param catchUp how long each replica may take to catch up
+   * @throws IOException if a replica does not respond
    */
   public Set<Acknowledged> lost(Duration catchUp) throws IOException {
     return lostAt(rest, catchUp);
   }
 
-  /** Does the same for other replicas than those that got the requests. */
+  /** Returns the acknowledged rules that are missing on at least one of the given replicas. */
   public Set<Acknowledged> lostAt(RestClient api, Duration catchUp) throws IOException {
     Set<Acknowledged> lost = new HashSet<>();
     for (int i = 0; i < api.replicas(); i++) {
@@ -155,7 +154,7 @@ public final class CommandLoad implements AutoCloseable {
   /** Returns the body of a request that adds a flow rule. Each number gives a different rule. */
   public static Map<String, Object> numberedRule(int number) {
     Map<String, String> match =
-        Map.of("eth_dst", new MacAddress(0x020d_0000_0000L + number).toString());
-    return Map.of("priority", 77, "match", match, "actions", List.of("output:1"));
+        Map.of("eth_dst", new MacAddress(FIRST_ADDRESS + number).toString());
+    return Map.of("priority", PRIORITY, "match", match, "actions", List.of("output:1"));
   }
 }

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A data plane under control: real Open vSwitch in Mininet, or emulated switches. Methods block up
- * to a deadline of their own; not thread-safe.
+ * A network of switches and hosts for a cluster to control, either Open vSwitch in Mininet or
+ * emulated. Each method blocks until it is done or times out. Not thread-safe.
  */
 public interface LabNetwork extends AutoCloseable {
   /** Returns the size of the network that was built. */
@@ -18,12 +18,12 @@ public interface LabNetwork extends AutoCloseable {
   /**
    * Sends one ARP request from each of the given hosts, all at once, and waits for the replies.
    *
-   * @param askers the addresses of the hosts
+   * @param senders the addresses of the hosts
    * @return the round-trip time of each request that was answered within the timeout
    */
-  List<Duration> timeArpRequests(List<InetAddress> askers, InetAddress wanted, Duration timeout);
+  List<Duration> timeArpRequests(List<InetAddress> senders, InetAddress target, Duration timeout);
 
-  /** Removes everything that was built. */
+  /** Removes the network. */
   @Override
   void close();
 

@@ -24,13 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Open vSwitch in Mininet, driven through {@code mininet-topologies/scenario.py}: one JSON object
- * per line in each direction. Needs root.
+ * Runs a network of Open vSwitch in Mininet, which needs root. It controls {@code
+ * mininet-topologies/scenario.py} by exchanging one JSON object per line.
  */
 public class MininetNetwork implements LabNetwork {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration BRING_UP = Duration.ofSeconds(120);
-  private static final Duration COMMAND = Duration.ofSeconds(120);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(120);
 
   private final Path log;
   private final Process process;
@@ -42,17 +42,17 @@ public class MininetNetwork implements LabNetwork {
   /**
    * Builds the network and connects every switch to all replicas.
    *
-   * @param scripts directory of the Mininet scripts
-   * @param topology as for {@code mn --topo} with these scripts
+   * @param scripts the directory of the Mininet scripts
+   * @param topology the topology, as for {@code mn --topo}
+   * @param log the file for the progress of the script and the errors of Open vSwitch
    * @param options further options of the script, such as {@code --over-wan}
-   * @param log file for the scripts' progress and the errors of Open vSwitch
    */
   public MininetNetwork(
       Path scripts, String topology, List<LocalReplica> replicas, Path log, String... options) {
     this.log = log;
     List<String> addresses =
         replicas.stream().map(each -> each.host() + ":" + LocalReplica.OPENFLOW_PORT).toList();
-    // Without -B, Python would leave files of root in the user's checkout.
+    // Without -B, Python would leave files owned by root in the user's checkout.
     List<String> command = new ArrayList<>(List.of("/usr/bin/python3", "-B"));
     command.addAll(List.of(scripts.resolve("scenario.py").toString(), "--topo", topology));
     command.addAll(List.of("--replicas-at", String.join(",", addresses)));
@@ -69,7 +69,7 @@ public class MininetNetwork implements LabNetwork {
     commands = process.outputWriter(StandardCharsets.UTF_8);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close, "stop-mininet"));
     try {
-      JsonNode ready = read(BRING_UP);
+      JsonNode ready = read(START_TIMEOUT);
       size =
           new Size(
               ready.path("switches").asInt(),
@@ -88,12 +88,12 @@ public class MininetNetwork implements LabNetwork {
 
   @Override
   public PingReport pingAll() {
-    // As long as Mininet's own pingall waits: a slow machine is not a lost packet.
+    // Use the timeout of Mininet's pingall, so that a slow reply does not count as lost.
     JsonNode answer = run(Map.of("cmd", "pingall", "timeout", 10, "attempts", 2, "deadline", 110));
     return pingReport(answer);
   }
 
-  /** Reads the script's answer to {@code pingall}. */
+  /** Parses the script's response to {@code pingall}. */
   protected static PingReport pingReport(JsonNode answer) {
     return new PingReport(
         answer.path("sent").asLong(),
@@ -108,10 +108,10 @@ public class MininetNetwork implements LabNetwork {
 
   @Override
   public List<Duration> timeArpRequests(
-      List<InetAddress> askers, InetAddress wanted, Duration timeout) {
+      List<InetAddress> senders, InetAddress target, Duration timeout) {
     ObjectNode command = JSON.createObjectNode().put("cmd", "arpTimes");
-    command.put("address", wanted.getHostAddress()).put("timeout", timeout.toMillis() / 1e3);
-    askers.forEach(asker -> command.withArray("from").add(asker.getHostAddress()));
+    command.put("address", target.getHostAddress()).put("timeout", timeout.toMillis() / 1e3);
+    senders.forEach(asker -> command.withArray("from").add(asker.getHostAddress()));
     return run(command)
         .path("ms")
         .valueStream()
@@ -135,7 +135,7 @@ public class MininetNetwork implements LabNetwork {
     } catch (IOException e) {
       throw new IllegalStateException("Mininet has exited: " + e.getMessage(), e);
     }
-    return read(COMMAND);
+    return read(COMMAND_TIMEOUT);
   }
 
   private JsonNode read(Duration deadline) {
@@ -159,7 +159,10 @@ public class MininetNetwork implements LabNetwork {
     }
   }
 
-  /** The log may be gone when somebody reads the error message. */
+  /**
+   * Returns the last lines of the log for an error message, because the log may be deleted before
+   * the user reads it.
+   */
   private String endOfLog() throws IOException {
     List<String> lines =
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();

@@ -4,13 +4,13 @@ import java.io.PrintWriter;
 import java.time.Duration;
 
 /**
- * Shows how far long work has come: on a terminal in a line that it overwrites, else in a new line
- * now and then. Thread-safe.
+ * Shows the progress of a long operation. On a terminal it overwrites one line, and otherwise it
+ * prints a new line every ten seconds. Thread-safe.
  */
 public final class ProgressLine {
-  private static final Duration ON_TERMINAL = Duration.ofMillis(500);
-  private static final Duration IN_LOG = Duration.ofSeconds(10);
-  private static final String CLEARED = "\r" + " ".repeat(70) + "\r";
+  private static final Duration TERMINAL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+  private static final String CLEAR_LINE = "\r" + " ".repeat(70) + "\r";
 
   private final PrintWriter out;
   private final boolean isTerminal = System.console() != null;
@@ -20,19 +20,19 @@ public final class ProgressLine {
     this.out = out;
   }
 
-  /** Shows where the work is now, unless it has just done so. */
+  /** Shows the text, unless the last one was shown very recently. */
   public synchronized void show(String text) {
     long now = System.nanoTime();
-    if (now - shownNanos >= (isTerminal ? ON_TERMINAL : IN_LOG).toNanos()) {
+    if (now - shownNanos >= (isTerminal ? TERMINAL_INTERVAL : LOG_INTERVAL).toNanos()) {
       shownNanos = now;
-      out.print(isTerminal ? CLEARED + text : text + System.lineSeparator());
+      out.print(isTerminal ? CLEAR_LINE + text : text + System.lineSeparator());
       out.flush();
     }
   }
 
-  /** Clears the line, before something else is written. */
+  /** Clears the line. Call this before printing anything else. */
   public synchronized void clear() {
-    out.print(isTerminal ? CLEARED : "");
+    out.print(isTerminal ? CLEAR_LINE : "");
     out.flush();
   }
 }

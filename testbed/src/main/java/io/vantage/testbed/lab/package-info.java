@@ -1,6 +1,5 @@
 /**
- * A lab: replicas as processes on this machine, a network for them, such as Open vSwitch in
- * Mininet, a load of commands, and a check that nothing acknowledged was lost. The demo and the
- * end-to-end tests use it.
+ * Runs replicas as processes on this machine, with a network to control and a load of requests. The
+ * demo, the experiments and the end-to-end tests use these classes.
  */
 package io.vantage.testbed.lab;

@@ -10,29 +10,34 @@ import io.vantage.openflow.protocol.Events;
 import java.nio.ByteBuffer;
 
 /**
- * The packet-ins of one switch, and the search for their answers. Pair i of switch s is the source
- * address 02:00:ss:ss:ii:ii and the destination 06:00:ss:ss:ii:ii, so that a response shows which
- * packet-in it answers. Uses plain buffers, because it must be faster than the controller.
+ * Builds the packet-ins of one switch, and matches the controller's responses to them.
+ *
+ * <p>Pair i of switch s has the source address 02:00:ss:ss:ii:ii and the destination
+ * 06:00:ss:ss:ii:ii, so a response shows which packet-in it answers. The class uses plain buffers,
+ * because it must be faster than the controller.
  */
 final class AddressPairs {
   private static final int FRAME = 60;
   private static final int TEST_ETHER_TYPE = 0x88b5;
 
-  private final boolean old;
+  private final boolean isVersion10;
 
-  /** What all source addresses begin with, and all destinations. */
+  /** The first four bytes of all source addresses, and of all destination addresses. */
   private final int sources;
 
   private final int destinations;
 
-  /** A packet from the source of pair 0 to its destination, received at port 1. */
+  /** The packet-in of a packet from the source of pair 0 to its destination, received on port 1. */
   final byte[] request;
 
-  /** A packet from the destination to the source, received at port 2: it announces the former. */
+  /**
+   * The packet-in of a packet in the opposite direction, received on port 2. The controller learns
+   * the destination from it.
+   */
   final byte[] announcement;
 
   AddressPairs(OpenFlowVersion version, int switchIndex) {
-    old = version == OpenFlowVersion.OF_1_0;
+    isVersion10 = version == OpenFlowVersion.OF_1_0;
     sources = 0x0200_0000 | switchIndex;
     destinations = 0x0600_0000 | switchIndex;
     request = packetIn(version, 1, destinations, sources);
@@ -54,7 +59,7 @@ final class AddressPairs {
     return ByteBufUtil.getBytes(message);
   }
 
-  /** Writes one of these packet-ins for another pair. */
+  /** Copies one of the two packet-ins into the buffer, with the addresses of the given pair. */
   static void write(byte[] packetIn, ByteBuffer out, int pair, int xid) {
     int start = out.position();
     int frame = start + packetIn.length - FRAME;
@@ -62,23 +67,26 @@ final class AddressPairs {
     out.putShort(frame + 4, (short) pair).putShort(frame + 10, (short) pair);
   }
 
-  // ---- answers; reading them does not move the buffer
+  // ---- responses, which are read without changing the position of the buffer
 
   /** Returns the pair that a flow-mod concerns, or a negative number. */
   int ofFlowMod(ByteBuffer in, int at, int length) {
-    int match = old ? 14 : 52;
-    int end = old ? 26 : 48 + (in.getShort(at + 50) & 0xffff);
+    int match = isVersion10 ? 14 : 52;
+    int end = isVersion10 ? 26 : 48 + (in.getShort(at + 50) & 0xffff);
     return find(in, at + match, at + Math.min(length, end));
   }
 
   /** Returns the pair of the packet in a packet-out, or a negative number. */
   int ofPacketOut(ByteBuffer in, int at, int length) {
-    int actionsLength = in.getShort(at + (old ? 14 : 16)) & 0xffff;
-    int frame = (old ? 16 : 24) + actionsLength;
+    int actionsLength = in.getShort(at + (isVersion10 ? 14 : 16)) & 0xffff;
+    int frame = (isVersion10 ? 16 : 24) + actionsLength;
     return find(in, at + frame, at + Math.min(length, frame + 12));
   }
 
-  /** Returns the pair of the first of our addresses, which are all at even offsets. */
+  /**
+   * Returns the pair of the first generated address in a range, or -1. Addresses are always at even
+   * offsets.
+   */
   private int find(ByteBuffer in, int from, int to) {
     for (int at = from; at + 6 <= to; at += 2) {
       int start = in.getInt(at);

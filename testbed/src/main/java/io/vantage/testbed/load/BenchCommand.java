@@ -1,28 +1,27 @@
 package io.vantage.testbed.load;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.server.cli.JsonText;
 import io.vantage.server.cli.LocalCommand;
 import java.io.IOException;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code vantage bench}. Exit code 0 if the run was completed, else 1. */
+/**
+ * Implements {@code vantage bench}, a packet-in benchmark for any OpenFlow controller. The exit
+ * code is 1 if the run did not complete.
+ */
 @Command(
     name = "bench",
-    description = "Sends packet-ins from many switches and counts the flow-mods and packet-outs.")
+    description = {
+      "Measures how fast a controller answers packet-ins.",
+      "Like cbench, it connects many minimal switches, sends packet-ins, and counts the"
+          + " flow-mods and packet-outs that come back. It works with any OpenFlow controller."
+    },
+    footer = {"", "Example:", "  vantage bench --target 127.0.0.1:6653 --switches 16"})
 public final class BenchCommand extends LocalCommand {
-  private static final String TEXT =
-      """
-      OpenFlow {version}, {switches} switches, {mode}, {seconds %.1f} s, seed {seed}
-      {responsesPerSecond %.0f} responses/s  p50 {p50Micros %.0f} us  p99 {p99Micros %.0f} us  \
-      max {maxMicros %.0f} us
-      packet-ins {packetIns}  flow-mods {flowMods}  packet-outs {packetOuts}  errors {errors}  \
-      lost {lost}[
-      CPU {cpuMicrosPerResponse %.2f} us per response][  memory {residentMegabytes %.0f} MB][
-      ended early: {failure}]""";
-
   @Mixin private LoadOptions load;
 
   @Option(names = "--json", description = "Prints the report as JSON.")
@@ -37,16 +36,42 @@ public final class BenchCommand extends LocalCommand {
       err().println("cannot reach " + load.target + ": " + e.getMessage());
       return 1;
     }
-    ObjectNode results = results(report);
-    out().println(json ? results : JsonText.fill(TEXT, results));
+    if (json) {
+      out().println(toJson(report));
+    } else {
+      print(report);
+    }
     return report.failure.isEmpty() ? 0 : 1;
   }
 
-  private ObjectNode results(LoadReport r) {
-    ObjectNode json = JsonText.object();
+  private void print(LoadReport r) {
+    line(
+        "OpenFlow %s, %d switches, %s, %.1f s, seed %d",
+        load.version(), load.switches, mode(), r.seconds, load.seed);
+    line(
+        "%.0f responses/s  p50 %.0f us  p99 %.0f us  max %.0f us",
+        r.responsesPerSecond(), r.micros(50), r.micros(99), r.micros(100));
+    line(
+        "packet-ins %d  flow-mods %d  packet-outs %d  errors %d  lost %d",
+        r.packetIns, r.flowMods, r.packetOuts, r.errors, r.lost);
+    r.cpuMicrosPerResponse().ifPresent(cpu -> line("CPU %.2f us per response", cpu));
+    r.residentMegabytes.ifPresent(megabytes -> line("memory %.0f MB", megabytes));
+    r.failure.ifPresent(reason -> line("ended early: %s", reason));
+  }
+
+  private void line(String format, Object... arguments) {
+    out().println(String.format(Locale.ROOT, format, arguments));
+  }
+
+  private String mode() {
+    return load.floods() ? "flood" : "window " + load.window;
+  }
+
+  private ObjectNode toJson(LoadReport r) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("version", load.version().toString());
     json.put("switches", load.switches);
-    json.put("mode", load.floods() ? "flood" : "window " + load.window);
+    json.put("mode", mode());
     json.put("seed", load.seed).put("seconds", r.seconds);
     json.put("responsesPerSecond", r.responsesPerSecond()).put("responses", r.responses());
     json.put("packetIns", r.packetIns).put("flowMods", r.flowMods);

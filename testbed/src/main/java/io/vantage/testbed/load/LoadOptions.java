@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The options of a packet-in load; see their descriptions. */
+/** Holds the options of {@code vantage bench}. */
 final class LoadOptions {
-  /** Maximum number of pairs of addresses per switch. */
+  /** The maximum number of address pairs per switch. */
   private static final int MAX_HOSTS = 65_536;
 
   @Option(
@@ -31,7 +31,7 @@ final class LoadOptions {
       description = "Limit on unanswered packet-ins per switch (default: ${DEFAULT-VALUE}).")
   int window = 64;
 
-  @Option(names = "--flood", description = "Sends as much as the sockets take, without a window.")
+  @Option(names = "--flood", description = "Sends as fast as the sockets allow, without a window.")
   private boolean flood;
 
   @Option(
@@ -52,11 +52,11 @@ final class LoadOptions {
   double warmUp;
 
   @Option(
-      names = "--deaf",
+      names = "--stalled",
       description =
-          "Number of switches that stop reading after the warm-up, and flood (default:"
-              + " ${DEFAULT-VALUE}).")
-  int deaf;
+          "Number of switches that stop reading after the warm-up, but keep sending"
+              + " (default: ${DEFAULT-VALUE}).")
+  int stalled;
 
   @Option(names = "--pid", description = "Process ID of the controller, to measure its CPU time.")
   Optional<Long> pid = Optional.empty();
@@ -71,19 +71,23 @@ final class LoadOptions {
       description = "Seed for the order of addresses (default: ${DEFAULT-VALUE}).")
   long seed = 1;
 
-  /** Returns these options; throws {@link IllegalArgumentException} if one breaks a rule. */
+  /**
+   * Checks the options, and returns them.
+   *
+   * @throws IllegalArgumentException if an option is invalid
+   */
   LoadOptions valid() {
     address();
     version();
-    checkArgument(switches >= 1 && switches <= 4_096, "switches must be from 1 to 4096");
-    checkArgument(hosts >= 1 && hosts <= MAX_HOSTS, "hosts must be from 1 to %s", MAX_HOSTS);
+    checkArgument(switches >= 1 && switches <= 4_096, "--switches must be from 1 to 4096");
+    checkArgument(hosts >= 1 && hosts <= MAX_HOSTS, "--hosts must be from 1 to %s", MAX_HOSTS);
     checkArgument(
-        flood || window >= 0 && window <= hosts,
-        "the window must be from 1 to the number of hosts (%s)",
-        hosts);
-    checkArgument(deaf >= 0 && deaf < switches, "at least one switch must read");
-    checkArgument(seconds > 0, "the duration must be above zero");
-    checkArgument(warmUp >= 0, "the warm-up must not be negative");
+        flood || window >= 0 && window <= hosts, "--window must be from 1 to --hosts (%s)", hosts);
+    checkArgument(
+        stalled >= 0 && stalled < switches,
+        "--stalled must be less than --switches, and not negative");
+    checkArgument(seconds > 0, "--seconds must be more than 0");
+    checkArgument(warmUp >= 0, "--warm-up must not be negative");
     return this;
   }
 
@@ -105,7 +109,7 @@ final class LoadOptions {
         .orElseThrow(() -> new IllegalArgumentException("--openflow must be 1.0 or 1.3"));
   }
 
-  /** Returns whether switches send as much as the sockets take. */
+  /** Returns whether the switches send as fast as their sockets allow. */
   boolean floods() {
     return flood || window == 0;
   }

@@ -5,11 +5,14 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /**
- * The measurements of a run, without the warm-up. A response is the first flow-mod or packet-out
- * that contains a packet-in's addresses; a second message for the same packet-in is not counted.
- * When flooding, several packet-ins with the same addresses are in flight at once. Then responses
- * are the flow-mods or the packet-outs, whichever are more, and times are those of the latest
- * packet-in. Belongs to the thread of the load.
+ * Collects the measurements of a run after the warm-up. Not thread-safe.
+ *
+ * <p>A response is the first flow-mod or packet-out that contains the addresses of a packet-in. A
+ * second message for the same packet-in is not counted.
+ *
+ * <p>In flood mode, several packet-ins with the same addresses are in flight at once. The number of
+ * responses is then the number of flow-mods or of packet-outs, whichever is larger. Latencies are
+ * measured from the latest packet-in.
  */
 final class LoadReport {
   private static final long HIGHEST_NANOS = 60_000_000_000L;
@@ -22,16 +25,16 @@ final class LoadReport {
   long packetOuts;
   long errors;
 
-  /** Packet-ins without a response for a second; when flooding, none count as lost. */
+  /** The number of packet-ins without a response within a second. It stays 0 in flood mode. */
   long lost;
 
-  /** CPU time that the measured process used during the run. */
+  /** The CPU time that the controller used during the run. */
   Optional<Duration> cpuTime = Optional.empty();
 
-  /** Memory of the measured process at the end. */
+  /** The resident memory of the controller at the end. */
   Optional<Double> residentMegabytes = Optional.empty();
 
-  /** What ended the run early, such as a lost connection. */
+  /** The reason why the run ended early, such as a lost connection. */
   Optional<String> failure = Optional.empty();
 
   LoadReport(boolean floods) {
@@ -60,7 +63,7 @@ final class LoadReport {
     return responses() / seconds;
   }
 
-  /** Returns the time within which a share of the responses arrived; 0 without any. */
+  /** Returns a percentile of the latency, or 0 if there was no response. */
   double micros(double percentile) {
     return latencies.getTotalCount() == 0 ? 0 : latencies.getValueAtPercentile(percentile) / 1e3;
   }

@@ -21,7 +21,10 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** One switch of the load: a socket, two buffers and the send times of unanswered packet-ins. */
+/**
+ * A minimal switch that sends packet-ins. It consists of a socket, two buffers and the send times
+ * of the unanswered packet-ins.
+ */
 final class LoadSwitch {
   private static final int BUFFER = 1 << 18;
   private static final int RESERVE = 8_192;
@@ -43,14 +46,16 @@ final class LoadSwitch {
   private int next;
   private int outstanding;
   private int xid;
-  private boolean deaf;
+  private boolean stalled;
 
-  /** Whether the controller has requested the features, and so knows this switch. */
+  /** Whether the controller has sent its features request, and therefore knows this switch. */
   boolean ready;
 
   /**
-   * @param channel connected to the controller
-   * @param order address pairs in the order of use, shuffled by the seed
+   * Creates a switch and queues its hello.
+   *
+   * @param channel a connection to the controller
+   * @param order the address pairs in the order in which they are used
    */
   LoadSwitch(LoadOptions options, int index, SocketChannel channel, int[] order, LoadReport report)
       throws IOException {
@@ -69,14 +74,16 @@ final class LoadSwitch {
     out.put(hello.nioBuffer());
   }
 
-  /** Returns whether every destination has announced itself. */
+  /** Returns whether all destination addresses have been announced. */
   boolean announced() {
     return announced == order.length;
   }
 
-  /** Stops to read, but still writes as far as the controller lets it. */
+  /**
+   * Stops reading from the controller. The switch keeps writing as fast as the controller reads.
+   */
   void stopReading(Selector selector) {
-    deaf = true;
+    stalled = true;
     channel.keyFor(selector).interestOps(0);
   }
 
@@ -88,7 +95,7 @@ final class LoadSwitch {
     while (!announced() && fits()) {
       AddressPairs.write(pairs.announcement, out, order[announced++], xid++);
     }
-    int window = options.floods() || deaf ? Integer.MAX_VALUE : options.window;
+    int window = options.floods() || stalled ? Integer.MAX_VALUE : options.window;
     while (announced() && outstanding < window && fits()) {
       request(nowNanos);
     }
@@ -116,7 +123,11 @@ final class LoadSwitch {
     out.compact();
   }
 
-  /** Reads available messages; fails at the end of the stream. */
+  /**
+   * Reads the available messages.
+   *
+   * @throws IOException if the controller has closed the connection
+   */
   void read(long nowNanos) throws IOException {
     int count = channel.read(in);
     in.flip();
@@ -161,8 +172,10 @@ final class LoadSwitch {
     }
   }
 
-  /** Gives up on packet-ins older than the limit, so that a loss does not close the window. */
-  void forget(long nowNanos, long limitNanos) {
+  /**
+   * Gives up on packet-ins that are older than the limit, so that lost ones do not fill the window.
+   */
+  void expire(long nowNanos, long limitNanos) {
     for (int pair = 0; pair < sentNanos.length; pair++) {
       if (sentNanos[pair] != 0 && nowNanos - sentNanos[pair] > limitNanos) {
         giveUp(pair);
@@ -173,14 +186,14 @@ final class LoadSwitch {
   private void giveUp(int pair) {
     sentNanos[pair] = 0;
     outstanding--;
-    if (!deaf && !options.floods()) {
+    if (!stalled && !options.floods()) {
       report.lost++;
     }
   }
 
-  // ---- requests that are not about packets, answered as briefly as the protocol allows
+  // ---- other requests, which get the shortest valid reply
 
-  /** Returns the reply to a request; empty if it needs none. */
+  /** Returns the reply to a request, or an empty buffer if it needs none. */
   private ByteBuf reply(ByteBuf request) {
     int xid = MessageType.xid(request);
     ByteBuf reply = Unpooled.buffer();
@@ -198,9 +211,9 @@ final class LoadSwitch {
       }
       case MessageType.MULTIPART_REQUEST -> reply.writeBytes(multipart(request));
       case MessageType.ROLE_REQUEST -> {
-        RoleReply wanted = Setup.role(request);
-        boolean query = wanted.role() == Role.NO_CHANGE;
-        RoleReply granted = query ? new RoleReply(Role.EQUAL, -1) : wanted;
+        RoleReply requested = Setup.role(request);
+        boolean query = requested.role() == Role.NO_CHANGE;
+        RoleReply granted = query ? new RoleReply(Role.EQUAL, -1) : requested;
         Setup.write(MessageType.ROLE_REPLY, granted, xid, reply);
       }
       default -> {}

@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Runs the load that {@link LoadOptions} describe, on the calling thread. */
+/** Runs the packet-in benchmark on the calling thread. */
 final class PacketInLoad {
   private static final long LOST_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double HANDSHAKE_SECONDS = 10;
@@ -34,8 +34,7 @@ final class PacketInLoad {
   }
 
   /**
-   * Connects, warms up, measures and disconnects. Takes the warm-up and the duration, plus at most
-   * ten seconds until the controller has requested the features of every switch.
+   * Connects, warms up, measures and disconnects. It waits up to ten seconds for the handshakes.
    *
    * @throws IOException if the controller cannot be reached
    */
@@ -48,11 +47,11 @@ final class PacketInLoad {
             Optional.of("the controller did not request the features of every switch within 10 s");
       }
       loop(selector, options.warmUp / 2, true);
-      // A controller may forget hosts that appeared before it had taken over their switch.
+      // Announce again, because a controller may forget hosts from before it became master.
       switches.forEach(each -> each.announced = 0);
       loop(selector, options.warmUp / 2, true);
       report.reset();
-      switches.subList(0, options.deaf).forEach(each -> each.stopReading(selector));
+      switches.subList(0, options.stalled).forEach(each -> each.stopReading(selector));
       Optional<Duration> before = cpuTime();
       long start = System.nanoTime();
       loop(selector, options.seconds, true);
@@ -85,9 +84,10 @@ final class PacketInLoad {
   }
 
   /**
-   * Serves the connections for some time, or until one fails.
+   * Serves the connections for the given time, or until one of them fails.
    *
-   * @param load whether to send packet-ins; if not, it ends as soon as all switches are ready
+   * @param load whether to send packet-ins. If false, the method returns as soon as all switches
+   *     are ready.
    */
   private void loop(Selector selector, double seconds, boolean load) throws IOException {
     long start = System.nanoTime();
@@ -95,17 +95,17 @@ final class PacketInLoad {
     while (System.nanoTime() - start < seconds * 1e9
         && report.failure.isEmpty()
         && (load || !allReady())) {
-      // Taken before the turn, which reads what arrived while this thread was held up.
+      // Read the clock before polling, so that a pause of this thread does not count as loss.
       long now = System.nanoTime();
-      turn(selector, load);
+      poll(selector, load);
       if (now - lastSweep > LOST_AFTER_NANOS) {
-        switches.forEach(s -> s.forget(now, LOST_AFTER_NANOS));
+        switches.forEach(s -> s.expire(now, LOST_AFTER_NANOS));
         lastSweep = now;
       }
     }
   }
 
-  private void turn(Selector selector, boolean load) throws IOException {
+  private void poll(Selector selector, boolean load) throws IOException {
     long now = System.nanoTime();
     for (LoadSwitch each : switches) {
       if (load) {
@@ -140,7 +140,7 @@ final class PacketInLoad {
     return options.pid.flatMap(ProcessHandle::of).flatMap(each -> each.info().totalCpuDuration());
   }
 
-  /** Returns the resident memory of a process; empty without {@code /proc}. */
+  /** Returns the resident memory of a process, or empty if there is no {@code /proc}. */
   private static Optional<Double> residentMegabytes(long pid) {
     try {
       String[] pages = Files.readString(Path.of("/proc/" + pid + "/statm")).split(" ", -1);

@@ -1,5 +1,5 @@
 /**
- * A packet-in generator in the style of cbench: many switches that are no more than a socket, one
- * thread and plain buffers, so that it measures the controller and not itself.
+ * Generates packet-ins in the style of cbench. Each switch is only a socket, and one thread with
+ * plain buffers serves all of them, so that the controller is the bottleneck.
  */
 package io.vantage.testbed.load;

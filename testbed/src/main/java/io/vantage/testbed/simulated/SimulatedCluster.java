@@ -27,19 +27,22 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Replicas on separate machines, and the network between them. For simulated code only. */
+/**
+ * A simulated cluster: replicas on separate machines, and the network between them. Its instance
+ * methods must be called from simulated code.
+ */
 public final class SimulatedCluster {
   private static final Comparator<ReplicaId> BY_NAME = Comparator.comparing(ReplicaId::name);
 
   /**
-   * What all replicas have in common.
+   * The configuration that all replicas share.
    *
-   * @param settings values by their keys, such as {@code seer.strategy}
-   * @param limits limits of the logs
-   * @param cores number of cores of each machine
-   * @param taskNanos mean CPU time of a task, by the name of its thread
+   * @param settings the settings by their keys, such as {@code seer.strategy}
+   * @param limits the size limits of the logs
+   * @param cores the number of cores of each machine
+   * @param taskNanos returns the mean CPU time of a task, given the name of its thread
    */
-  public record Shape(
+  public record Config(
       int replicas,
       Map<String, ?> settings,
       Limits limits,
@@ -56,10 +59,10 @@ public final class SimulatedCluster {
     TRACE
   }
 
-  /** More than twice what the files of seven replicas have taken. */
+  /** The disk space to reserve for a cluster. Seven replicas have used less than half of it. */
   private static final long CLUSTER_MEGABYTES = 64;
 
-  private final Shape shape;
+  private final Config config;
   private final SimulatedTransport network;
   private final Simulation simulation;
   private final Path directory;
@@ -70,28 +73,28 @@ public final class SimulatedCluster {
   private int launches;
 
   /**
-   * Creates machines on which nothing runs yet, with no delay between them.
+   * Creates the machines, with no delay between them. Nothing runs on them yet.
    *
-   * @param directory directory for the replicas' files, preferably in memory
+   * @param directory the directory for the files of the replicas, preferably in memory
    */
-  public SimulatedCluster(Simulation simulation, Shape shape, Path directory) {
-    this.shape = shape;
+  public SimulatedCluster(Simulation simulation, Config config, Path directory) {
+    this.config = config;
     this.simulation = simulation;
     this.directory = directory;
     this.network = new SimulatedTransport(simulation.random("network").nextLong());
     this.ids =
-        IntStream.rangeClosed(1, shape.replicas()).mapToObj(n -> new ReplicaId("r" + n)).toList();
+        IntStream.rangeClosed(1, config.replicas()).mapToObj(n -> new ReplicaId("r" + n)).toList();
     for (ReplicaId id : ids) {
-      settings.put(id, settings(id.name(), ids.size(), shape.settings(), directory));
-      machines.put(id, new Machine(simulation, id.name(), shape.cores(), shape.taskNanos()));
+      settings.put(id, settings(id.name(), ids.size(), config.settings(), directory));
+      machines.put(id, new Machine(simulation, id.name(), config.cores(), config.taskNanos()));
     }
   }
 
   /**
    * Returns the settings of a replica.
    *
-   * @param name r1, r2, ... up to the number of replicas
-   * @param common values that all have in common
+   * @param name r1, r2 and so on, up to the number of replicas
+   * @param common the settings that all replicas share
    */
   public static NodeSettings settings(
       String name, int replicas, Map<String, ?> common, Path directory) {
@@ -107,20 +110,20 @@ public final class SimulatedCluster {
     return SettingsReader.read(values, directory);
   }
 
-  /** Creates the machine of a replica that will wait to be added; nothing runs on it yet. */
+  /** Creates the machine for a replica that will join the cluster. Nothing runs on it yet. */
   public Replica add() {
     int number = settings.size() + 1;
     ReplicaId id = new ReplicaId("r" + number);
-    Map<String, Object> values = new HashMap<>(shape.settings());
+    Map<String, Object> values = new HashMap<>(config.settings());
     values.put("join", true);
-    values.put("partitions", "auto"); // mostly wrong: it has to learn the number
+    values.put("partitions", "auto"); // usually wrong, so the replica must learn it
     settings.put(id, settings(id.name(), number, values, directory));
-    machines.put(id, new Machine(simulation, id.name(), shape.cores(), shape.taskNanos()));
+    machines.put(id, new Machine(simulation, id.name(), config.cores(), config.taskNanos()));
     ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
     return settings.get(id).members().get(number - 1);
   }
 
-  /** Takes a replica that does not run off the {@link #ids}. */
+  /** Removes a stopped replica from the {@link #ids}. */
   public void forget(ReplicaId id) {
     ids = ids.stream().filter(other -> !other.equals(id)).toList();
   }
@@ -142,7 +145,7 @@ public final class SimulatedCluster {
     return running.containsKey(id);
   }
 
-  /** Returns a running replica that has a controller. */
+  /** Returns a replica if it is running and its controller has been created. */
   public Optional<SimulatedReplica> replica(ReplicaId id) {
     return Optional.ofNullable(running.get(id)).filter(replica -> replica.controller() != null);
   }
@@ -156,39 +159,39 @@ public final class SimulatedCluster {
   /**
    * Starts the process of a replica.
    *
-   * @param begun called when the controller exists, before it acts
-   * @param failed called if the replica does not start, or its disk fails
+   * @param created is called when the controller has been created, before it starts
+   * @param failed is called if the replica fails to start, or if its disk fails
    */
-  public void launch(ReplicaId id, Consumer<SimulatedReplica> begun, Consumer<Throwable> failed) {
+  public void launch(ReplicaId id, Consumer<SimulatedReplica> created, Consumer<Throwable> failed) {
     machines.computeIfPresent(id, (same, last) -> last.isKilled() ? last.next() : last);
     SimulatedReplica replica =
-        new SimulatedReplica(settings.get(id), ++launches, network, shape.limits(), machine(id));
+        new SimulatedReplica(settings.get(id), ++launches, network, config.limits(), machine(id));
     running.put(id, replica);
-    machine(id).execute("main", () -> replica.run(begun, failed));
+    machine(id).execute("main", () -> replica.run(created, failed));
   }
 
-  /** Kills a process. */
+  /** Kills the process of a replica, and returns it. */
   public SimulatedReplica kill(ReplicaId id) {
     SimulatedReplica replica = running.remove(id);
     replica.kill();
     return replica;
   }
 
-  /** Returns the machine of a replica, also while nothing runs on it. */
+  /** Returns the machine of a replica, even if nothing runs on it. */
   public Machine machine(ReplicaId id) {
     return machines.get(id);
   }
 
-  /** Returns the directory on the disk of a replica. */
+  /** Returns the data directory of a replica. */
   public Path disk(ReplicaId id) {
     return settings.get(id).dataDirectory();
   }
 
   /**
-   * Creates a directory for the files of clusters, in memory if there is room. Replicas map their
-   * files, and the JVM would crash if these did not fit.
+   * Creates a directory for the files of simulated clusters, in memory if there is enough space.
+   * The space is checked first, because the JVM crashes if a memory-mapped file does not fit.
    *
-   * @param clusters how many run at the same time
+   * @param clusters the number of clusters that run at the same time
    */
   public static Scratch scratch(int clusters) throws IOException {
     long needed = clusters * CLUSTER_MEGABYTES;
@@ -213,10 +216,10 @@ public final class SimulatedCluster {
     return scratch.path().toFile().getUsableSpace() >> 20;
   }
 
-  /** Sets the log level of the replicas, and {@link LogPlace} for all loggers, from now on. */
+  /** Sets the log level of the replicas, and makes all log lines begin with a {@link LogPrefix}. */
   public static void log(LogLevel level) {
     PatternLayout layout = new PatternLayout();
-    layout.getInstanceConverterMap().put("place", LogPlace::new);
+    layout.getInstanceConverterMap().put("place", LogPrefix::new);
     layout.setPattern("%place{HH:mm:ss.SSS} %-5level %logger{0}: %msg%n");
     LoggingSetup.apply(level.name(), layout);
   }

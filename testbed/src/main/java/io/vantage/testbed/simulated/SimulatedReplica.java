@@ -18,9 +18,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A process that runs a replica, on a machine of its own. */
+/** A simulated process that runs a replica on its own machine. */
 public final class SimulatedReplica {
-  /** Number of API callers per replica; the requests of each keep their order. */
+  /**
+   * The number of API clients of each replica. The requests of each client are executed in order.
+   */
   public static final int CALLERS = 8;
 
   private final NodeSettings settings;
@@ -37,9 +39,9 @@ public final class SimulatedReplica {
   private Controller controller;
 
   /**
-   * Creates the replica; {@link #run} starts it.
+   * Creates the replica. {@link #run} starts it.
    *
-   * @param process number of the process, a new one for each start
+   * @param process the number of the process, which is different for each start
    */
   SimulatedReplica(
       NodeSettings settings,
@@ -63,20 +65,20 @@ public final class SimulatedReplica {
   }
 
   /**
-   * Runs the process, on its machine.
+   * Runs the process. It must be called on the replica's machine.
    *
-   * @param begun called when the controller exists, before it acts
-   * @param failed called if the replica does not start, or its disk fails
+   * @param created is called when the controller has been created, before it starts
+   * @param failed is called if the replica fails to start, or if its disk fails
    */
-  void run(Consumer<SimulatedReplica> begun, Consumer<Throwable> failed) {
+  void run(Consumer<SimulatedReplica> created, Consumer<Throwable> failed) {
     wire = thread("replica-net");
     switches = thread("openflow");
     callers = Stream.generate(() -> thread("http")).limit(CALLERS).toList();
-    Load.Probe load = () -> new Load(machine.busy(), machine.ownShare(), 0.1);
+    Load.Probe load = () -> new Load(machine.utilisation(), machine.ownShare(), 0.1);
     try {
       controller =
           new Controller(settings, new Controller.Environment(this::open, load, limits, failed));
-      begun.accept(this);
+      created.accept(this);
       controller
           .start()
           .whenComplete(
@@ -91,7 +93,10 @@ public final class SimulatedReplica {
     }
   }
 
-  /** Uses the name of the thread that does this work in a process. */
+  /**
+   * Creates a thread with the same name as in a real replica, because the name determines the cost
+   * of its tasks.
+   */
   private static ScheduledExecutorService thread(String name) {
     return Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, name));
   }
@@ -109,12 +114,12 @@ public final class SimulatedReplica {
     return switches;
   }
 
-  /** Calls the API as one of {@link #CALLERS} users, who are numbered from 0. */
+  /** Calls the API as one of the {@link #CALLERS} clients, which are numbered from 0. */
   public void call(int caller, Consumer<Controller> request) {
     callers.get(caller).execute(() -> request.accept(controller));
   }
 
-  /** Kills the process; what it wrote is in its files. */
+  /** Kills the process. Its files keep everything that it has written. */
   void kill() {
     machine.kill();
     if (endpoint != null) {
@@ -122,14 +127,14 @@ public final class SimulatedReplica {
     }
   }
 
-  /** Reports the end of another process, as over TCP, where its address refuses connections. */
-  public void hearOfEnd(ReplicaId other) {
+  /** Notifies this replica that another process has exited, as a refused TCP connection would. */
+  public void notifyExit(ReplicaId other) {
     if (inbox != null) {
       wire.execute(() -> inbox.ended(other));
     }
   }
 
-  /** As over TCP, a thread of the replica handles what arrives. */
+  /** Opens the transport. As with TCP, a thread of this replica handles the incoming messages. */
   private Transport.Endpoint open(ReplicaId local, List<Replica> all, Transport.Receiver receiver) {
     inbox = receiver;
     Transport.Endpoint inner =

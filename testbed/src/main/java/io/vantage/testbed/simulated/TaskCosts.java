@@ -7,22 +7,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The CPU time of a replica's tasks, by the kind of thread that runs them, as measured by {@code
- * vantage bench tasks}.
+ * Provides the CPU time of a replica's tasks for each kind of thread, as measured by {@code
+ * scripts/devtools bench-tasks}.
  */
 public final class TaskCosts {
   private static final ResourceBundle NANOS =
       ResourceBundle.getBundle("io.vantage.testbed.simulated.task-costs");
 
   /**
-   * Matches a thread's name up to its numbers, replicas and partitions, as in {@code
-   * raft-server-p1-3}.
+   * Matches the beginning of a thread's name without numbers and IDs, such as {@code raft-server}
+   * in {@code raft-server-p1-3}.
    */
   private static final Pattern KIND = Pattern.compile("[a-z]+(-[a-z]+(?=-|$))?");
 
   private static final String OTHERS = "others";
 
-  /** What has been looked up, since this is asked for every task. */
+  /** Caches the costs by thread name, because they are needed for every task. */
   private static final Map<String, Long> BY_THREAD = new ConcurrentHashMap<>();
 
   private TaskCosts() {}

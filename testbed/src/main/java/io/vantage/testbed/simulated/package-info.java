@@ -1,4 +1,5 @@
 /**
- * Real replicas in virtual time, each on a machine of its own, to test a cluster without waiting.
+ * Runs clusters of real replicas in deterministic simulation, each replica on its own simulated
+ * machine.
  */
 package io.vantage.testbed.simulated;

@@ -3,7 +3,7 @@ package io.vantage.testbed.topology;
 import java.time.Duration;
 import org.apache.commons.math3.geometry.euclidean.threed.Vector3D;
 
-/** A place on Earth in degrees. */
+/** A location on Earth, in degrees. */
 public record Coordinates(double latitude, double longitude) {
   private static final double EARTH_RADIUS_KM = 6371;
   private static final double FIBRE_KM_PER_SECOND = 2e5;
@@ -11,7 +11,7 @@ public record Coordinates(double latitude, double longitude) {
   public Coordinates {
     if (!(Math.abs(latitude) <= 90) || !(Math.abs(longitude) <= 360)) {
       throw new IllegalArgumentException(
-          "latitude " + latitude + ", longitude " + longitude + " is not a place on Earth");
+          "latitude " + latitude + ", longitude " + longitude + " is not a location on Earth");
     }
   }
 

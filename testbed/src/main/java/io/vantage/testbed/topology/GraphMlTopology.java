@@ -20,15 +20,17 @@ import org.jgrapht.nio.ImportException;
 import org.jgrapht.nio.graphml.SimpleGraphMLEventDrivenImporter;
 
 /**
- * Networks from GraphML files as published by the Internet Topology Zoo. Nodes become s1, s2, ...
- * in document order, each with one host. Links between nodes with Latitude and Longitude get the
- * delay of their distance; links of other nodes get none, and a warning says so.
+ * Reads networks from GraphML files, as published by the Internet Topology Zoo.
+ *
+ * <p>The nodes become the switches s1, s2 and so on in document order, each with one host. A link
+ * gets the delay of its length if both nodes have a Latitude and a Longitude. Other links have no
+ * delay, which causes a warning.
  */
 final class GraphMlTopology {
   private static final long MAX_BYTES = 32L << 20;
   private static final int MAX_NODES = 2_500;
 
-  /** What messages call the file. */
+  /** The name of the file in messages. */
   private final String file;
 
   private final Map<String, Map<String, String>> nodes = new LinkedHashMap<>();
@@ -48,7 +50,11 @@ final class GraphMlTopology {
     }
   }
 
-  /** Reads a file; throws {@link IllegalArgumentException} naming the file and the problem. */
+  /**
+   * Reads a file.
+   *
+   * @throws IllegalArgumentException with a message that names the file and the problem
+   */
   static TopologySpec read(Path file) {
     GraphMlTopology reader = new GraphMlTopology(file.toString());
     String text = reader.text(file);
@@ -100,19 +106,19 @@ final class GraphMlTopology {
     parse(text);
     TopologyBuilder builder = new TopologyBuilder(name);
     Map<String, Long> numbers = new HashMap<>();
-    int placeless = 0;
+    int withoutCoordinates = 0;
     for (Map.Entry<String, Map<String, String>> node : nodes.entrySet()) {
-      Optional<Coordinates> place = coordinates(node.getKey(), node.getValue());
-      placeless += place.isEmpty() ? 1 : 0;
+      Optional<Coordinates> location = coordinates(node.getKey(), node.getValue());
+      withoutCoordinates += location.isEmpty() ? 1 : 0;
       String label = node.getValue().getOrDefault("label", node.getKey());
-      long added = builder.addSwitch(label, place);
+      long added = builder.addSwitch(label, location);
       numbers.put(node.getKey(), added);
       builder.addHost(added);
     }
-    if (placeless > 0) {
+    if (withoutCoordinates > 0) {
       builder.warn(
           "%s: %s of %s nodes have no coordinates; their links get no delay"
-              .formatted(file, placeless, nodes.size()));
+              .formatted(file, withoutCoordinates, nodes.size()));
     }
     addEdges(builder, numbers);
     return builder.build();

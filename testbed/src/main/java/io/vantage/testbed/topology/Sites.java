@@ -17,9 +17,11 @@ import org.jgrapht.graph.DefaultWeightedEdge;
 import org.jgrapht.graph.WeightedMultigraph;
 
 /**
- * The places of a network, the delays of the shortest paths between them, and the placement of
- * replicas. Every link also costs a short time for the switch behind it, so that networks without
- * coordinates have distances, too.
+ * Computes the shortest-path delays between the sites of a network, and chooses sites for replicas.
+ * Each switch is a site.
+ *
+ * <p>Every hop adds a short switching delay, so that a network without coordinates has distances
+ * too.
  */
 public final class Sites {
   private static final double HOP_MILLIS = 0.05;
@@ -45,36 +47,36 @@ public final class Sites {
     return delays.length;
   }
 
-  /** Returns the name of a place for people. */
+  /** Returns the human-readable name of a site. */
   public String label(int site) {
     return topology.switches().get(site).label();
   }
 
   /**
-   * Returns the places of replicas: those named, or the {@link #median}.
+   * Returns the sites for the replicas: the named ones, or else the {@link #median}.
    *
-   * @param at names of places, or empty
-   * @throws IllegalArgumentException naming the place and the rule
+   * @param at the names of the sites, or an empty list
+   * @throws IllegalArgumentException with a message that names the site and the rule
    */
-  public int[] places(int replicas, List<String> at) {
+  public int[] replicaSites(int replicas, List<String> at) {
     checkArgument(
         at.isEmpty() || at.size() == replicas,
-        "--at names %s places for %s replicas",
+        "--at names %s sites for %s replicas",
         at.size(),
         replicas);
     return at.isEmpty() ? median(replicas) : named(at);
   }
 
   /**
-   * Returns the places with the given names.
+   * Returns the sites with the given names.
    *
-   * @throws IllegalArgumentException if there is no such place, or more than one
+   * @throws IllegalArgumentException if a name is unknown or ambiguous
    */
   public int[] named(List<String> names) {
     int[] found = names.stream().mapToInt(this::named).toArray();
     checkArgument(
         Arrays.stream(found).distinct().count() == found.length,
-        "--at %s: two replicas at the same place",
+        "--at %s: two replicas at the same site",
         String.join(",", names));
     return found;
   }
@@ -89,18 +91,20 @@ public final class Sites {
     }
     checkArgument(
         found.size() == 1,
-        "--at '%s': %s in %s; places are for example %s",
+        "--at '%s': %s in %s. Its sites include %s",
         name,
-        found.isEmpty() ? "no place of that name" : "more than one such place",
+        found.isEmpty() ? "no site of that name" : "more than one such site",
         name(),
         topology.switches().stream().limit(6).map(SwitchNode::label).collect(joining(", ")));
     return found.get(0);
   }
 
   /**
-   * Returns the places with the smallest sum of delays from every switch to the nearest of them
-   * (k-median). Starts from each of many first places, adds the others one by one, and then
-   * exchanges places as long as that helps.
+   * Returns the k-median of the network: the sites that minimise the sum of the delays from every
+   * switch to its nearest site.
+   *
+   * <p>This is a heuristic. From each of many first sites, it adds the others greedily, and then
+   * swaps sites as long as that lowers the sum.
    */
   public int[] median(int replicas) {
     checkArgument(
@@ -125,28 +129,28 @@ public final class Sites {
     boolean better = true;
     while (better) {
       better = false;
-      for (int place = 0; place < replicas; place++) {
-        better |= improve(chosen, place, cost(chosen));
+      for (int index = 0; index < replicas; index++) {
+        better |= improve(chosen, index, cost(chosen));
       }
     }
     Arrays.sort(chosen);
     return chosen;
   }
 
-  private boolean improve(int[] chosen, int place, double cost) {
-    int before = chosen[place];
+  private boolean improve(int[] chosen, int index, double cost) {
+    int before = chosen[index];
     int best = before;
-    double least = cost - 1e-9;
+    double minCost = cost - 1e-9;
     for (int site = 0; site < size(); site++) {
-      chosen[place] = site;
+      chosen[index] = site;
       double tried = cost(chosen);
-      // No place is taken twice: any other one is nearer to itself.
-      if (tried < least) {
-        least = tried;
+      // No site is chosen twice, because any unused site lowers the cost more.
+      if (tried < minCost) {
+        minCost = tried;
         best = site;
       }
     }
-    chosen[place] = best;
+    chosen[index] = best;
     return best != before;
   }
 
@@ -163,12 +167,12 @@ public final class Sites {
   }
 
   /**
-   * Returns the one-way propagation delays to replicas at the given places (columns) from each of
-   * them and then from every switch (rows), in milliseconds.
+   * Returns the one-way propagation delays in milliseconds. There is one column for each replica,
+   * and one row for each replica followed by one for each switch.
    */
-  public double[][] delaysTo(int[] places) {
-    return IntStream.concat(Arrays.stream(places), IntStream.range(0, size()))
-        .mapToObj(end -> Arrays.stream(places).mapToDouble(to -> delays[end][to]).toArray())
+  public double[][] delaysTo(int[] replicaSites) {
+    return IntStream.concat(Arrays.stream(replicaSites), IntStream.range(0, size()))
+        .mapToObj(end -> Arrays.stream(replicaSites).mapToDouble(to -> delays[end][to]).toArray())
         .toArray(double[][]::new);
   }
 
@@ -182,7 +186,7 @@ public final class Sites {
     }
     checkArgument(
         new ConnectivityInspector<>(graph).isConnected(),
-        "topology '%s' is not connected; every switch must reach every other",
+        "topology '%s' is not connected",
         topology.name());
     DijkstraShortestPath<Long, DefaultWeightedEdge> search = new DijkstraShortestPath<>(graph);
     return sites.stream()

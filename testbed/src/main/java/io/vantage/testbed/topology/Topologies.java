@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Networks by name. Reads the argument of {@code --topology}: {@code name,1,2} or {@code
- * name,key=1,other=2}.
+ * Parses the argument of {@code --topology}, which has the form {@code name,1,2} or {@code
+ * name,key=1,other=2}, and builds that network.
  */
 public final class Topologies {
   private static final int MAX_NODES = 5_000;
@@ -18,7 +18,10 @@ public final class Topologies {
 
   private final String text;
 
-  /** What has not been read yet: the name of the network, then numbers with or without a key. */
+  /**
+   * The words that have not been parsed yet: the name of the network, and then numbers with or
+   * without a key.
+   */
   private final List<String> words;
 
   private Topologies(String text) {
@@ -72,21 +75,21 @@ public final class Topologies {
     }
   }
 
-  /** Returns the next number, by name or by position; {@code unless} if it is omitted. */
-  private int next(String key, int unless, int least, int most) {
+  /** Returns the next number, by its key or by its position, or the default if it is omitted. */
+  private int next(String key, int defaultValue, int min, int max) {
     String word =
         words.stream()
             .filter(each -> each.startsWith(key + "="))
             .findFirst()
             .or(() -> words.stream().filter(each -> !each.contains("=")).findFirst())
-            .orElse(Integer.toString(unless));
+            .orElse(Integer.toString(defaultValue));
     words.remove(word);
     String given = word.substring(word.indexOf('=') + 1);
     Integer value = Ints.tryParse(given);
     if (value == null) {
       throw bad("'" + given + "' is not a whole number");
-    } else if (value < least || value > most) {
-      throw bad(key + " must be from " + least + " to " + most + ", got " + value);
+    } else if (value < min || value > max) {
+      throw bad(key + " must be from " + min + " to " + max + ", got " + value);
     }
     return value;
   }
@@ -110,7 +113,7 @@ public final class Topologies {
     return b.build();
   }
 
-  /** Returns a chain; every switch has one host, at port 1. */
+  /** Returns a chain. Every switch has one host, on port 1. */
   private static TopologySpec linear(int n) {
     TopologyBuilder b = switchesWithHosts("linear," + n, n);
     for (int k = 2; k <= n; k++) {
@@ -119,7 +122,7 @@ public final class Topologies {
     return b.build();
   }
 
-  /** Returns a ring; every switch has one host, at port 1. */
+  /** Returns a ring. Every switch has one host, on port 1. */
   private static TopologySpec ring(int n) {
     TopologyBuilder b = switchesWithHosts("ring," + n, n);
     for (int k = 1; k <= n; k++) {
@@ -147,8 +150,8 @@ public final class Topologies {
     TopologyBuilder b = new TopologyBuilder("torus," + x + "," + y);
     for (int i = 0; i < x; i++) {
       for (int j = 0; j < y; j++) {
-        String place = "s" + (i + 1) + "x" + (j + 1);
-        b.addHost(b.addSwitch(torusNode(i, j), place, place, Optional.empty()));
+        String name = "s" + (i + 1) + "x" + (j + 1);
+        b.addHost(b.addSwitch(torusNode(i, j), name, name, Optional.empty()));
       }
     }
     for (int i = 0; i < x; i++) {
@@ -164,7 +167,7 @@ public final class Topologies {
     return 256L * (i + 1) + j + 1;
   }
 
-  /** Returns a tree of switches numbered in pre-order, with hosts below the lowest. */
+  /** Returns a tree of switches that are numbered in pre-order, with hosts on the leaves. */
   private TopologySpec tree(int depth, int fanout) {
     checkSize(fanout == 1 ? depth + 1.0 : (Math.pow(fanout, depth + 1.0) - 1) / (fanout - 1.0));
     TopologyBuilder b = new TopologyBuilder("tree," + depth + "," + fanout);
@@ -185,8 +188,9 @@ public final class Topologies {
   }
 
   /**
-   * Returns the fat tree of Al-Fares et al. (2008) with k pods: core switches first, then the
-   * aggregation and edge switches of each pod; k/2 hosts at each edge switch, above its uplinks.
+   * Returns the fat tree of Al-Fares et al. (2008) with k pods. The core switches come first,
+   * followed by the aggregation and edge switches of each pod. Each edge switch has k/2 hosts, on
+   * the ports after its uplinks.
    */
   private TopologySpec fatTree(int k) {
     if (k % 2 != 0) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Adds nodes and links in order, and numbers ports as Mininet does. */
+/** Builds a topology from nodes and links, and numbers the ports as Mininet does. */
 final class TopologyBuilder {
   private static final int NETWORK = 10 << 24;
 
@@ -22,7 +22,7 @@ final class TopologyBuilder {
     this.name = name;
   }
 
-  /** Adds the next switch, sK, without a place. */
+  /** Adds the next switch, without coordinates. */
   long addSwitch() {
     return addSwitch("s" + (switches.size() + 1), Optional.empty());
   }
@@ -44,7 +44,10 @@ final class TopologyBuilder {
     hosts.add(new TopologySpec.HostNode(k, NETWORK + k, nextPort(atSwitch)));
   }
 
-  /** Adds a link, with the delay between the coordinates of its ends, or zero. */
+  /**
+   * Adds a link. Its delay follows from the coordinates of its switches, or is zero if they have
+   * none.
+   */
   void addLink(long a, long b) {
     Duration delay =
         switches

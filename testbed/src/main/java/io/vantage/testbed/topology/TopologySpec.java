@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The description of a network: switches, the links between them, and hosts with their ports.
+ * Describes a network: its switches, the links between them, and its hosts.
  *
- * @param warnings what people should know about how the description was read
+ * @param warnings messages for the user about parts of the input that were incomplete or ignored
  */
 public record TopologySpec(
     String name,
@@ -19,18 +19,20 @@ public record TopologySpec(
   /**
    * A switch.
    *
-   * @param name sK, where K is the datapath ID (in a torus: sIxJ)
-   * @param label name of the place for people, or the name again
+   * @param name sK, where K is the datapath ID, or sIxJ in a torus
+   * @param label the human-readable name of its site, or else the same as the name
    */
   public record SwitchNode(
       String name, long datapathId, String label, Optional<Coordinates> coordinates) {}
 
-  /** One end of a link. */
+  /** One endpoint of a link. */
   public record End(long datapathId, int port) {}
 
-  /** A link and its one-way delay; zero if unknown or not wanted. */
+  /** A link and its one-way delay, which is zero if unknown. */
   public record SwitchLink(End a, End b, Duration delay) {}
 
-  /** The K-th host: MAC address K and IPv4 address 10.0.0.0 + K, both as numbers. */
+  /**
+   * A host. Host K has the MAC address K and the IPv4 address 10.0.0.0 + K, both given as numbers.
+   */
   public record HostNode(long mac, int ipv4, End attachedTo) {}
 }

@@ -1,6 +1,6 @@
 /**
- * Networks by name, as accepted by {@code --topology}, with Mininet's numbering: switch sK has
- * datapath ID K, host hK has address 10.0.0.K, and ports are numbered in the order in which links
- * are added.
+ * Builds the networks that {@code --topology} names. The numbering is Mininet's: switch sK has the
+ * datapath ID K, host hK has the address 10.0.0.K, and ports are numbered in the order in which
+ * links are added.
  */
 package io.vantage.testbed.topology;

@@ -13,39 +13,43 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One direction of a relayed connection: holds what it reads from its channel until it is due at
- * the other one, in order. All state belongs to the event loop that both channels share. The amount
- * held is limited; beyond that, and while the path is cut, the sender has to wait.
+ * Delays one direction of a relayed connection. It buffers what it reads from one channel until
+ * that is due at the other, and keeps the order.
+ *
+ * <p>The buffer is limited. When it is full, or while the path is cut, the sender has to wait. All
+ * state is confined to the event loop that both channels share.
  */
 final class DelayLine extends ChannelInboundHandlerAdapter {
-  private static final long MOST_HELD_BYTES = 4 << 20;
+  private static final long MAX_BUFFERED_BYTES = 4 << 20;
 
   /**
-   * Approximate time to wake the timer, the event loop and the receiver; it counts as part of the
-   * delay.
+   * The approximate time to wake up the timer, the event loop and the receiver. It is subtracted
+   * from the delay.
    */
-  private static final long WAKING_NANOS = 200_000;
+  private static final long WAKE_UP_NANOS = 200_000;
 
-  /** Bytes, of which there are none at the end of the connection. */
-  private record Held(long dueNanos, ByteBuf bytes) {}
+  /** A buffered chunk of data. An empty chunk marks the end of the connection. */
+  private record Chunk(long dueNanos, ByteBuf bytes) {}
 
   final Channel from;
   private final Channel to;
   private final Supplier<Wan.Conditions> conditions;
   private final ScheduledExecutorService timer;
-  private final ArrayDeque<Held> held = new ArrayDeque<>();
+  private final ArrayDeque<Chunk> buffer = new ArrayDeque<>();
 
   /** The other direction of the same connection. */
   DelayLine opposite;
 
-  private long heldBytes;
+  private long bufferedBytes;
   private long lineFreeNanos = System.nanoTime();
   private long lastDueNanos = lineFreeNanos;
   private boolean waiting;
 
   /**
+   * Creates a delay line.
+   *
    * @param conditions returns the current conditions of the path
-   * @param timer wakes the event loop, more precisely than its own timer
+   * @param timer wakes up the event loop, because it is more precise than the loop's own timer
    */
   DelayLine(
       Channel from,
@@ -58,10 +62,12 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
     this.timer = timer;
   }
 
-  /** Starts to read, or passes on the end of a channel that closed before this line existed. */
+  /**
+   * Starts reading. If the channel has already been closed, it forwards the end of the connection.
+   */
   void open() {
     if (!from.isActive()) {
-      hold(Unpooled.EMPTY_BUFFER);
+      enqueue(Unpooled.EMPTY_BUFFER);
     }
     deliver();
   }
@@ -74,22 +80,22 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
-    heldBytes += bytes.capacity();
-    hold(bytes);
+    bufferedBytes += bytes.capacity();
+    enqueue(bytes);
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    hold(Unpooled.EMPTY_BUFFER);
+    enqueue(Unpooled.EMPTY_BUFFER);
   }
 
-  private void hold(ByteBuf bytes) {
+  private void enqueue(ByteBuf bytes) {
     Wan.Conditions now = conditions.get();
     double sending = bytes.readableBytes() / now.bytesPerSecond() * TimeUnit.SECONDS.toNanos(1);
     lineFreeNanos = later(System.nanoTime(), lineFreeNanos) + (long) sending;
     lastDueNanos =
-        later(lastDueNanos, lineFreeNanos + Math.max(0, now.delayNanos() - WAKING_NANOS));
-    held.add(new Held(lastDueNanos, bytes));
+        later(lastDueNanos, lineFreeNanos + Math.max(0, now.delayNanos() - WAKE_UP_NANOS));
+    buffer.add(new Chunk(lastDueNanos, bytes));
     deliver();
   }
 
@@ -97,15 +103,15 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
     return a - b > 0 ? a : b;
   }
 
-  /** Forwards what is due and waits for the rest. */
+  /** Forwards the data that is due, and sets a timer for the rest. */
   void deliver() {
     boolean cut = conditions.get().cut();
     long now = System.nanoTime();
     boolean written = false;
-    while (!cut && !held.isEmpty() && now - held.peek().dueNanos >= 0 && to.isWritable()) {
-      ByteBuf bytes = held.poll().bytes;
+    while (!cut && !buffer.isEmpty() && now - buffer.peek().dueNanos >= 0 && to.isWritable()) {
+      ByteBuf bytes = buffer.poll().bytes;
       if (bytes.isReadable()) {
-        heldBytes -= bytes.capacity();
+        bufferedBytes -= bytes.capacity();
         to.write(bytes, to.voidPromise());
         written = true;
       } else {
@@ -115,15 +121,15 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
     if (written) {
       to.flush();
     }
-    from.config().setAutoRead(!cut && heldBytes < MOST_HELD_BYTES);
-    if (!cut && !held.isEmpty()) {
-      awaitDue(held.peek().dueNanos - now);
+    from.config().setAutoRead(!cut && bufferedBytes < MAX_BUFFERED_BYTES);
+    if (!cut && !buffer.isEmpty()) {
+      awaitDue(buffer.peek().dueNanos - now);
     }
   }
 
   private void awaitDue(long nanos) {
     if (nanos <= 0) {
-      // Not writable: continues when it is, or ends with the channel.
+      // The target is not writable. Delivery resumes when it is, unless it has been closed.
       if (!to.isActive()) {
         release();
       }
@@ -143,12 +149,12 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
   }
 
   private void release() {
-    held.forEach(each -> each.bytes.release());
-    held.clear();
-    heldBytes = 0;
+    buffer.forEach(each -> each.bytes.release());
+    buffer.clear();
+    bufferedBytes = 0;
   }
 
-  /** What the opposite line holds is written to this line's channel. */
+  /** Resumes the opposite line, which writes to this line's channel. */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     opposite.deliver();
@@ -156,7 +162,7 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    // A reset. The other side notices when the channel has closed and the delay has passed.
+    // The connection was reset. The other side sees it closed after the delay.
     context.close();
   }
 }

@@ -8,12 +8,13 @@ import java.util.Map;
 import org.jgrapht.alg.util.UnorderedPair;
 
 /**
- * Delays and faults of the paths between ends: replicas come first (0, 1, ...), then switches.
+ * Holds the delays and faults of the paths between endpoints. Replicas are numbered first, from 0,
+ * and the switches follow.
  *
- * <p>A message from a to b takes the propagation delay between their places, plus what {@link
- * #delay} adds at b if b is a replica (once per round trip, like a queue on the port in front of
- * it), plus what was added to the pair. Thread-safe; changes take effect at once and keep the order
- * of messages in flight.
+ * <p>The delay of a message is the sum of three parts: the propagation delay between the two sites,
+ * the {@link #delay} added at the receiver if that is a replica, and the delay added to the path.
+ *
+ * <p>This class is thread-safe. Changes take effect at once, and do not reorder messages in flight.
  */
 public final class Wan {
   private final double[][] toReplicas;
@@ -22,17 +23,17 @@ public final class Wan {
   private final List<Runnable> listeners = new ArrayList<>();
 
   /**
-   * The conditions for a message from one end to another.
+   * The conditions for a message from one endpoint to another.
    *
-   * @param cut whether nothing gets through; messages wait, as TCP would send them again
-   * @param bytesPerSecond infinite unless limited
+   * @param cut whether nothing gets through. Messages then wait, because TCP would retransmit them.
+   * @param bytesPerSecond the bandwidth, which is infinite unless limited
    */
   record Conditions(long delayNanos, boolean cut, double bytesPerSecond) {}
 
   /**
-   * The changes to the path between two ends, in both directions.
+   * The changes to the path between two endpoints, in both directions.
    *
-   * @param megabitsPerSecond 0 for no limit
+   * @param megabitsPerSecond the bandwidth, or 0 for no limit
    */
   record Disturbance(double extraMillis, boolean cut, double megabitsPerSecond) {
     static final Disturbance NONE = new Disturbance(0, false, 0);
@@ -43,21 +44,23 @@ public final class Wan {
   }
 
   /**
-   * @param toReplicas one-way propagation delays from every end (row) to every replica (column), in
-   *     milliseconds
+   * Creates a network without disturbances.
+   *
+   * @param toReplicas the one-way propagation delays in milliseconds, from every endpoint (row) to
+   *     every replica (column)
    */
   Wan(double[][] toReplicas) {
     this.toReplicas = toReplicas;
     this.extraMillis = new double[toReplicas[0].length];
   }
 
-  boolean isReplica(int end) {
-    return end < extraMillis.length;
+  boolean isReplica(int endpoint) {
+    return endpoint < extraMillis.length;
   }
 
   /**
-   * Returns the one-way propagation delay between two ends, in milliseconds; at least one must be a
-   * replica.
+   * Returns the one-way propagation delay between two endpoints in milliseconds. At least one of
+   * them must be a replica.
    */
   double baseMillis(int a, int b) {
     return isReplica(b) ? toReplicas[a][b] : toReplicas[b][a];
@@ -81,23 +84,27 @@ public final class Wan {
     return new Conditions((long) (millis * 1e6), pair.cut(), megabits * 1e6 / 8);
   }
 
-  /** Adds a delay to everything sent to a replica; 0 removes it. */
+  /** Adds a delay to everything that is sent to a replica. A delay of 0 removes it. */
   public synchronized void delay(int replica, double millis) {
     extraMillis[replica] = millis;
     listeners.forEach(Runnable::run);
   }
 
-  /** Sets the disturbance between two ends, one of which is a replica, in both directions. */
+  /**
+   * Sets the disturbance between two endpoints in both directions. At least one of them must be a
+   * replica.
+   */
   synchronized void disturb(int a, int b, Disturbance disturbance) {
     disturbances.put(UnorderedPair.of(a, b), disturbance);
     listeners.forEach(Runnable::run);
   }
 
-  /** Cuts all paths of an end, or heals them. */
-  public synchronized void cut(int end, boolean cut) {
+  /** Cuts or heals all paths of an endpoint. */
+  public synchronized void cut(int endpoint, boolean cut) {
     for (int other = 0; other < toReplicas.length; other++) {
-      if (other != end && (isReplica(other) || isReplica(end))) {
-        disturbances.put(UnorderedPair.of(end, other), disturbance(end, other).withCut(cut));
+      if (other != endpoint && (isReplica(other) || isReplica(endpoint))) {
+        disturbances.put(
+            UnorderedPair.of(endpoint, other), disturbance(endpoint, other).withCut(cut));
       }
     }
     listeners.forEach(Runnable::run);

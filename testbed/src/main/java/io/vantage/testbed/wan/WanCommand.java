@@ -7,38 +7,46 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code vantage wan}. */
+/**
+ * Implements {@code vantage wan}, whose subcommands run and change the emulated wide-area network.
+ */
 @Command(
     name = "wan",
     description = {
-      "Emulates a wide-area network between the replicas of a local cluster and their switches.",
+      "Emulates a wide-area network for a local cluster.",
+      "It adds delays and faults between the replicas, and between replicas and" + " switches."
+    },
+    footer = {
       "",
+      "Examples:",
       "  vantage wan run --topology internet2 --replicas 3 &",
       "  vantage cluster start --replicas 3 --over-wan",
-      "  vantage wan delay r2 20",
-      ""
+      "  vantage wan delay r2 20"
     },
     subcommands = WanRunCommand.class)
 public final class WanCommand {
-  private static final String END = "A replica such as r2, or a switch by its datapath ID.";
+  private static final String ENDPOINT = "A replica such as r2, or a switch by its datapath ID.";
 
   @Command(
-      description = "Shows the places of the replicas, the delays between them, and all changes.")
+      description = "Shows the sites, the delays and all changes.",
+      footer = {"", "Example:", "  vantage wan status"})
   static void status(@Mixin WanRequest emulator) {
     emulator.send("GET", "", object());
   }
 
   @Command(
       description = {
-        "Adds a delay at one replica, or between two ends.",
-        "At a replica, it applies to everything sent there. Between two ends, at least one of which",
-        "must be a replica, it applies in both directions. 0 removes it."
-      })
+        "Adds a delay at a replica or between two endpoints.",
+        "A delay at a replica applies to everything that is sent to it. A delay between"
+            + " two endpoints applies in both directions, and at least one of them must be a"
+            + " replica. A delay of 0 removes it."
+      },
+      footer = {"", "Example:", "  vantage wan delay r2 20"})
   static void delay(
       @Mixin WanRequest emulator,
       @Parameters(
               arity = "2..3",
-              paramLabel = "END [END] MS",
+              paramLabel = "ENDPOINT [ENDPOINT] MS",
               description = "Such as 'r2 20', 'r1 r2 20' or 'r1 5 20', where 5 is the switch s5.")
           List<String> words) {
     double millis = emulator.number(words.get(words.size() - 1), "ms");
@@ -46,21 +54,28 @@ public final class WanCommand {
   }
 
   @Command(
-      description =
-          "Cuts the path between two ends, or all paths of one; messages wait until it is healed.")
+      description = {
+        "Cuts one path, or all paths of an endpoint.",
+        "Messages wait until the path is healed."
+      },
+      footer = {"", "Example:", "  vantage wan cut r1 r2"})
   static void cut(
       @Mixin WanRequest emulator,
-      @Parameters(arity = "1..2", paramLabel = "END", description = END) List<String> ends) {
+      @Parameters(arity = "1..2", paramLabel = "ENDPOINT", description = ENDPOINT)
+          List<String> ends) {
     emulator.change(ends, object().put("cut", true));
   }
 
   @Command(
-      description =
-          "Heals the path between two ends, or all paths of one. Without ends, removes all added"
-              + " cuts, delays and limits.")
+      description = {
+        "Heals one path, or all paths of an endpoint.",
+        "Without arguments, it removes all cuts, added delays and bandwidth limits."
+      },
+      footer = {"", "Example:", "  vantage wan heal r1 r2"})
   static void heal(
       @Mixin WanRequest emulator,
-      @Parameters(arity = "0..2", paramLabel = "END", description = END) List<String> ends) {
+      @Parameters(arity = "0..2", paramLabel = "ENDPOINT", description = ENDPOINT)
+          List<String> ends) {
     if (ends == null || ends.isEmpty()) {
       emulator.send("DELETE", "/disturbances", object());
     } else {
@@ -69,12 +84,15 @@ public final class WanCommand {
   }
 
   @Command(
-      description =
-          "Limits the bandwidth between two ends, in each direction. 0 removes the limit.")
+      description = {
+        "Limits the bandwidth between two endpoints.",
+        "The limit applies in each direction. A limit of 0 removes it."
+      },
+      footer = {"", "Example:", "  vantage wan bandwidth r1 r2 10"})
   static void bandwidth(
       @Mixin WanRequest emulator,
-      @Parameters(paramLabel = "END", description = "A replica.") String a,
-      @Parameters(paramLabel = "END", description = "A replica or a switch.") String b,
+      @Parameters(paramLabel = "ENDPOINT", description = "A replica.") String a,
+      @Parameters(paramLabel = "ENDPOINT", description = "A replica or a switch.") String b,
       @Parameters(paramLabel = "MBIT", description = "Megabits per second.") String limit) {
     double megabits = emulator.number(limit, "Mbit/s");
     emulator.change(List.of(a, b), object().put("mbps", megabits));

@@ -26,37 +26,37 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The wide-area network between the replicas of a local cluster and the switches of a topology.
- * Replicas are next to switches at chosen places, and messages take the shortest path.
+ * Emulates the wide-area network between the replicas of a local cluster and the switches of a
+ * topology. Each replica is at the site of a switch, and messages take the shortest path.
  */
 public final class WanEmulator implements WideArea, AutoCloseable {
   private final Sites sites;
-  private final int[] places;
+  private final int[] replicaSites;
 
-  /** Names of the replicas and datapath IDs of the switches, in the order of the ends. */
+  /** The names of the endpoints: first the replica IDs, and then the datapath IDs. */
   private final List<String> names;
 
   private final Wan wan;
-  private final Relay relay;
+  private final TcpRelay relay;
   private final HttpServer api;
 
   /**
-   * Starts to relay for replicas {@code r1}, {@code r2}, ... on this machine, which may start
-   * later, and to serve this API at {@link RelayAddresses#CONTROL_URL}.
+   * Starts relaying for the replicas r1, r2 and so on, which may start later. It also serves the
+   * control API at {@link RelayAddresses#CONTROL_URL}.
    *
-   * @param places switch next to which each replica is, by its number in the topology
+   * @param replicaSites for each replica, the number of the switch next to it
    * @throws java.io.UncheckedIOException if it cannot listen on an address
    */
-  public WanEmulator(Sites sites, int[] places) {
+  public WanEmulator(Sites sites, int[] replicaSites) {
     this.sites = sites;
-    this.places = places.clone();
+    this.replicaSites = replicaSites.clone();
     this.names =
         Stream.concat(
-                IntStream.rangeClosed(1, places.length).mapToObj(r -> "r" + r),
+                IntStream.rangeClosed(1, replicaSites.length).mapToObj(r -> "r" + r),
                 sites.topology().switches().stream().map(WanEmulator::name))
             .toList();
-    this.wan = new Wan(sites.delaysTo(places));
-    this.relay = new Relay(wan, routes());
+    this.wan = new Wan(sites.delaysTo(replicaSites));
+    this.relay = new TcpRelay(wan, routes());
     try {
       this.api =
           new HttpServer(
@@ -73,22 +73,22 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     return new DatapathId(sw.datapathId()).toString();
   }
 
-  private List<Relay.Route> routes() {
-    List<Relay.Route> routes = new ArrayList<>();
-    for (int to = 0; to < places.length; to++) {
+  private List<TcpRelay.Route> routes() {
+    List<TcpRelay.Route> routes = new ArrayList<>();
+    for (int to = 0; to < replicaSites.length; to++) {
       String target = new LocalReplica(to + 1, Path.of("")).host();
       for (int from = 0; from < names.size(); from++) {
         if (from != to) {
           InetSocketAddress listen = address(from, to);
           InetSocketAddress exit = new InetSocketAddress(target, listen.getPort());
-          routes.add(new Relay.Route(from, to, listen, exit));
+          routes.add(new TcpRelay.Route(from, to, listen, exit));
         }
       }
     }
     return routes;
   }
 
-  /** Returns the address at which an end reaches a replica. */
+  /** Returns the address at which an endpoint reaches a replica. */
   private InetSocketAddress address(int from, int to) {
     return wan.isReplica(from)
         ? new InetSocketAddress(RelayAddresses.replica(from + 1, to + 1), LocalReplica.RAFT_PORT)
@@ -103,13 +103,13 @@ public final class WanEmulator implements WideArea, AutoCloseable {
 
   /** Returns the name of the site of a replica (numbered from 0), for example Chicago. */
   public String site(int replica) {
-    return sites.label(places[replica]);
+    return sites.label(replicaSites[replica]);
   }
 
-  /** Returns the addresses at which a switch reaches the replicas, by their number. */
+  /** Returns the addresses at which a switch reaches the replicas, in the order of the replicas. */
   public List<InetSocketAddress> controllers(SwitchNode sw) {
     int from = end(name(sw));
-    return IntStream.range(0, places.length).mapToObj(to -> address(from, to)).toList();
+    return IntStream.range(0, replicaSites.length).mapToObj(to -> address(from, to)).toList();
   }
 
   // ---- the API
@@ -152,7 +152,7 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     return getWideArea();
   }
 
-  /** Returns the end with this name: a replica's name or a switch's datapath ID. */
+  /** Returns the number of the endpoint with this replica ID or datapath ID. */
   private int end(String name) {
     int end = names.indexOf(name);
     try {
@@ -163,19 +163,21 @@ public final class WanEmulator implements WideArea, AutoCloseable {
     if (end < 0) {
       throw Problem.notFound(
           "'%s' is neither a replica (%s to %s) nor a switch of this network"
-              .formatted(name, names.get(0), names.get(places.length - 1)));
+              .formatted(name, names.get(0), names.get(replicaSites.length - 1)));
     }
     return end;
   }
 
   @Override
   public WideAreaAnswer getWideArea() {
-    int replicas = places.length;
+    int replicas = replicaSites.length;
     List<WideAreaReplicaAnswer> all = new ArrayList<>();
     List<WideAreaPathAnswer> paths = new ArrayList<>();
     List<WideAreaPathAnswer> toSwitches = new ArrayList<>();
     for (int r = 0; r < replicas; r++) {
-      all.add(new WideAreaReplicaAnswer(names.get(r), sites.label(places[r]), wan.extraMillis(r)));
+      all.add(
+          new WideAreaReplicaAnswer(
+              names.get(r), sites.label(replicaSites[r]), wan.extraMillis(r)));
       for (int other = r + 1; other < names.size(); other++) {
         if (wan.isReplica(other)) {
           paths.add(path(r, other));

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Options of a command that sends a request to a running emulator and prints its answer. */
+/**
+ * Holds the options of a command that sends a request to a running emulator and prints the
+ * response.
+ */
 final class WanRequest {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -41,7 +44,7 @@ final class WanRequest {
     }
   }
 
-  /** Changes one end, or the path between two. */
+  /** Changes one endpoint, or the path between two. */
   void change(List<String> ends, ObjectNode change) {
     send("PUT", (ends.size() == 1 ? "/ends/" : "/paths/") + String.join("/", ends), change);
   }
@@ -60,7 +63,7 @@ final class WanRequest {
     }
   }
 
-  /** Sends a request and prints the answer, which is always the status of the whole network. */
+  /** Sends a request and prints the response, which is always the status of the whole network. */
   void send(String method, String path, ObjectNode body) {
     JsonNode status = request(method, path, body);
     PrintWriter out = spec.commandLine().getOut();

@@ -1,7 +1,7 @@
 package io.vantage.testbed.wan;
 
 import io.vantage.server.cli.ExitCode;
-import io.vantage.testbed.topology.PlacingCommand;
+import io.vantage.testbed.topology.ReplicaSitesCommand;
 import io.vantage.testbed.topology.Sites;
 import java.io.IOException;
 import java.util.Optional;
@@ -9,15 +9,16 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code vantage wan run}. */
+/** Implements {@code vantage wan run}, which runs the emulator in the foreground. */
 @Command(
     name = "run",
     description = {
-      "Runs the emulated network in the foreground until it is stopped (SIGTERM, Ctrl-C).",
-      "Replicas join with 'vantage cluster start --over-wan', Mininet with",
-      "'--controller vantage,N,at=auto', which starts and stops it itself."
-    })
-final class WanRunCommand extends PlacingCommand {
+      "Runs the emulator in the foreground until Ctrl-C.",
+      "Start replicas that use it with 'vantage cluster start --over-wan'. Mininet with"
+          + " '--controller vantage,N,at=auto' starts and stops the emulator by itself."
+    },
+    footer = {"", "Example:", "  vantage wan run --topology internet2 --replicas 3"})
+final class WanRunCommand extends ReplicaSitesCommand {
   private static final int REPLICAS = 3;
 
   @Option(
@@ -29,8 +30,8 @@ final class WanRunCommand extends PlacingCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Sites sites = checked(this::sites);
-    int[] places = checked(() -> places(sites, replicas, REPLICAS));
-    try (WanEmulator emulator = new WanEmulator(sites, places)) {
+    int[] replicaSites = checked(() -> replicaSites(sites, replicas, REPLICAS));
+    try (WanEmulator emulator = new WanEmulator(sites, replicaSites)) {
       emulator.getWideArea().replicas().stream()
           .map(replica -> replica.id() + " is at " + replica.place())
           .forEach(out()::println);

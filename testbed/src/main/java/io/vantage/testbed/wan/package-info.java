@@ -1,5 +1,5 @@
 /**
- * An emulated wide-area network between switches and replicas: a TCP relay that forwards data after
- * the delay of its path. Needs neither root nor kernel features.
+ * Emulates a wide-area network between switches and replicas with a TCP relay, which forwards data
+ * after the delay of its path. It needs neither root nor special kernel features.
  */
 package io.vantage.testbed.wan;

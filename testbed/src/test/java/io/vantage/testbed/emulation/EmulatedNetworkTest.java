@@ -57,7 +57,7 @@ class EmulatedNetworkTest {
     try (EmulatedNetwork network = flooding("torus,3,3")) {
       EmulatedHost host = network.hosts().get(0);
 
-      host.inquire(host.address(), TIMEOUT);
+      host.requestArp(host.address(), TIMEOUT);
 
       Awaitility.await().until(() -> network.stormDrops.sum() > 0);
     }
@@ -66,10 +66,10 @@ class EmulatedNetworkTest {
   @Test
   void shouldRunAThousandSwitchesOnTwoThreads() throws Exception {
     // They wait for each other: none may ask whether the controller is still there.
-    Duration patience = Duration.ofMinutes(5);
+    Duration idleTimeout = Duration.ofMinutes(5);
     try (EmulatedNetwork network =
         new EmulatedNetwork(
-            Topologies.of("linear,1000"), patience, node -> controller.addresses())) {
+            Topologies.of("linear,1000"), idleTimeout, node -> controller.addresses())) {
       Set<Object> switches = new HashSet<>();
       for (int i = 0; i < 1_000; i++) {
         switches.add(controller.next(SwitchChannel.class).dpid());

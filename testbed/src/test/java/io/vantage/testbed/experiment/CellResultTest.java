@@ -31,7 +31,7 @@ class CellResultTest {
     return new Outcome(delays, delays, 0.5, transfers, 100 * transfers, 0, Double.NaN);
   }
 
-  private static Row row(CellResult result, String strategy) {
+  private static ResultRow row(CellResult result, String strategy) {
     return result.rows().stream()
         .filter(row -> row.strategy().equals(strategy))
         .findFirst()
@@ -53,7 +53,7 @@ class CellResultTest {
 
     CellResult result = CellResult.of(cell(), List.of(first, second), Optional.empty());
 
-    Row some = row(result, "some");
+    ResultRow some = row(result, "some");
     assertThat(some.meanMs()).isEqualTo(42);
     assertThat(some.p99Ms()).isEqualTo(54);
     assertThat(some.gainPercent()).isEqualTo(16, offset(1e-9));

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
-  /** Returns runs with three leaders that stay and with one strategy. */
+  /** Returns runs with three fixed leaders and with one strategy. */
   private static Trial trial(double staysMillis, double strategyMillis, double httpMillis)
       throws Exception {
     return Trial.run(
@@ -39,18 +39,18 @@ class ComparisonTest {
     List<Comparison> runs = Comparison.of(trial(42, 32, 2), trial(44, 24, 0));
 
     assertThat(report(runs, 3))
-        .containsPattern("LEADER +LIVE MS +VIRTUAL MS +DIFFERENCE % +MOVES")
+        .containsPattern("LEADER +LIVE MS +SIMULATED MS +DIFFERENCE % +MOVES")
         .containsPattern("r3 +40.0 +44.0 +10.0 +0, 0")
         .containsPattern("vantage +30.0 +24.0 +-20.0 +0, 0")
-        .contains("without HTTP, which virtual time leaves out (2.0 ms)")
-        .contains("Virtual time is 12.5 % off on average, and 20.0 % at most (vantage).")
-        .contains("vantage saves 25.0 % live and 45.5 % in virtual time");
+        .contains("without HTTP, which is not simulated (2.0 ms)")
+        .contains("The simulation differs by 12.5 % on average, and by 20.0 % at most (vantage).")
+        .contains("vantage saves 25.0 % live and 45.5 % in simulation");
   }
 
   @Test
   void shouldSayWhatMadeLiveDelaysTooLong() {
     assertThat(report(0, 5)).doesNotContain("busy");
-    assertThat(report(0, 60)).contains("busy in 2 of 2 runs, and 0 requests were sent again");
-    assertThat(report(3, 0)).contains("busy in 0 of 2 runs, and 6 requests were sent again");
+    assertThat(report(0, 60)).contains("busy in 2 of 2 runs, and 0 requests were retried");
+    assertThat(report(3, 0)).contains("busy in 0 of 2 runs, and 6 requests were retried");
   }
 }

@@ -47,7 +47,7 @@ class EvaluateOptionsTest {
   }
 
   @Test
-  void shouldTakeTheNumberOfReplicasFromTheirPlaces() {
+  void shouldTakeTheNumberOfReplicasFromTheirSites() {
     List<Cell> cells = cells("--at", "Chicago,Denver,Dallas", "--scenario", "mixed");
 
     assertThat(cells).singleElement().extracting(Cell::replicas).isEqualTo(3);
@@ -113,10 +113,10 @@ class EvaluateOptionsTest {
         "--injections=0; --injections must be at least 1",
         "--interval=0.001; --spacing must be at most the --interval of 0.001 s, not 50.0 ms",
         "--injections=1000; at most an hour",
-        "--at=Chicago,Atlantis; no place of that name",
+        "--at=Chicago,Atlantis; no site of that name",
         "--trace=missing.csv; trace file 'missing.csv' cannot be read",
         "--trace=missing.csv --scenario=delay; cannot be combined",
-        "--at=Chicago,Denver --replicas=3; --at names 2 places for 3 replicas",
+        "--at=Chicago,Denver --replicas=3; --at names 2 sites for 3 replicas",
       })
   void shouldNameTheOptionAndTheRuleOfAFault(String arguments, String message) {
     assertThatThrownBy(() -> cells(arguments.split(" ")))

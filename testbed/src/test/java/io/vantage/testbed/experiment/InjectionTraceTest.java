@@ -48,7 +48,7 @@ class InjectionTraceTest {
         "1,delay_ms,r1,-5; a delay_ms must be a number from 0 to 10000, not '-5'",
         "1,cpu_percent,r1,100; a cpu_percent must be a number from 0 to 99, not '100'",
         "1,limit_percent,r1,0; a limit_percent must be a number from 1 to 100, not '0'",
-        "0.5,delay_ms,r1,5; times must not go back",
+        "0.5,delay_ms,r1,5; times must not decrease",
       })
   void shouldNameFileLineAndRuleOfAFault(String line, String rule) {
     assertThatThrownBy(() -> parse(HEAD, "0.9,delay_ms,r1,1", line))

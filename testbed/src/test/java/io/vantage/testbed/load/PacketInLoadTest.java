@@ -84,7 +84,7 @@ class PacketInLoadTest {
   @Test
   void shouldKeepServingTheOthersWhileOneDoesNotRead() throws Exception {
     try (ToyController controller = new ToyController(Answer.FLOW_MOD_AND_PACKET_OUT)) {
-      LoadReport report = run(controller, "--window=8", "--deaf=1");
+      LoadReport report = run(controller, "--window=8", "--stalled=1");
 
       assertThat(report.failure).isEmpty();
       assertThat(report.responses()).isPositive();
@@ -111,7 +111,7 @@ class PacketInLoadTest {
     assertThat(run("--openflow", "1.4")).contains("2:").contains("1.0 or 1.3");
     assertThat(run("--window", "5000")).contains("2:").contains("number of hosts (1000)");
     assertThat(run("--switches", "0")).contains("2:").contains("1 to 4096");
-    assertThat(run("--switches", "3", "--deaf", "3"))
+    assertThat(run("--switches", "3", "--stalled", "3"))
         .contains("2:")
         .contains("one switch must read");
   }

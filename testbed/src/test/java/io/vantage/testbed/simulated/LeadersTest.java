@@ -53,8 +53,8 @@ class LeadersTest {
   }
 
   private void start(int replicas, int partitions) {
-    SimulatedCluster.Shape shape =
-        new SimulatedCluster.Shape(
+    SimulatedCluster.Config shape =
+        new SimulatedCluster.Config(
             replicas,
             Map.of("partitions", partitions, "seer.strategy", "vantage"),
             Limits.defaults(),
@@ -204,7 +204,7 @@ class LeadersTest {
     callUntil(List.of(busy), () -> simulation.now() > end);
 
     cluster.kill(busy);
-    cluster.running().forEach(replica -> replica.hearOfEnd(busy));
+    cluster.running().forEach(replica -> replica.notifyExit(busy));
     await(() -> leaders().stream().allMatch(Optional::isPresent));
 
     // Not always all: where it lacks the leader's last entry, the others do not vote for it.
@@ -257,7 +257,7 @@ class LeadersTest {
       led.remove(PartitionId.SYSTEM);
 
       cluster.kill(gone);
-      cluster.running().forEach(replica -> replica.hearOfEnd(gone));
+      cluster.running().forEach(replica -> replica.notifyExit(gone));
       await(() -> leaders().stream().allMatch(Optional::isPresent));
 
       Map<ReplicaId, Double> costs = costs(roundTrips, gone);

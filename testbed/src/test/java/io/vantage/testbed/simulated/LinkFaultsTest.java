@@ -74,7 +74,7 @@ class LinkFaultsTest {
     cluster =
         new SimulatedCluster(
             simulation,
-            new SimulatedCluster.Shape(3, settings, Limits.defaults(), 2, TaskCosts::nanos),
+            new SimulatedCluster.Config(3, settings, Limits.defaults(), 2, TaskCosts::nanos),
             directory);
     Duration delay = Duration.ofMillis(delayMillis);
     ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();

@@ -51,26 +51,26 @@ class SitesTest {
     assertThat(cost(median)).isEqualTo(least, offset(1e-9));
   }
 
-  private double cost(int[] places) {
-    return Arrays.stream(internet2.delaysTo(places))
+  private double cost(int[] replicaSites) {
+    return Arrays.stream(internet2.delaysTo(replicaSites))
         .mapToDouble(from -> Arrays.stream(from).min().orElseThrow())
         .sum();
   }
 
   @Test
-  void shouldFindPlacesByTheirNames() {
-    int[] places = internet2.named(List.of("chicago", "s1"));
+  void shouldFindSitesByTheirNames() {
+    int[] replicaSites = internet2.named(List.of("chicago", "s1"));
 
-    assertThat(Arrays.stream(places).mapToObj(internet2::label))
+    assertThat(Arrays.stream(replicaSites).mapToObj(internet2::label))
         .containsExactly("Chicago", "Sunnyvale");
   }
 
   @Test
   void shouldSayWhichPlaceIsNotThere() {
     assertThatThrownBy(() -> internet2.named(List.of("Chicago", "Atlantis")))
-        .hasMessageContaining("--at 'Atlantis': no place of that name in internet2");
+        .hasMessageContaining("--at 'Atlantis': no site of that name in internet2");
     assertThatThrownBy(() -> internet2.named(List.of("Chicago", "chicago")))
-        .hasMessageContaining("two replicas at the same place");
+        .hasMessageContaining("two replicas at the same site");
     assertThatThrownBy(() -> new Sites(Topologies.of("linear,3")).median(5))
         .hasMessageContaining("has only 3 switches");
   }

@@ -200,7 +200,7 @@ class TopologiesTest {
         "<graphml><graph> | is not XML",
         "GRAPH: | has no nodes",
         "GRAPH:<node id='a'/><edge source='a' target='z'/> | node 'z', which does not exist",
-        "LAT:200 | is not a place on Earth",
+        "LAT:200 | is not a location on Earth",
         "LAT:north | are not degrees"
       })
   void shouldNameTheFileWhenItIsUnusable(String content, String reason) throws Exception {

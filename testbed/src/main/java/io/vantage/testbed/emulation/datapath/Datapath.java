@@ -28,36 +28,41 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The forwarding part of a switch: ports, flow tables, groups and meters. All state belongs to the
- * event loop of the switch.
+ * Implements the forwarding part of a switch: ports, flow tables, groups and meters. All state is
+ * confined to the event loop of the switch.
  */
 public final class Datapath {
   public static final int TABLES = 8;
 
-  /** Receives what leaves a datapath, on the event loop of the switch. */
+  /** Receives the output of a datapath, on the event loop of the switch. */
   public interface Outlet {
     void transmit(int port, Frame frame);
 
     /** Receives a packet-in, with the cookie of its rule on the switch. */
     void packetIn(PacketIn packet);
 
-    /** Called only for rules that were added with a request for it. */
+    /**
+     * Receives the removal of a rule, if the rule was added with a request for this notification.
+     */
     void flowRemoved(FlowRemoved removed);
   }
 
   /** A port with its receive and send counters. */
-  private record Socket(Port port, LongSummaryStatistics received, LongSummaryStatistics sent) {}
+  private record CountedPort(
+      Port port, LongSummaryStatistics received, LongSummaryStatistics sent) {}
 
   private final DatapathId dpid;
   private final LongSupplier clock;
   private final Outlet outlet;
-  private final Map<Integer, Socket> sockets = new TreeMap<>();
+  private final Map<Integer, CountedPort> countedPorts = new TreeMap<>();
   private final List<RuleTable> tables;
   private final Groups groups = new Groups();
   private final Map<Integer, TokenBucket> meters = new TreeMap<>();
 
   /**
-   * @param clock returns nanoseconds and never goes back
+   * Creates a datapath without rules.
+   *
+   * @param clock a monotonic clock in nanoseconds
    */
   public Datapath(DatapathId dpid, List<Port> ports, LongSupplier clock, Outlet outlet) {
     this.dpid = dpid;
@@ -66,47 +71,50 @@ public final class Datapath {
     this.tables = Stream.generate(RuleTable::new).limit(TABLES).toList();
     ports.forEach(
         port ->
-            sockets.put(
+            countedPorts.put(
                 port.number(),
-                new Socket(port, new LongSummaryStatistics(), new LongSummaryStatistics())));
+                new CountedPort(port, new LongSummaryStatistics(), new LongSummaryStatistics())));
   }
 
   // ---- ports and frames
 
   public List<Port> ports() {
-    return sockets.values().stream().map(Socket::port).toList();
+    return countedPorts.values().stream().map(CountedPort::port).toList();
   }
 
   /** Handles a frame that arrives at a port. */
   public void receive(int port, Frame frame) {
-    sockets.get(port).received.accept(frame.bytes().length);
-    new Pipeline(new Passage(frame), port, frame.bytes()).run();
+    countedPorts.get(port).received.accept(frame.bytes().length);
+    new Pipeline(new FrameContext(frame), port, frame.bytes()).run();
   }
 
   /** Brings a port up or down, and returns it. */
   public Port setUp(int number, boolean up) {
-    Socket old = sockets.get(number);
+    CountedPort old = countedPorts.get(number);
     Port port = new Port(dpid, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
-    sockets.put(number, new Socket(port, old.received, old.sent));
+    countedPorts.put(number, new CountedPort(port, old.received, old.sent));
     return port;
   }
 
   private boolean isUp(int port) {
-    return sockets.containsKey(port) && sockets.get(port).port.up();
+    return countedPorts.containsKey(port) && countedPorts.get(port).port.up();
   }
 
   private void send(int port, Frame frame) {
     if (isUp(port)) {
-      sockets.get(port).sent.accept(frame.bytes().length);
+      countedPorts.get(port).sent.accept(frame.bytes().length);
       outlet.transmit(port, frame);
     }
   }
 
-  /** The switch as one frame meets it; its copies share its limits. */
-  private final class Passage implements Pipeline.Tables {
+  /**
+   * Gives the pipeline access to the switch while it processes one frame. All copies of the frame
+   * share its hop limits.
+   */
+  private final class FrameContext implements Pipeline.Tables {
     private final Frame original;
 
-    Passage(Frame original) {
+    FrameContext(Frame original) {
       this.original = original;
     }
 
@@ -129,7 +137,7 @@ public final class Datapath {
 
     @Override
     public Collection<Integer> ports() {
-      return sockets.keySet();
+      return countedPorts.keySet();
     }
 
     @Override
@@ -148,16 +156,16 @@ public final class Datapath {
   // ---- messages
 
   /**
-   * Executes the message of a controller.
+   * Executes a message from a controller.
    *
-   * @throws SwitchRefusedException if that is impossible
+   * @throws SwitchRefusedException if the message is invalid
    */
   public void execute(SwitchMessage message) {
     if (message instanceof SwitchMessage.FlowMod mod) {
       change(mod);
     } else if (message instanceof SwitchMessage.PacketOut out) {
       check(out.actions(), true);
-      new Pipeline(new Passage(Frame.of(out.data())), out.inPort(), out.data())
+      new Pipeline(new FrameContext(Frame.of(out.data())), out.inPort(), out.data())
           .apply(out.actions());
     } else if (message instanceof SwitchMessage.ClearCookies clear) {
       removeIf(
@@ -173,12 +181,10 @@ public final class Datapath {
     }
   }
 
-  /**
-   * @param otherwise the code of the error if the message is impossible
-   */
-  static void check(boolean possible, String otherwise) {
-    if (!possible) {
-      throw new SwitchRefusedException(Errors.named(otherwise));
+  /** Rejects the current message with the given OpenFlow error code, unless the condition holds. */
+  static void check(boolean condition, String errorCode) {
+    if (!condition) {
+      throw new SwitchRefusedException(Errors.named(errorCode));
     }
   }
 
@@ -190,7 +196,7 @@ public final class Datapath {
       tables
           .get(rule.table())
           .remove(rule)
-          .ifPresent(gone -> tellRemoved(gone, FlowRemoved.Reason.DELETE));
+          .ifPresent(removed -> notifyRemoved(removed, FlowRemoved.Reason.DELETE));
       return;
     }
     rule.meter().ifPresent(meter -> check(meters.containsKey(meter), "OFPMMFC_UNKNOWN_METER"));
@@ -217,11 +223,13 @@ public final class Datapath {
     };
   }
 
-  /** The match must guarantee that the field to be set exists (OpenFlow 1.3, section A.2.5). */
+  /**
+   * Checks that the match guarantees the field that an action sets (OpenFlow 1.3, section A.2.5).
+   */
   private static void checkField(Action action, Match match) {
     if (action instanceof Action.SetField set) {
-      boolean there = set.field().lacking(match.fields()).isEmpty();
-      check(there, "OFPBAC_MATCH_INCONSISTENT");
+      boolean guaranteed = set.field().lacking(match.fields()).isEmpty();
+      check(guaranteed, "OFPBAC_MATCH_INCONSISTENT");
     }
   }
 
@@ -257,13 +265,13 @@ public final class Datapath {
 
   private void removeIf(Predicate<RuleTable.Entry> condition, FlowRemoved.Reason reason) {
     for (RuleTable table : tables) {
-      table.removeIf(condition).forEach(gone -> tellRemoved(gone, reason));
+      table.removeIf(condition).forEach(removed -> notifyRemoved(removed, reason));
     }
   }
 
-  private void tellRemoved(RuleTable.Entry gone, FlowRemoved.Reason reason) {
-    if (gone.notify) {
-      outlet.flowRemoved(new FlowRemoved(gone.rule.key(), gone.rule.cookie(), reason));
+  private void notifyRemoved(RuleTable.Entry removed, FlowRemoved.Reason reason) {
+    if (removed.notify) {
+      outlet.flowRemoved(new FlowRemoved(removed.rule.key(), removed.rule.cookie(), reason));
     }
   }
 
@@ -275,10 +283,10 @@ public final class Datapath {
   }
 
   public List<PortCounters> portStatistics() {
-    return sockets.values().stream().map(Datapath::statistics).toList();
+    return countedPorts.values().stream().map(Datapath::statistics).toList();
   }
 
-  private static PortCounters statistics(Socket at) {
+  private static PortCounters statistics(CountedPort at) {
     LongSummaryStatistics in = at.received;
     LongSummaryStatistics out = at.sent;
     return new PortCounters(

@@ -3,9 +3,10 @@ package io.vantage.testbed.emulation.datapath;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An Ethernet frame in flight. Its bytes never change; rewriting it creates a new frame. A frame
- * has a limit on the links that it may still cross, and shares a second limit with all its copies,
- * so that a loop ends in a counter and not in a hang.
+ * An Ethernet frame in flight. Its bytes never change, so rewriting it creates a new frame.
+ *
+ * <p>Two limits end forwarding loops. One counts the links that this frame has crossed, and the
+ * other those that all its copies together have crossed.
  */
 public record Frame(byte[] bytes, int hopsLeft, AtomicInteger crossingsLeft) {
   private static final int MAX_HOPS = 64;
@@ -21,15 +22,12 @@ public record Frame(byte[] bytes, int hopsLeft, AtomicInteger crossingsLeft) {
     return new Frame(changed, hopsLeft, crossingsLeft);
   }
 
-  /**
-   * Returns whether this frame, or all its copies together, has crossed so many links that it must
-   * be looping.
-   */
+  /** Returns whether a limit is reached, which means that the frame is looping. */
   public boolean exhausted() {
     return hopsLeft <= 0 || crossingsLeft.get() <= 0;
   }
 
-  /** Returns the frame at the far end of one more link. */
+  /** Returns the frame as it is after crossing one more link. */
   public Frame crossed() {
     crossingsLeft.decrementAndGet();
     return new Frame(bytes, hopsLeft - 1, crossingsLeft);

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/** The groups of a switch. */
+/** The group table of a switch. */
 final class Groups {
   private final Map<Integer, Group> groups = new TreeMap<>();
 
@@ -31,15 +31,18 @@ final class Groups {
   }
 
   /**
-   * Returns the buckets that a frame passes through: one per connection, the first live one in a
-   * fast-failover group, or all.
+   * Returns the buckets that process a frame. That is one bucket per connection for a select group,
+   * the first live bucket for a fast-failover group, and otherwise all buckets.
    */
   List<Group.Bucket> choose(int number, byte[] frame, IntPredicate isLive) {
     int connection = EthernetFrame.parse(frame).map(header -> hash(header, frame)).orElse(0);
     return has(number) ? groups.get(number).bucketsFor(connection, isLive) : List.of();
   }
 
-  /** Like a real switch, keeps the fragments of a packet together: only the first has ports. */
+  /**
+   * Hashes the connection of a frame. As in a real switch, fragments are hashed by their addresses
+   * alone, because only the first one has transport ports.
+   */
   private static int hash(EthernetFrame header, byte[] frame) {
     return header.payload() instanceof Payload.Ip ip && Fragment.of(header, frame).isPresent()
         ? Objects.hash(ip.src(), ip.dst())

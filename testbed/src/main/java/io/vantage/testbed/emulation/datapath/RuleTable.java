@@ -19,24 +19,24 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * One flow table. Rules of one priority whose matches examine the same bits share a hash table, so
- * a lookup takes one probe for all of them, not one comparison per rule.
+ * A flow table that uses tuple space search. Rules with the same priority and the same match masks
+ * share a hash table, so one probe covers all of them.
  */
 final class RuleTable {
-  /** The highest priority first. */
-  private final List<Shape> shapes = new ArrayList<>();
+  /** The subtables, with the highest priority first. */
+  private final List<Subtable> subtables = new ArrayList<>();
 
   /** Whether a rule with a timeout was ever added. */
   boolean mayExpire;
 
   Stream<Entry> rules() {
-    return shapes.stream().flatMap(shape -> shape.rules.values().stream());
+    return subtables.stream().flatMap(subtable -> subtable.rules.values().stream());
   }
 
   /** Returns the matching rule with the highest priority. */
   Optional<Entry> lookup(PacketFields packet) {
-    for (Shape shape : shapes) {
-      Optional<Entry> found = shape.values(packet).map(shape.rules::get);
+    for (Subtable subtable : subtables) {
+      Optional<Entry> found = subtable.values(packet).map(subtable.rules::get);
       if (found.isPresent()) {
         return found;
       }
@@ -44,45 +44,45 @@ final class RuleTable {
     return Optional.empty();
   }
 
-  /** Adds a rule, or replaces the one with the same key and continues its counters. */
+  /** Adds a rule. If a rule with the same key exists, it is replaced and its counters are kept. */
   void put(Entry added) {
     mayExpire |= added.rule.hasTimeout();
     remove(added.rule).ifPresent(before -> added.count = before.count);
-    shapeOf(added.rule).rules.put(values(added.rule.match()), added);
+    subtableOf(added.rule).rules.put(values(added.rule.match()), added);
   }
 
   /** Removes the rule with the same key. */
   Optional<Entry> remove(FlowRule rule) {
-    Shape shape = shapeOf(rule);
-    Optional<Entry> gone = Optional.ofNullable(shape.rules.remove(values(rule.match())));
-    shapes.removeIf(each -> each.rules.isEmpty());
-    return gone;
+    Subtable subtable = subtableOf(rule);
+    Optional<Entry> removed = Optional.ofNullable(subtable.rules.remove(values(rule.match())));
+    subtables.removeIf(each -> each.rules.isEmpty());
+    return removed;
   }
 
   /** Removes and returns the rules that meet a condition. */
   List<Entry> removeIf(Predicate<Entry> condition) {
-    List<Entry> gone = rules().filter(condition).toList();
-    gone.forEach(each -> remove(each.rule));
-    return gone;
+    List<Entry> removed = rules().filter(condition).toList();
+    removed.forEach(each -> remove(each.rule));
+    return removed;
   }
 
-  private Shape shapeOf(FlowRule rule) {
-    List<Part> parts =
+  private Subtable subtableOf(FlowRule rule) {
+    List<FieldMask> parts =
         rule.match().fields().stream()
-            .map(each -> new Part(each.field(), each.highMask(), each.mask()))
+            .map(each -> new FieldMask(each.field(), each.highMask(), each.mask()))
             .toList();
-    for (Shape shape : shapes) {
-      if (shape.priority == rule.priority() && shape.parts.equals(parts)) {
-        return shape;
+    for (Subtable subtable : subtables) {
+      if (subtable.priority == rule.priority() && subtable.parts.equals(parts)) {
+        return subtable;
       }
     }
-    Shape added = new Shape(rule.priority(), parts, new HashMap<>());
-    shapes.add(added);
-    shapes.sort(Comparator.comparingInt(Shape::priority).reversed());
+    Subtable added = new Subtable(rule.priority(), parts, new HashMap<>());
+    subtables.add(added);
+    subtables.sort(Comparator.comparingInt(Subtable::priority).reversed());
     return added;
   }
 
-  /** Returns the values that a packet must have in the examined bits to match. */
+  /** Returns the key of a match in its subtable. */
   private static List<Long> values(Match match) {
     return Longs.asList(
         match.fields().stream()
@@ -90,16 +90,18 @@ final class RuleTable {
             .toArray());
   }
 
-  /** The examined bits of one field. */
-  private record Part(Field field, long highMask, long mask) {}
+  /** The mask of one match field. */
+  private record FieldMask(Field field, long highMask, long mask) {}
 
-  /** Rules of one priority whose matches examine the same bits, by the values of these. */
-  private record Shape(int priority, List<Part> parts, Map<List<Long>, Entry> rules) {
-    /** Returns the values that a packet has in these bits; empty if it lacks a field. */
+  /** The rules with the same priority and the same masks, indexed by their match values. */
+  private record Subtable(int priority, List<FieldMask> parts, Map<List<Long>, Entry> rules) {
+    /**
+     * Returns the masked field values of a packet, or empty if the packet lacks one of the fields.
+     */
     Optional<List<Long>> values(PacketFields packet) {
       long[] values = new long[2 * parts.size()];
       for (int i = 0; i < parts.size(); i++) {
-        Part part = parts.get(i);
+        FieldMask part = parts.get(i);
         if (!packet.has(part.field)) {
           return Optional.empty();
         }
@@ -119,6 +121,8 @@ final class RuleTable {
     private LongSummaryStatistics count = new LongSummaryStatistics();
 
     /**
+     * Creates an entry with zero counters.
+     *
      * @param notify whether to notify the controllers of its removal
      */
     Entry(FlowRule rule, boolean notify, long nowNanos) {

@@ -2,7 +2,10 @@ package io.vantage.testbed.emulation.datapath;
 
 import io.vantage.model.Meter;
 
-/** The state of a meter. Without a burst size, a second's worth may pass, as in Open vSwitch. */
+/**
+ * The token bucket of a meter. Without a burst size, it holds the tokens for one second, as in Open
+ * vSwitch.
+ */
 final class TokenBucket {
   private final Meter meter;
   private final long capacity;

@@ -12,14 +12,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code vantage places}. */
+/** Implements {@code vantage locations}, which stores the locations of switches in the cluster. */
 @Command(
-    name = "places",
+    name = "locations",
     description = {
-      "Stores the places of a network's switches in the cluster, so that the web page shows a map.",
-      "Each place is a configuration value, place.ID = {\"name\", \"latitude\", \"longitude\"}."
-    })
-public final class PlacesCommand extends LocalCommand {
+      "Stores the locations of switches for the map in the web UI.",
+      "Each location is stored as the configuration value place.ID, with a name, a"
+          + " latitude and a longitude."
+    },
+    footer = {"", "Example:", "  vantage locations internet2 --at Chicago,Houston,Seattle"})
+public final class LocationsCommand extends LocalCommand {
   @Mixin private ApiClient api;
 
   @Parameters(
@@ -30,8 +32,8 @@ public final class PlacesCommand extends LocalCommand {
   @Option(
       names = "--at",
       split = ",",
-      paramLabel = "PLACE",
-      description = "Places of the replicas by name (default: none).")
+      paramLabel = "SITE",
+      description = "Sites of the replicas by name (default: none).")
   private List<String> at = List.of();
 
   @Override
@@ -40,14 +42,14 @@ public final class PlacesCommand extends LocalCommand {
     values.forEach(
         (key, value) ->
             api.request("PUT", "configuration/" + key, JsonText.object().put("value", value)));
-    out().println(values.size() + " places stored");
+    out().println(values.size() + " locations stored");
     return 0;
   }
 
   private Map<String, String> values() {
     TopologySpec network = Topologies.of(topology);
     int[] replicas = at.isEmpty() ? new int[0] : new Sites(network).named(at);
-    Map<String, String> values = Places.of(network, replicas);
+    Map<String, String> values = Locations.of(network, replicas);
     checkArgument(!values.isEmpty(), "%s has no coordinates", topology);
     return values;
   }

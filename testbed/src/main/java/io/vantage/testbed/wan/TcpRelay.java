@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Relays TCP connections with the delays of a {@link Wan}. A route listens only while its target
- * does, so that connections to a replica that has ended are refused, as on a real network.
+ * listens, so that connections to a stopped replica are refused, as on a real network.
  */
-public final class Relay implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
+public final class TcpRelay implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TcpRelay.class);
   private static final int THREADS = 2;
   private static final int CONNECT_MILLIS = 2000;
   private static final long PROBE_MILLIS = 100;
@@ -52,8 +52,8 @@ public final class Relay implements AutoCloseable {
   /**
    * A route through the network.
    *
-   * @param from the end that connects
-   * @param to the end that accepts
+   * @param from the endpoint that connects
+   * @param to the endpoint that accepts the connection
    */
   public record Route(int from, int to, InetSocketAddress listen, InetSocketAddress target) {}
 
@@ -62,7 +62,7 @@ public final class Relay implements AutoCloseable {
    *
    * @throws UncheckedIOException if it cannot listen on an address
    */
-  public Relay(Wan wan, List<Route> routes) {
+  public TcpRelay(Wan wan, List<Route> routes) {
     this.wan = wan;
     for (Route route : routes) {
       targets
@@ -72,7 +72,7 @@ public final class Relay implements AutoCloseable {
     }
     try {
       for (Target target : targets.values()) {
-        target.routes.forEach(Relay::requireFree);
+        target.routes.forEach(TcpRelay::requireFree);
         target.loop.execute(target::probe);
       }
     } catch (RuntimeException e) {
@@ -82,7 +82,10 @@ public final class Relay implements AutoCloseable {
     wan.listen(() -> lines.forEach(DelayLine::wake));
   }
 
-  /** Fails now if an address is not available; later, the relay can only retry. */
+  /**
+   * Fails at once if an address is in use, because the relay could later only retry in the
+   * background.
+   */
   private static void requireFree(Route route) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
@@ -106,14 +109,14 @@ public final class Relay implements AutoCloseable {
         .childHandler(
             new ChannelInitializer<Channel>() {
               @Override
-              protected void initChannel(Channel caller) {
-                accept(route, caller);
+              protected void initChannel(Channel client) {
+                accept(route, client);
               }
             })
         .bind(route.listen);
   }
 
-  /** Opens connections that read nothing yet. */
+  /** Returns a bootstrap for connections that do not read until they are told to. */
   private static Bootstrap connector(EventLoop loop) {
     return new Bootstrap()
         .group(loop)
@@ -125,44 +128,46 @@ public final class Relay implements AutoCloseable {
   }
 
   /** Connects an accepted channel to its target, on the same event loop. */
-  private void accept(Route route, Channel caller) {
-    connector(caller.eventLoop())
+  private void accept(Route route, Channel client) {
+    connector(client.eventLoop())
         .connect(route.target)
         .addListener(
             (ChannelFuture done) -> {
               if (done.isSuccess()) {
-                join(route, caller, done.channel());
+                join(route, client, done.channel());
               } else {
-                caller.config().setOption(ChannelOption.SO_LINGER, 0);
-                caller.close();
+                client.config().setOption(ChannelOption.SO_LINGER, 0);
+                client.close();
                 targets.get(route.target).check();
               }
             });
   }
 
-  private void join(Route route, Channel caller, Channel callee) {
-    DelayLine there =
-        new DelayLine(caller, callee, () -> wan.conditions(route.from, route.to), timer);
-    DelayLine back =
-        new DelayLine(callee, caller, () -> wan.conditions(route.to, route.from), timer);
-    there.opposite = back;
-    back.opposite = there;
-    for (DelayLine line : List.of(there, back)) {
+  private void join(Route route, Channel client, Channel server) {
+    DelayLine forward =
+        new DelayLine(client, server, () -> wan.conditions(route.from, route.to), timer);
+    DelayLine backward =
+        new DelayLine(server, client, () -> wan.conditions(route.to, route.from), timer);
+    forward.opposite = backward;
+    backward.opposite = forward;
+    for (DelayLine line : List.of(forward, backward)) {
       lines.add(line);
       line.from.pipeline().addLast(line);
     }
-    // While one end is open, either line may hold data or have stopped reading because of a cut.
-    caller
+    // Keep both lines until both channels are closed, because either may still hold data.
+    client
         .closeFuture()
         .addListener(
             first ->
-                callee.closeFuture().addListener(last -> lines.removeAll(List.of(there, back))));
-    callee.closeFuture().addListener(closed -> targets.get(route.target).check());
-    there.open();
-    back.open();
+                server
+                    .closeFuture()
+                    .addListener(last -> lines.removeAll(List.of(forward, backward))));
+    server.closeFuture().addListener(closed -> targets.get(route.target).check());
+    forward.open();
+    backward.open();
   }
 
-  /** The target of routes; its state belongs to its event loop. */
+  /** The target address of one or more routes. Its state is confined to its event loop. */
   private final class Target {
     private final InetSocketAddress address;
     private final EventLoop loop;
@@ -177,8 +182,8 @@ public final class Relay implements AutoCloseable {
     }
 
     /**
-     * Checks whether the target is still there, after a connection has ended or was refused.
-     * Thread-safe.
+     * Checks whether the target still listens, after a connection was closed or refused. Any thread
+     * may call this.
      */
     void check() {
       if (!loop.isShuttingDown()) {

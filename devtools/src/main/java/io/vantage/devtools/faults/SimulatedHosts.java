@@ -21,14 +21,17 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** The hosts, at first one per switch. They announce themselves, and move; more join later. */
-final class Hosts {
+/**
+ * Simulates the hosts, which announce themselves, send traffic and move. At first there is one host
+ * on each switch, and more join later.
+ */
+final class SimulatedHosts {
   private static final int PORT = 3;
-  private static final int DATA = 1000;
-  private static final int STRANGER = 98;
+  private static final int UDP_PORT = 1000;
+  private static final int ATTACKER = 98;
 
-  /** Hexadecimal addresses that no host should claim, but one can. */
-  private static final List<String> STRANGE =
+  /** IP addresses, in hexadecimal, that no host should use but an attacker can spoof. */
+  private static final List<String> INVALID_ADDRESSES =
       List.of(
           "00000000",
           "ffffffff",
@@ -42,34 +45,34 @@ final class Hosts {
           "fe800000000000000000000000000001");
 
   private final List<PlainSwitch> switches;
-  private final List<PlainSwitch> places;
+  private final List<PlainSwitch> locations;
   private final SplittableRandom random;
   private int datagrams;
 
-  Hosts(List<PlainSwitch> switches, SplittableRandom random) {
+  SimulatedHosts(List<PlainSwitch> switches, SplittableRandom random) {
     this.switches = switches;
     this.random = random;
-    this.places = new ArrayList<>(switches);
-    switches.forEach(sw -> sw.tap(PORT, frame -> hear(sw, frame)));
+    this.locations = new ArrayList<>(switches);
+    switches.forEach(sw -> sw.tap(PORT, frame -> onFrame(sw, frame)));
   }
 
-  /** Answers requests for the addresses of hosts. */
-  private void hear(PlainSwitch place, byte[] bytes) {
+  /** Answers ARP requests and neighbour solicitations for the addresses of the hosts. */
+  private void onFrame(PlainSwitch location, byte[] bytes) {
     EthernetFrame frame = EthernetFrame.parse(bytes).orElseThrow();
     if (frame.payload() instanceof Payload.Arp arp && arp.operation() == Payload.Arp.REQUEST) {
-      answer(place, frame, arp.targetAddress());
+      answer(location, frame, arp.targetAddress());
     } else if (frame.payload() instanceof Payload.Ip ip
         && ip.transport() instanceof TransportHeader.NeighbourSolicitation asked) {
-      answer(place, frame, asked.target());
+      answer(location, frame, asked.target());
     }
   }
 
-  private void answer(PlainSwitch place, EthernetFrame request, InetAddress wanted) {
-    IntStream.range(0, places.size())
-        .filter(host -> places.get(host).equals(place) && addresses(host).contains(wanted))
-        .mapToObj(Hosts::mac)
+  private void answer(PlainSwitch location, EthernetFrame request, InetAddress target) {
+    IntStream.range(0, locations.size())
+        .filter(host -> locations.get(host).equals(location) && addresses(host).contains(target))
+        .mapToObj(SimulatedHosts::mac)
         .findFirst()
-        .ifPresent(owner -> place.receive(PORT, Neighbours.answer(request, owner)));
+        .ifPresent(owner -> location.receive(PORT, Neighbours.answer(request, owner)));
   }
 
   private static MacAddress mac(int host) {
@@ -82,43 +85,44 @@ final class Hosts {
         InetAddresses.forString("2001:db8::" + (1 + host)));
   }
 
-  /** Makes a host announce its addresses to all others, and send one of them data. */
-  void speak(int host) {
-    PlainSwitch place = places.get(host);
+  /** Makes a host announce its addresses and send a datagram to another host. */
+  void sendTraffic(int host) {
+    PlainSwitch location = locations.get(host);
     for (InetAddress address : addresses(host)) {
-      place.receive(PORT, Frames.announcement(mac(host), address, 0));
+      location.receive(PORT, Frames.announcement(mac(host), address, 0));
     }
-    int other = (host + 1 + ++datagrams % (places.size() - 1)) % places.size();
-    place.receive(
+    int other = (host + 1 + ++datagrams % (locations.size() - 1)) % locations.size();
+    location.receive(
         PORT,
         Frames.udp(
             mac(other),
             mac(host),
             0,
-            new Frames.Endpoint(addresses(host).get(0), DATA),
-            new Frames.Endpoint(addresses(other).get(0), DATA),
+            new Frames.Endpoint(addresses(host).get(0), UDP_PORT),
+            new Frames.Endpoint(addresses(other).get(0), UDP_PORT),
             new byte[8]));
   }
 
-  /** Makes all hosts speak that were there from the beginning. */
-  void speak() {
+  /** Makes each of the initial hosts send traffic. */
+  void sendTraffic() {
     for (int host = 0; host < switches.size(); host++) {
-      speak(host);
+      sendTraffic(host);
     }
   }
 
   /**
-   * Makes one more host claim the address of another, or a strange one, in a packet that may be
-   * damaged.
+   * Sends a packet with a spoofed address, either that of another host or an invalid one. The
+   * packet may also be malformed.
    */
   void sendSpoofedPacket() {
     String own = random.nextBoolean() ? "10.0.0.1" : "2001:db8::9";
     InetAddress address = InetAddresses.forString(own);
-    byte[] strange = HexFormat.of().parseHex(STRANGE.get(random.nextInt(STRANGE.size())));
-    if (strange.length == address.getAddress().length) {
-      address = IpPrefix.address(strange);
+    byte[] invalid =
+        HexFormat.of().parseHex(INVALID_ADDRESSES.get(random.nextInt(INVALID_ADDRESSES.size())));
+    if (invalid.length == address.getAddress().length) {
+      address = IpPrefix.address(invalid);
     }
-    byte[] frame = Frames.announcement(mac(STRANGER), address, 0);
+    byte[] frame = Frames.announcement(mac(ATTACKER), address, 0);
     if (random.nextInt(4) == 0) {
       frame[random.nextInt(14, frame.length)] = (byte) random.nextInt();
     }
@@ -126,28 +130,28 @@ final class Hosts {
     switches.get(random.nextInt(switches.size())).receive(PORT, Arrays.copyOf(frame, length));
   }
 
-  /** Attaches another host to each switch, which speaks once. */
+  /** Attaches a new host to each switch. Each new host sends traffic once. */
   void join() {
     for (PlainSwitch sw : switches) {
-      places.add(sw);
-      speak(places.size() - 1);
+      locations.add(sw);
+      sendTraffic(locations.size() - 1);
     }
   }
 
   void move(int host, int dpid) {
-    places.set(host % places.size(), switches.get(dpid % switches.size()));
-    speak(host % places.size());
+    locations.set(host % locations.size(), switches.get(dpid % switches.size()));
+    sendTraffic(host % locations.size());
   }
 
-  /** Returns the hosts that are not where the cluster believes them to be. */
+  /** Returns a message for each host whose location or addresses are wrong in the view. */
   List<String> misplaced(NetworkView view) {
     List<String> wrong = new ArrayList<>();
-    for (int host = 0; host < places.size(); host++) {
+    for (int host = 0; host < locations.size(); host++) {
       Optional<Host> known = view.topology().host(mac(host), 0);
       Optional<ConnectPoint> seen = known.map(Host::location);
-      ConnectPoint place = places.get(host).at(PORT);
-      if (!seen.equals(Optional.of(place))) {
-        wrong.add("host " + mac(host) + " is at " + place + ", not " + seen);
+      ConnectPoint location = locations.get(host).at(PORT);
+      if (!seen.equals(Optional.of(location))) {
+        wrong.add("host " + mac(host) + " is at " + location + ", not " + seen);
       } else if (!known.get().addresses().containsAll(addresses(host))) {
         wrong.add("host " + mac(host) + " has only " + known.get().addresses());
       }

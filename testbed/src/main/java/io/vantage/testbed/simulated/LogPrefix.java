@@ -6,10 +6,10 @@ import io.vantage.simulator.Simulation;
 import java.util.Locale;
 
 /**
- * When and where a message was logged: the seconds since the start of the simulation and the
- * machine, or the time of day outside simulations.
+ * Formats the prefix of a log line: the simulated time and the machine, or the time of day outside
+ * a simulation.
  */
-public final class LogPlace extends DateConverter {
+public final class LogPrefix extends DateConverter {
   @Override
   public String convert(ILoggingEvent event) {
     return Simulation.current()

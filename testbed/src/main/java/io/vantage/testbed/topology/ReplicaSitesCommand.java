@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** A command that places replicas in a network, which provides the distances. */
-public abstract class PlacingCommand extends LocalCommand {
+/** The base class of commands that place replicas at the sites of a topology. */
+public abstract class ReplicaSitesCommand extends LocalCommand {
   @Option(
       names = "--topology",
       paramLabel = "NAME|FILE",
@@ -19,11 +19,11 @@ public abstract class PlacingCommand extends LocalCommand {
   @Option(
       names = "--at",
       split = ",",
-      paramLabel = "PLACE",
-      description = "Places of the replicas by name (default: the k-median of the network).")
+      paramLabel = "SITE",
+      description = "Sites of the replicas by name (default: the k-median of the network).")
   private List<String> at = List.of();
 
-  /** Returns the network, after its warnings. */
+  /** Reads the topology, prints its warnings, and returns its sites. */
   protected final Sites sites() {
     TopologySpec network = Topologies.of(topology);
     network.warnings().forEach(err()::println);
@@ -31,16 +31,17 @@ public abstract class PlacingCommand extends LocalCommand {
   }
 
   /**
-   * Returns the places of the replicas.
+   * Returns the site of each replica.
    *
-   * @param replicas their number; if absent, that of the named places, or else the usual one
+   * @param replicas the number of replicas. If it is empty, the number of sites in {@code --at} is
+   *     used, or else {@code defaultCount}.
    * @throws IllegalArgumentException with a message that names the option and the rule
    */
-  protected final int[] places(Sites sites, Optional<Integer> replicas, int usual) {
-    int count = replicas.orElse(at.isEmpty() ? usual : at.size());
-    int most = LocalCluster.MAX_REPLICAS;
+  protected final int[] replicaSites(Sites sites, Optional<Integer> replicas, int defaultCount) {
+    int count = replicas.orElse(at.isEmpty() ? defaultCount : at.size());
+    int max = LocalCluster.MAX_REPLICAS;
     checkArgument(
-        count >= 1 && count <= most, "--replicas must be from 1 to %s, not %s", most, count);
-    return sites.places(count, at);
+        count >= 1 && count <= max, "--replicas must be from 1 to %s, not %s", max, count);
+    return sites.replicaSites(count, at);
   }
 }

@@ -7,28 +7,28 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The events of a life, in chronological order. */
-final class Story {
+/** Records the faults of a run and their consequences, in chronological order. */
+final class RunHistory {
   private final Simulation simulation;
   private final List<String> lines = new ArrayList<>();
   private final Map<String, Integer> faults = new TreeMap<>();
 
-  Story(Simulation simulation) {
+  RunHistory(Simulation simulation) {
     this.simulation = simulation;
   }
 
-  void tell(String what) {
+  void add(String what) {
     lines.add(line(simulation, what));
   }
 
-  /** Returns the text after the present time. */
+  /** Prefixes a text with the current simulated time. */
   static String line(Simulation simulation, String what) {
     return String.format(Locale.ROOT, "%9.3f s  %s", simulation.now() / 1e9, what);
   }
 
-  void tell(Fault.Kind kind, String what) {
+  void add(Fault.Kind kind, String what) {
     faults.merge(kind.text(), 1, Integer::sum);
-    tell(kind.text() + " " + what);
+    add(kind.text() + " " + what);
   }
 
   boolean has(Fault.Kind kind) {

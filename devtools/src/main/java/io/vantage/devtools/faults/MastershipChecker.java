@@ -20,14 +20,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks at one switch that it never accepts a change from a deposed master: only its master
- * changes it, and no replica becomes master after a later leader has. Ignores generation IDs, which
- * are the means to that end.
+ * Checks that a switch never accepts a change from a deposed master.
+ *
+ * <p>Only the master may change the switch, and no replica may become master after a newer leader
+ * has. The checker ignores generation IDs, because they are the mechanism under test.
  */
-final class MasterWitness implements FaultySwitch.Witness {
-  /** What a replica knew when it asked to be master. */
+final class MastershipChecker implements FaultySwitch.Witness {
+  /** The state of a replica at the time when it requested the master role. */
   private record Claim(ReplicaId replica, Leadership leadership, Map<PartitionId, Long> applied) {
-    /** Of another partition, it is older if the other one knew more of its log: the move. */
+    /**
+     * Returns whether the other claim is newer. If the switch has moved between partitions, the
+     * other claim is newer if its replica had applied more of this partition's log, which includes
+     * the move.
+     */
     boolean isDeposedBy(Claim other) {
       PartitionId partition = leadership.partition();
       if (!partition.equals(other.leadership.partition())) {
@@ -43,14 +48,14 @@ final class MasterWitness implements FaultySwitch.Witness {
   private final Consumer<String> violations;
   private Optional<Claim> master = Optional.empty();
 
-  MasterWitness(
+  MastershipChecker(
       DatapathId dpid, Function<SwitchListener, Controller> replicas, Consumer<String> violations) {
     this.dpid = dpid;
     this.replicas = replicas;
     this.violations = violations;
   }
 
-  /** A switch that has restarted cannot know who was its master. */
+  /** Forgets the master, because a switch that has restarted does not know it any more. */
   void forget() {
     master = Optional.empty();
   }
@@ -76,7 +81,7 @@ final class MasterWitness implements FaultySwitch.Witness {
 
   @Override
   public void changes(SwitchListener replica, Role role, SwitchMessage change) {
-    // Every replica gives a switch that it does not know the rules that all switches have.
+    // Any replica may install the base rules on a switch that it does not know yet.
     boolean isBaseRule =
         change instanceof FlowMod mod
             && mod.command() == FlowMod.Command.ADD

@@ -22,40 +22,48 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Injects faults into a world, as long as most replicas keep running. */
-final class Faults {
+/**
+ * Injects faults into a {@link World}. It skips a fault that would leave less than a majority of
+ * the replicas running, except for a blackout.
+ */
+final class FaultInjector {
   private static final Duration TRANSFER = Duration.ofSeconds(1);
-  private static final Duration HANGS = Duration.ofMillis(2500);
-  private static final int MOST_PARTITIONS = 5;
+  private static final Duration DISK_HANG = Duration.ofMillis(2500);
+  private static final int MAX_PARTITIONS = 5;
   private static final long ROLL_BACK_MILLIS = 3000;
 
-  /** About how long a switch takes to move. */
+  /** The approximate time that a switch takes to move to another partition. */
   private static final long MOVE_MILLIS = 700;
 
   private final World world;
   private final SimulatedCluster cluster;
   private final Simulation simulation;
-  private final Story story;
+  private final RunHistory history;
   private final MemberChanges members;
   private final BackupChecks backups;
 
-  /** Number of data partitions that the operator knows of. */
+  /** The number of data partitions that are known to exist. */
   private int partitions;
 
-  /** What ends each fault; does nothing if that has ended. */
-  private final List<Runnable> ends = new ArrayList<>();
+  /** The actions that end the faults. They do nothing if their fault has already ended. */
+  private final List<Runnable> endActions = new ArrayList<>();
 
-  Faults(World world, Story story, MemberChanges members, BackupChecks backups, int partitions) {
+  FaultInjector(
+      World world,
+      RunHistory history,
+      MemberChanges members,
+      BackupChecks backups,
+      int partitions) {
     this.members = members;
     this.world = world;
     this.cluster = world.cluster;
     this.simulation = world.simulation;
-    this.story = story;
+    this.history = history;
     this.backups = backups;
     this.partitions = partitions;
   }
 
-  void happen(Fault fault) {
+  void inject(Fault fault) {
     ReplicaId one = cluster.ids().get(fault.one() % cluster.ids().size());
     ReplicaId other = cluster.ids().get(fault.other() % cluster.ids().size());
     PartitionId partition = partition(fault.other());
@@ -66,47 +74,48 @@ final class Faults {
       case KILL, LOSE_POWER -> kill(one, fault, fault.kind());
       case KILL_LEADER ->
           cluster.leader(partition).ifPresent(leader -> kill(leader, fault, fault.kind()));
-      case WIPE, DAMAGE -> kill(one, fault, world.hasAllDisks() ? fault.kind() : Kind.KILL);
+      case WIPE, CORRUPT_SNAPSHOT ->
+          kill(one, fault, world.hasAllDisks() ? fault.kind() : Kind.KILL);
       case BLACKOUT -> blackout(fault);
       case CUT -> {
         ReplicaId peer = other.equals(one) ? next(one) : other;
-        story.tell(fault.kind(), one + " " + peer);
+        history.add(fault.kind(), one + " " + peer);
         cluster.network().cut(one, peer);
       }
       case ISOLATE -> {
-        story.tell(fault.kind(), one.name());
+        history.add(fault.kind(), one.name());
         cluster.network().isolate(one, cluster.ids());
       }
-      case NARROW -> {
+      case LOW_BANDWIDTH -> {
         double narrow = 20_000 + 1000.0 * fault.other();
         String what = one + " to " + (int) narrow + " B/s";
         during(fault, what, on -> world.bandwidth(one, on ? narrow : Double.POSITIVE_INFINITY));
       }
       case HEAL -> {
-        story.tell(fault.kind(), "all links");
+        history.add(fault.kind(), "all links");
         cluster.network().heal();
       }
       case TRANSFER -> transfer(one, other, partition);
       case SLOW_TRANSFER -> {
-        if (fault.atMillis() + HANGS.toMillis() < Plan.LOAD_MILLIS) {
+        if (fault.atMillis() + DISK_HANG.toMillis() < Plan.LOAD_MILLIS) {
           cluster.leader(partition).ifPresent(this::hangDisk);
         }
         transfer(one, other, partition);
       }
       case FREEZE -> during(fault, one.name(), on -> cluster.machine(one).freeze(on));
-      case CONTEND ->
+      case CPU_CONTENTION ->
           during(fault, one.name(), on -> cluster.machine(one).contention(on ? 0.95 : 0));
       case SET_CLOCK -> {
-        boolean isFar = fault.other() % 4 == 0; // as after the end of summer time
+        boolean isFar = fault.other() % 4 == 0; // as at the end of daylight saving time
         Duration by = isFar ? Duration.ofHours(-1) : Duration.ofMillis(fault.millis() - 2000);
-        story.tell(fault.kind(), one + " by " + by.toMillis() + " ms");
+        history.add(fault.kind(), one + " by " + by.toMillis() + " ms");
         cluster.machine(one).jump(by);
-        // Links between switches of replicas whose clocks are far apart are not found until then.
+        // Undo it later, because links are not discovered while the clocks are far apart.
         after(fault.millis(), () -> cluster.machine(one).jump(by.negated()));
       }
       case DRIFT -> {
         double rate = 1 + (fault.other() - 500) / 10_000.0;
-        story.tell(fault.kind(), one + " at " + rate);
+        history.add(fault.kind(), one + " at " + rate);
         cluster.machine(one).drift(rate);
       }
       case SLOW_DISK -> {
@@ -116,15 +125,15 @@ final class Faults {
             fault, what, on -> cluster.machine(one).slowDisk(Duration.ofMillis(on ? millis : 0)));
       }
       case FULL_DISK -> {
-        story.tell(fault.kind(), "of " + one + " for " + fault.millis() + " ms");
+        history.add(fault.kind(), "of " + one + " for " + fault.millis() + " ms");
         disks.fill(cluster.disk(one));
-        endLater(fault, () -> disks.mend(cluster.disk(one)));
+        endLater(fault, () -> disks.repair(cluster.disk(one)));
       }
       case FAILING_DISK -> {
         int times = 1 + fault.other() % 3;
-        story.tell(fault.kind(), "of " + one + ", " + times + " times");
+        history.add(fault.kind(), "of " + one + ", " + times + " times");
         disks.fail(cluster.disk(one), times);
-        endLater(fault, () -> disks.mend(cluster.disk(one)));
+        endLater(fault, () -> disks.repair(cluster.disk(one)));
       }
       case ROLL_BACK -> {
         Map<Path, byte[]> copy = disks.copy(cluster.disk(one));
@@ -133,18 +142,18 @@ final class Faults {
           after(later, () -> rollBack(one, copy));
         }
       }
-      case VANISH -> {
-        if (world.canSpare(one) && world.hasAllDisks()) {
-          story.tell(fault.kind(), "of the directory of " + one);
+      case DELETE_DIRECTORY -> {
+        if (world.canStop(one) && world.hasAllDisks()) {
+          history.add(fault.kind(), "of the directory of " + one);
           world.deleteDirectory(one);
         }
       }
-      case ADD_MEMBER, REMOVE_MEMBER, REPLACE_MEMBER ->
+      case ADD_REPLICA, REMOVE_REPLICA, REPLACE_REPLICA ->
           members.begin(fault, one, (id, cause) -> kill(id, cause, Kind.LOSE_POWER));
       case BACKUP -> {
         long later = fault.millis() % MOVE_MILLIS;
         if (fault.millis() % 3 > 0) {
-          happen(new Fault(fault.atMillis(), Kind.MOVE_SWITCH, fault.one(), fault.other(), 0));
+          inject(new Fault(fault.atMillis(), Kind.MOVE_SWITCH, fault.one(), fault.other(), 0));
         }
         if (fault.atMillis() + later < Plan.LOAD_MILLIS) {
           after(later, () -> atReady(other, fault.kind(), backups::backUp));
@@ -154,32 +163,32 @@ final class Faults {
           atReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
       case ADD_PARTITION -> addPartition(one, fault);
       case RESTART_SWITCH -> {
-        story.tell(fault.kind(), sw.id().toString());
+        history.add(fault.kind(), sw.id().toString());
         world.restartSwitch(number);
       }
       case PULL_CABLE -> during(fault, "of " + sw.id(), on -> world.cable(number, !on));
       case SLOW_SWITCH -> during(fault, sw, Defect.SLOW);
       case LATE_BARRIERS -> during(fault, sw, Defect.LATE_BARRIERS);
-      case DEAF_SWITCH -> during(fault, sw, Defect.DEAF);
-      case FORGETFUL_SWITCH -> during(fault, sw, Defect.FORGETFUL);
+      case STALLED_SWITCH -> during(fault, sw, Defect.DEAF);
+      case SWITCH_DROPS_RULES -> during(fault, sw, Defect.FORGETFUL);
       case SILENT_LINK ->
           during(fault, "from " + sw.id(), on -> world.silence(number, fault.other() % 2 == 0, on));
       case FLAP -> flap(fault, number);
       case MOVE_HOST -> {
-        story.tell(fault.kind(), "to switch " + sw.id());
+        history.add(fault.kind(), "to switch " + sw.id());
         world.hosts.move(fault.other(), fault.one());
       }
       case MOVE_SWITCH -> {
-        story.tell(fault.kind(), sw.id() + " to " + partition);
+        history.add(fault.kind(), sw.id() + " to " + partition);
         NetworkCommand move = new NetworkCommand.BeginMove(sw.id(), partition);
         call(one, it -> it.network().submit(move));
       }
     }
   }
 
-  /** Turns something on now, and off when the fault ends. */
+  /** Turns a condition on now, and off when the fault ends. */
   private void during(Fault fault, String what, Consumer<Boolean> change) {
-    story.tell(fault.kind(), what + " for " + fault.millis() + " ms");
+    history.add(fault.kind(), what + " for " + fault.millis() + " ms");
     change.accept(true);
     endLater(fault, () -> change.accept(false));
   }
@@ -204,13 +213,13 @@ final class Faults {
   }
 
   private void endLater(Fault fault, Runnable end) {
-    ends.add(end);
+    endActions.add(end);
     after(fault.millis(), end);
   }
 
-  /** Ends all faults now that end by themselves. */
+  /** Ends all temporary faults now. */
   void endAll() {
-    ends.forEach(Runnable::run);
+    endActions.forEach(Runnable::run);
   }
 
   private ReplicaId next(ReplicaId id) {
@@ -222,8 +231,8 @@ final class Faults {
   }
 
   private void kill(ReplicaId id, Fault fault, Kind kind) {
-    if (world.canSpare(id)) {
-      story.tell(kind, id + " for " + fault.millis() + " ms");
+    if (world.canStop(id)) {
+      history.add(kind, id + " for " + fault.millis() + " ms");
       end(id, fault, kind);
     }
   }
@@ -235,15 +244,15 @@ final class Faults {
       simulation.disk().losePower(cluster.disk(id));
     } else if (kind == Kind.WIPE) {
       Scratch.delete(cluster.disk(id));
-    } else if (kind == Kind.DAMAGE) {
-      world.damage(id, 1000 * fault.one() + fault.other());
+    } else if (kind == Kind.CORRUPT_SNAPSHOT) {
+      world.corruptSnapshots(id, 1000 * fault.one() + fault.other());
     }
     after(fault.millis(), () -> world.launch(id));
   }
 
   private void rollBack(ReplicaId id, Map<Path, byte[]> copy) {
-    if (world.canSpare(id) && world.hasAllDisks()) {
-      story.tell(Kind.ROLL_BACK, id.name());
+    if (world.canStop(id) && world.hasAllDisks()) {
+      history.add(Kind.ROLL_BACK, id.name());
       world.kill(id, true);
       simulation.disk().restore(cluster.disk(id), copy);
       world.launch(id);
@@ -251,10 +260,10 @@ final class Faults {
   }
 
   private void blackout(Fault fault) {
-    if (story.has(Kind.ROLL_BACK) && !world.hasAllDisks()) {
-      return; // no replica would remember what the disk held that was rolled back
+    if (history.has(Kind.ROLL_BACK) && !world.hasAllDisks()) {
+      return; // no replica would remember the updates that the rolled-back disk lost
     }
-    story.tell(fault.kind(), "for " + fault.millis() + " ms");
+    history.add(fault.kind(), "for " + fault.millis() + " ms");
     List<ReplicaId> all = cluster.running().stream().map(SimulatedReplica::id).toList();
     all.forEach(id -> end(id, fault, fault.kind()));
   }
@@ -273,12 +282,12 @@ final class Faults {
                     })
                 .whenComplete(
                     (moving, error) ->
-                        story.tell(
+                        history.add(
                             error == null
                                 ? added + " serves, and " + dpid + " moves there"
                                 : "using " + added + " fails: " + Throwables.getRootCause(error)));
-    if (partitions < MOST_PARTITIONS && call(at, add)) {
-      story.tell(fault.kind(), added + " at " + at);
+    if (partitions < MAX_PARTITIONS && call(at, add)) {
+      history.add(fault.kind(), added + " at " + at);
       long delay = fault.millis() % 1500;
       if (fault.other() % 3 > 0 && fault.atMillis() + delay < Plan.LOAD_MILLIS) {
         PartitionId victim = fault.other() % 3 == 1 ? PartitionId.SYSTEM : added;
@@ -288,9 +297,10 @@ final class Faults {
   }
 
   private void hangDisk(ReplicaId leader) {
-    story.tell(
-        Kind.SLOW_TRANSFER, "as the disk of " + leader + " hangs for " + HANGS.toMillis() + " ms");
-    cluster.machine(leader).hangDisk(HANGS);
+    history.add(
+        Kind.SLOW_TRANSFER,
+        "as the disk of " + leader + " hangs for " + DISK_HANG.toMillis() + " ms");
+    cluster.machine(leader).hangDisk(DISK_HANG);
   }
 
   private void transfer(ReplicaId from, ReplicaId to, PartitionId partition) {
@@ -299,7 +309,7 @@ final class Faults {
             Optional.ofNullable(api.cluster().partitions().get(partition))
                 .ifPresent(log -> log.transfer(to, TRANSFER));
     if (call(from, transfer)) {
-      story.tell(Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + from);
+      history.add(Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + from);
     }
   }
 
@@ -309,12 +319,12 @@ final class Faults {
         .filter(SimulatedReplica::isReady)
         .ifPresent(
             replica -> {
-              story.tell(kind, "at " + id);
+              history.add(kind, "at " + id);
               action.accept(replica);
             });
   }
 
-  /** Calls the API of a replica if it is ready; returns whether it is. */
+  /** Calls the API of a replica if it is ready, and returns whether it was. */
   private boolean call(ReplicaId at, Consumer<Controller> action) {
     Optional<SimulatedReplica> ready = cluster.replica(at).filter(SimulatedReplica::isReady);
     ready.ifPresent(replica -> replica.call(0, action));

@@ -7,15 +7,18 @@ import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The places of switches and replicas, as configuration values for the map on the web page. */
-public final class Places {
-  private Places() {}
+/**
+ * Converts the locations of switches and replicas into configuration values for the map in the web
+ * UI.
+ */
+public final class Locations {
+  private Locations() {}
 
   /**
-   * Returns the values by key: {@code place.} and a datapath ID or the name of a replica. Switches
-   * without coordinates have none.
+   * Returns the values by key. A key is {@code place.} followed by a datapath ID or the name of a
+   * replica. Switches without coordinates are omitted.
    *
-   * @param replicas numbers of the switches next to which replicas r1, r2, ... are; may be empty
+   * @param replicas for r1, r2 and so on, the number of the switch next to it. It may be empty.
    */
   public static Map<String, String> of(TopologySpec topology, int[] replicas) {
     Map<String, SwitchNode> nodes = new LinkedHashMap<>();
@@ -34,7 +37,7 @@ public final class Places {
   }
 
   private static String value(String name, Coordinates at) {
-    ObjectNode place = JsonNodeFactory.instance.objectNode().put("name", name);
-    return place.put("latitude", at.latitude()).put("longitude", at.longitude()).toString();
+    ObjectNode location = JsonNodeFactory.instance.objectNode().put("name", name);
+    return location.put("latitude", at.latitude()).put("longitude", at.longitude()).toString();
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RelayTest {
+class TcpRelayTest {
   private static final int A = 0;
   private static final int B = 1;
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
@@ -38,7 +38,7 @@ class RelayTest {
     target = opened(new ServerSocket(0, 16, HERE));
     listen = new InetSocketAddress("127.98.0.2", target.getLocalPort());
     InetSocketAddress to = new InetSocketAddress(HERE, target.getLocalPort());
-    opened(new Relay(wan, List.of(new Relay.Route(A, B, listen, to))));
+    opened(new TcpRelay(wan, List.of(new TcpRelay.Route(A, B, listen, to))));
     caller = dial();
     callee = accepted();
   }
@@ -221,8 +221,8 @@ class RelayTest {
   void shouldNameAnAddressThatIsTaken() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, HERE)) {
       InetSocketAddress address = new InetSocketAddress(HERE, taken.getLocalPort());
-      List<Relay.Route> routes = List.of(new Relay.Route(A, B, address, listen));
-      assertThatThrownBy(() -> new Relay(wan, routes))
+      List<TcpRelay.Route> routes = List.of(new TcpRelay.Route(A, B, address, listen));
+      assertThatThrownBy(() -> new TcpRelay(wan, routes))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("cannot listen on")
           .hasMessageContaining(String.valueOf(taken.getLocalPort()));

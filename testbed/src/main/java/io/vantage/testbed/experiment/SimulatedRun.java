@@ -35,14 +35,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The requests and disturbances of an experiment, served by real replicas in virtual time. Each
- * request updates an entry, as if a user of the API had sent it to its replica.
+ * Runs an experiment on real replicas in deterministic simulation. Each request updates an entry of
+ * the replicated state, as if an API client had sent it.
  */
-final class VirtualRun {
-  private static final Duration START = Duration.ofMinutes(1);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Duration TRANSFER = Duration.ofSeconds(2);
-  private static final Duration GLANCE = Duration.ofMillis(10);
+final class SimulatedRun {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final long WATCH_NANOS = 1_000_000;
 
   private final Experiment experiment;
@@ -53,10 +53,10 @@ final class VirtualRun {
   private final List<Lead> leads = new ArrayList<>();
   private final double[] delaysMillis;
 
-  /** Injected delay of everything that is sent to a replica. */
+  /** For each replica, the injected delay of everything that is sent to it. */
   private final double[] injectedMillis;
 
-  /** Present jitter of each link, by sender and receiver. */
+  /** The current jitter of each link, by sender and receiver. */
   private final double[][] jitterMillis;
 
   private long begin;
@@ -64,7 +64,7 @@ final class VirtualRun {
   private int failures;
   private double unavailableMillis;
 
-  private VirtualRun(
+  private SimulatedRun(
       Experiment experiment, int rotation, Simulation simulation, SimulatedCluster cluster) {
     this.experiment = experiment;
     this.partitions =
@@ -77,7 +77,7 @@ final class VirtualRun {
     this.jitterMillis = new double[experiment.rotations()][experiment.rotations()];
   }
 
-  /** Returns the command of a client: an update of an entry in the partition of its request. */
+  /** Returns the command for a request, which updates an entry in the request's partition. */
   static NetworkCommand request(int number, Experiment experiment) {
     PartitionId partition = PartitionId.data(1 + experiment.requests().get(number).partition());
     StateKey key = new StateKey("evaluate", StateKey.ofMap("requests"), partition.name());
@@ -86,19 +86,19 @@ final class VirtualRun {
   }
 
   /**
-   * Returns a runner that runs on the calling thread.
+   * Returns a runner that simulates on the calling thread.
    *
-   * @param scratch directory for the files of the replicas, preferably in memory
-   * @param taskNanos CPU time of a task, by the name of its thread
+   * @param scratch the directory for the files of the replicas, preferably in memory
+   * @param taskNanos returns the CPU time of a task, given the name of its thread
    */
   static Runner in(Path scratch, ToLongFunction<String> taskNanos) {
     return in(scratch, taskNanos, RecordedJitter.NONE, Map.of());
   }
 
   /**
-   * Returns the same, with jitter on all links.
+   * Returns a runner that also adds jitter to all links.
    *
-   * @param jars strategies that a run installs before it uses them, by name
+   * @param jars the jar files of custom strategies by name, which a run installs when it needs them
    */
   static Runner in(
       Path scratch,
@@ -110,8 +110,8 @@ final class VirtualRun {
           jars.containsKey(strategy)
               ? Optional.of(Files.readAllBytes(jars.get(strategy)))
               : Optional.empty();
-      SimulatedCluster.Shape shape =
-          new SimulatedCluster.Shape(
+      SimulatedCluster.Config config =
+          new SimulatedCluster.Config(
               experiment.rotations(),
               Map.of("partitions", experiment.partitions(), "seer.strategy", SeerSettings.OFF),
               Limits.defaults(),
@@ -121,8 +121,8 @@ final class VirtualRun {
       try (Simulation simulation = new Simulation(experiment.seed())) {
         return simulation.run(
             () -> {
-              SimulatedCluster cluster = new SimulatedCluster(simulation, shape, directory);
-              return new VirtualRun(experiment, rotation, simulation, cluster)
+              SimulatedCluster cluster = new SimulatedCluster(simulation, config, directory);
+              return new SimulatedRun(experiment, rotation, simulation, cluster)
                   .serve(strategy, jar, jitter);
             });
       } finally {
@@ -144,10 +144,10 @@ final class VirtualRun {
                 error -> {
                   throw new IllegalStateException(id + " does not start", error);
                 }));
-    await(cluster::isComplete, START, "the replicas have not formed a cluster");
+    await(cluster::isComplete, START_TIMEOUT, "the replicas have not formed a cluster");
     jar.ifPresent(bytes -> install(strategy, bytes));
     for (int partition = 0; partition < leaders.length; partition++) {
-      appoint(ids.get(leaders[partition]), partitions.get(partition));
+      makeLeader(ids.get(leaders[partition]), partitions.get(partition));
       leads.add(new Lead(0, partition, leaders[partition]));
     }
     NetworkCommand start = new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, strategy);
@@ -162,7 +162,7 @@ final class VirtualRun {
     simulation.sleep(Duration.ofNanos((long) (experiment.trace().endSeconds() * 1e9)));
     await(
         () -> answered == delaysMillis.length,
-        PATIENCE,
+        TIMEOUT,
         "requests are unanswered: the load exceeds the capacity of the replicas");
     jar.ifPresent(bytes -> requireHealthy(strategy));
     return new Run(delaysMillis, leads, failures, 0, 0, unavailableMillis, savedPercent());
@@ -184,7 +184,7 @@ final class VirtualRun {
           requireHealthy(strategy);
           return apps().allMatch(apps -> apps.strategies().contains(strategy));
         },
-        START,
+        START_TIMEOUT,
         "it does not run on all replicas");
   }
 
@@ -192,7 +192,10 @@ final class VirtualRun {
     return cluster.running().stream().map(replica -> replica.controller().apps());
   }
 
-  /** A strategy that fails leaves leaders in place, which would pass for its result. */
+  /**
+   * Fails if a custom strategy has failed. It would leave the leaders in place, which would look
+   * like a valid result.
+   */
   private void requireHealthy(String strategy) {
     for (AppOnReplica app : apps().flatMap(apps -> apps.local(strategy).stream()).toList()) {
       checkState(app.reason().isEmpty(), "%s", app.reason());
@@ -206,30 +209,30 @@ final class VirtualRun {
     }
   }
 
-  /** Returns what SEER reports at the end. */
+  /** Returns the savings that SEER reports at the end of the run. */
   private double savedPercent() {
     List<SeerStatus> answers = new ArrayList<>();
-    await(() -> cluster.leader(PartitionId.SYSTEM).isPresent(), PATIENCE, "system has no leader");
+    await(() -> cluster.leader(PartitionId.SYSTEM).isPresent(), TIMEOUT, "system has no leader");
     ReplicaId elector = cluster.leader(PartitionId.SYSTEM).orElseThrow();
     call(elector, 0, replica -> replica.seer().status().thenAccept(answers::add));
-    await(() -> !answers.isEmpty(), PATIENCE, elector + " does not report the status of SEER");
+    await(() -> !answers.isEmpty(), TIMEOUT, elector + " does not report the status of SEER");
     return answers.get(0).trackRecord().map(TrackRecord::savedPercent).orElse(Double.NaN);
   }
 
-  /** Calls a replica from one of its API callers. */
+  /** Calls the API of a replica as one of its clients. */
   private void call(ReplicaId id, int caller, Consumer<Controller> action) {
     cluster.replica(id).orElseThrow().call(caller % SimulatedReplica.CALLERS, action);
   }
 
-  private void await(BooleanSupplier condition, Duration limit, String trouble) {
+  private void await(BooleanSupplier condition, Duration limit, String message) {
     long end = simulation.now() + limit.toNanos();
     while (!condition.getAsBoolean()) {
-      checkState(simulation.now() <= end, "after %s s %s", limit.toSeconds(), trouble);
-      simulation.sleep(GLANCE);
+      checkState(simulation.now() <= end, "after %s s %s", limit.toSeconds(), message);
+      simulation.sleep(POLL_INTERVAL);
     }
   }
 
-  private void appoint(ReplicaId target, PartitionId partition) {
+  private void makeLeader(ReplicaId target, PartitionId partition) {
     await(
         () -> {
           Optional<ReplicaId> leader = cluster.leader(partition);
@@ -237,12 +240,12 @@ final class VirtualRun {
             call(
                 leader.get(),
                 0,
-                from -> from.cluster().partition(partition).transfer(target, TRANSFER));
-            simulation.sleep(TRANSFER);
+                from -> from.cluster().partition(partition).transfer(target, TRANSFER_TIMEOUT));
+            simulation.sleep(TRANSFER_TIMEOUT);
           }
           return leader.equals(Optional.of(target));
         },
-        START,
+        START_TIMEOUT,
         target + " does not lead " + partition);
   }
 
@@ -298,7 +301,7 @@ final class VirtualRun {
     }
   }
 
-  /** Submits a request until it is answered; its delay includes all attempts. */
+  /** Submits a request until it succeeds. Its delay includes all attempts. */
   private void submit(Controller replica, int request) {
     replica
         .network()

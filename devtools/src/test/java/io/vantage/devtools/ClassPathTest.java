@@ -1,0 +1,60 @@
+package io.vantage.devtools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the class paths of the JVMs that the launcher starts. */
+class ClassPathTest {
+  private static final String TOOLS = "(testbed|simulator|byte-buddy)-.*";
+  private static final String DEVTOOLS = "(devtools|commonmark)-.*|.*-tests\\.jar";
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "run"})
+  void shouldRunAReplicaWithoutTools(String command) throws Exception {
+    assertThat(jars(command))
+        .anyMatch(jar -> jar.startsWith("server-"))
+        .noneMatch(jar -> jar.matches(TOOLS) || jar.matches(DEVTOOLS));
+  }
+
+  @Test
+  void shouldRunOtherCommandsWithTheToolsThatAreShipped() throws Exception {
+    assertThat(jars("demo"))
+        .anyMatch(jar -> jar.startsWith("testbed-"))
+        .noneMatch(jar -> jar.matches(DEVTOOLS));
+  }
+
+  @Test
+  void shouldTellCommandsTheClassPathOfTheReplicasThatTheyStart() throws Exception {
+    assertThat(properties("cluster"))
+        .anyMatch(line -> line.matches("vantage\\.replica\\.classpath = [^:]*/lib/\\*"));
+  }
+
+  private static List<String> jars(String command) throws Exception {
+    return properties(command).stream()
+        .filter(line -> line.endsWith(".jar"))
+        .map(line -> line.substring(line.lastIndexOf('/') + 1))
+        .toList();
+  }
+
+  /**
+   * Returns the system properties of a command's JVM. With {@code -Xshare:on}, the JVM fails if the
+   * class archive does not match its class path, instead of silently starting more slowly.
+   */
+  private static List<String> properties(String command) throws IOException, InterruptedException {
+    Path home = Path.of(System.getProperty("vantage.home"));
+    ProcessBuilder launcher =
+        new ProcessBuilder(home.resolve("vantage").toString(), command, "--help");
+    launcher.environment().put("VANTAGE_OPTS", "-XshowSettings:properties -Xshare:on");
+    Process process = launcher.redirectErrorStream(true).start();
+    List<String> lines = process.inputReader().lines().map(String::strip).toList();
+    assertThat(process.waitFor()).as("%s", lines).isZero();
+    assertThat(home.resolve("target/vantage.jsa")).exists();
+    return lines;
+  }
+}
