@@ -11,37 +11,43 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A replica's cluster: members, one {@link PartitionLog} per partition, and messaging. */
+/**
+ * A replica's view of the cluster: its members, one {@link PartitionLog} per partition, and
+ * messaging between replicas.
+ */
 public interface Cluster extends AutoCloseable {
   ReplicaId local();
 
   /**
-   * Returns the members at this moment, in the order in which they were added. They include one
-   * that joins or leaves, and always this replica.
+   * Returns the current members, in the order in which they were added. The list includes a replica
+   * that is joining or leaving, and it always includes this replica.
    */
   List<Replica> members();
 
-  /** Returns the members as the cluster stores them, and their change in progress. */
-  Roster roster();
+  /** Returns the stored membership, including any change in progress. */
+  ClusterMembership membership();
 
-  /** Returns why this replica takes no part in the cluster, such as that it was removed. */
+  /** Returns why this replica is excluded from the cluster, for example because it was removed. */
   Optional<String> exclusion();
 
   /**
-   * Sets what this replica needs besides the logs before it has joined, and another one may leave
-   * in its place. The condition is checked on any thread, and must not block.
+   * Sets an extra condition that this replica must meet, in addition to having current logs, before
+   * it counts as joined. A replica that it replaces leaves only after that. The condition is
+   * checked on any thread and must not block.
    */
   void joinOnlyIf(BooleanSupplier condition);
 
   /**
-   * Begins a change of members, or cancels the one in progress. Completes when a majority knows of
-   * it; the cluster then finishes it by itself, which {@link #roster} shows. Repeating a change has
-   * no further effect. Fails with {@link MemberChangeException} if it is refused, and with {@link
-   * java.util.concurrent.TimeoutException} if the outcome is unknown.
+   * Starts a membership change, or cancels the one in progress. The future completes when a
+   * majority knows of the change. The cluster then finishes the change by itself, and {@link
+   * #membership} shows the progress. Repeating a change has no further effect.
+   *
+   * <p>The future fails with {@link MemberChangeException} if the change is refused, and with
+   * {@link java.util.concurrent.TimeoutException} if the outcome is unknown.
    */
   CompletableFuture<Void> changeMembers(MemberChange change);
 
-  /** Returns the IDs of all members, in the same order. */
+  /** Returns the IDs of all members, in the order of {@link #members}. */
   default List<ReplicaId> ids() {
     return members().stream().map(Replica::id).toList();
   }
@@ -51,32 +57,40 @@ public interface Cluster extends AutoCloseable {
     return ids().stream().filter(id -> !id.equals(local())).toList();
   }
 
-  /** Returns every partition, {@link PartitionId#SYSTEM} first; the map shows later ones too. */
+  /**
+   * Returns every partition, {@link PartitionId#SYSTEM} first. The map is a live view, so it also
+   * shows partitions that are added later.
+   */
   SortedMap<PartitionId, PartitionLog> partitions();
 
   /**
    * Returns the log of a partition.
    *
-   * @throws IllegalArgumentException if there is no such partition; the message lists those that
-   *     exist
+   * @throws IllegalArgumentException if there is no such partition
    */
   PartitionLog partition(PartitionId id);
 
   /**
-   * Adds the next data partition, whose voters are the members. Completes when it serves here; the
-   * cluster finishes it by itself once a majority knows of it. Repeating it has no further effect.
-   * Fails like {@link #changeMembers}.
+   * Adds the next data partition, with the current members as its voters. The future completes when
+   * the partition is usable on this replica, and fails like {@link #changeMembers}. Once a majority
+   * knows of the partition, the cluster finishes adding it by itself. Repeating the call has no
+   * further effect.
    */
   CompletableFuture<Void> addPartition(PartitionId id);
 
   /**
-   * Registers a listener for the number of data partitions; it must not block. It is called once
-   * the number is known, which an empty disk must learn from the others, and after each change.
-   * Until then, {@link #partitions} has the configured ones.
+   * Registers a listener for the number of data partitions. The listener must not block. It is
+   * called as soon as the number is known, and after each change.
+   *
+   * <p>A replica with an empty disk first has to learn the number from the other replicas. Until
+   * then, {@link #partitions} returns the configured partitions.
    */
   void onPartitionCount(Consumer<PartitionCount> listener);
 
-  /** Calls {@link PartitionLog#onLeadership} of every partition, including later ones. */
+  /**
+   * Registers a {@linkplain PartitionLog#onLeadership leadership listener} with every partition,
+   * including partitions that are added later.
+   */
   void onLeadership(Consumer<Leadership> listener);
 
   ClusterMessaging messaging();
@@ -86,12 +100,15 @@ public interface Cluster extends AutoCloseable {
     return Collections.min(partitions().values().stream().map(PartitionLog::level).toList());
   }
 
-  /** Asks all members for the highest level that they support; leaves out those that are silent. */
+  /**
+   * Asks all members for the highest level that they support. Members that do not respond are
+   * missing from the result.
+   */
   CompletableFuture<Map<ReplicaId, Level>> supportedLevels();
 
   /**
-   * Raises the level of the system partition; the other partitions follow. This cannot be undone,
-   * and members that do not support the level stop.
+   * Raises the level of the system partition. The other partitions follow automatically. This
+   * cannot be undone, and members that do not support the level stop.
    */
   CompletableFuture<Void> raiseLevel(Level level);
 
@@ -99,7 +116,7 @@ public interface Cluster extends AutoCloseable {
    * Sends a request to all other members. Completes when a majority of the cluster, including this
    * replica, has responded, or when no response is outstanding.
    *
-   * @return whether a member has responded, for those where this is known by then
+   * @return for each member whose request has ended by then, whether it responded
    */
   default CompletableFuture<Map<ReplicaId, Boolean>> askMajority(
       String subject, byte[] payload, Duration deadline) {
@@ -129,7 +146,7 @@ public interface Cluster extends AutoCloseable {
 
   /**
    * Returns whether {@link #start} has completed and no partition has a {@link
-   * PartitionLog#fault()}. Otherwise the state of this replica may be stale.
+   * PartitionLog#fault()}. If this is false, the state of this replica may be stale.
    */
   boolean isUpToDate();
 

@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** Requests between replicas, over the same channel that Raft uses. Thread-safe; never blocks. */
+/**
+ * Sends requests between replicas, over the same connections that Raft uses. It is thread-safe and
+ * never blocks.
+ */
 public interface ClusterMessaging {
   /** Answers requests from other replicas. */
   interface Handler extends BiFunction<ReplicaId, byte[], CompletableFuture<byte[]>> {}
 
   /**
-   * Sends a request to any replica, also this one, and completes with the response. Fails with
-   * {@link java.util.concurrent.TimeoutException} by the deadline, or sooner if the replica refuses
-   * the connection or has no handler.
+   * Sends a request to any replica, including this one, and returns the response. The future fails
+   * with {@link java.util.concurrent.TimeoutException} at the deadline. It fails sooner if the
+   * replica refuses the connection or has no handler for the subject.
    */
   CompletableFuture<byte[]> request(
       ReplicaId to, String subject, byte[] payload, Duration deadline);

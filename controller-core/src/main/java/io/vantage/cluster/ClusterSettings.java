@@ -15,10 +15,13 @@ import java.util.stream.Stream;
  * {@link Limits}.
  *
  * @param local this replica, one of {@code members}
- * @param members the founders of a new cluster; later, where to find the stored members
- * @param joins whether this replica never founds a cluster, but waits until one adds it
- * @param dataPartitions number of data partitions of a new cluster; later, the stored one counts
- * @param directory directory of this replica's logs; used by one process at a time
+ * @param members the initial members of a new cluster. An existing cluster stores its members, and
+ *     uses this list only to find their addresses
+ * @param joins whether this replica waits to be added to an existing cluster, instead of forming a
+ *     new one
+ * @param dataPartitions the number of data partitions of a new cluster. An existing cluster uses
+ *     its stored number
+ * @param directory the directory of this replica's logs, which only one process may use at a time
  */
 public record ClusterSettings(
     ReplicaId local,
@@ -61,16 +64,19 @@ public record ClusterSettings(
   }
 
   /**
-   * Timeouts and intervals.
+   * The timeouts and intervals of the Raft layer.
    *
-   * @param election election timeout; a follower waits one to two times as long for its leader
+   * @param election the election timeout. A follower waits between one and two election timeouts
+   *     for its leader
    * @param heartbeat interval between a leader's heartbeats
-   * @param peer timeout of a Raft request between replicas; shorter than {@code election}, so that
-   *     one lost heartbeat does not end a leadership, and longer than a round trip
-   * @param command an unanswered batch is resent after this long, then after twice as long, up to
-   *     {@link #longestAnswer}
-   * @param proposal deadline of a proposal; see {@code PartitionLog.propose}
-   * @param session a replica that was away for longer gets a new session with the state machine
+   * @param peer the timeout of a Raft request between replicas. It must be longer than a round
+   *     trip. It is shorter than {@code election}, so that one lost heartbeat does not cause an
+   *     election
+   * @param command the time after which an unanswered batch is resent. It doubles with each
+   *     attempt, up to {@link #maxResponseWait}
+   * @param proposal the deadline of {@link PartitionLog#propose}
+   * @param session the timeout of a replica's session with the state machine. A replica that was
+   *     away for longer opens a new session
    */
   public record Timing(
       Duration election,
@@ -100,11 +106,14 @@ public record ClusterSettings(
     }
 
     /** Returns the longest wait for the response to a batch. */
-    public Duration longestAnswer() {
+    public Duration maxResponseWait() {
       return command.multipliedBy(4);
     }
 
-    /** Returns timing with another proposal deadline; the command timeout is at most as long. */
+    /**
+     * Returns a copy with another proposal deadline. The command timeout is capped at that
+     * deadline.
+     */
     public Timing withProposal(Duration deadline) {
       Duration resend = command.compareTo(deadline) < 0 ? command : deadline;
       return new Timing(election, heartbeat, peer, resend, deadline, session);
@@ -112,15 +121,18 @@ public record ClusterSettings(
   }
 
   /**
-   * Bounds on queues and files.
+   * The size limits of queues and files.
    *
-   * @param queues parallel streams of proposals per partition and replica. Most of them are used
-   *     only where responses take long. Updates proposed by one thread keep their order in the log
-   * @param queuedUpdates updates that may wait or be in flight, per partition and replica
-   * @param entryBytes largest log entry; an update must be {@link #UPDATE_OVERHEAD} bytes smaller
-   * @param segmentBytes size of a log file; with small ones, a new leader starts sooner
-   * @param compactBytes log size per partition by which a snapshot is taken at the latest; one is
-   *     due after a sixteenth of it
+   * @param queues the number of parallel proposal queues per partition and replica. Most of them
+   *     are used only when latency is high. Updates that one thread proposes keep their order in
+   *     the log
+   * @param queuedUpdates the maximum number of waiting and in-flight updates, per partition and
+   *     replica
+   * @param entryBytes the maximum size of a log entry. An update must be at least {@link
+   *     #UPDATE_OVERHEAD} bytes smaller
+   * @param segmentBytes the size of a log file. With small files, a new leader starts sooner
+   * @param compactBytes the log size per partition that forces a snapshot. Normally a snapshot is
+   *     taken much earlier, at one sixteenth of this size
    */
   public record Limits(
       int queues, int queuedUpdates, int entryBytes, int segmentBytes, long compactBytes) {
@@ -136,7 +148,9 @@ public record ClusterSettings(
           segmentBytes,
           entryBytes);
       checkArgument(
-          compactBytes >= segmentBytes, "compaction below the segment size (%s)", segmentBytes);
+          compactBytes >= segmentBytes,
+          "compaction size must be at least the segment size (%s)",
+          segmentBytes);
     }
 
     public static Limits defaults() {

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * A partition's leader, as far as this replica knows.
  *
- * @param term Raft term; never decreases
+ * @param term the Raft term, which never decreases
  * @param leader empty while this replica knows no leader of {@code term}
  */
 public record Leadership(PartitionId partition, long term, Optional<ReplicaId> leader) {

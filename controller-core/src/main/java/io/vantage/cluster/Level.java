@@ -3,12 +3,14 @@ package io.vantage.cluster;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * A level of behaviour: which updates exist, what applying them does, and how the state is stored.
- * It is committed in the log, so replicas of different releases act alike at every index. It only
- * rises, and only to a level that all members support.
+ * The feature level of a cluster, which makes rolling upgrades possible. It defines which updates
+ * exist, what applying them does, and how the state is stored.
  *
- * <p>A release that changes any of this adds a level, and keeps the behaviour of at least the two
- * before it.
+ * <p>The level is committed in the log, so replicas of different releases behave the same at every
+ * index. It can only be raised, and only to a level that all members support.
+ *
+ * <p>A release that changes updates or their storage adds a level. It must also keep the behaviour
+ * of at least the two previous levels.
  */
 public record Level(int number) implements Comparable<Level> {
   /** The level at which every log starts. It is the level of release 1.0. */
@@ -26,14 +28,14 @@ public record Level(int number) implements Comparable<Level> {
   }
 
   /**
-   * Returns this level, which a log or a snapshot asks for.
+   * Checks that this release supports this level, and returns the level.
    *
-   * @throws IncompatibleUpdateException if this release is too old for it
+   * @throws IncompatibleUpdateException if this release is too old for the level
    */
   public Level requireSupported() {
     if (SUPPORTED.isBelow(this)) {
       throw new IncompatibleUpdateException(
-          "the cluster is at %s, but this release supports only %s; upgrade this replica"
+          "the cluster is at %s, but this release supports only %s. Upgrade this replica"
               .formatted(this, SUPPORTED));
     }
     return this;

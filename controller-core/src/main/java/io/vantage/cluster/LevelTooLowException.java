@@ -3,11 +3,13 @@ package io.vantage.cluster;
 /** Thrown when something needs a {@link Level} that the cluster has not reached. */
 public final class LevelTooLowException extends IllegalStateException {
   /**
-   * @param what what was tried, such as "adding a member"
+   * Creates the exception.
+   *
+   * @param operation the operation that was refused
    */
-  public LevelTooLowException(String what, Level needed, Level now) {
+  public LevelTooLowException(String operation, Level needed, Level current) {
     super(
-        "%s needs %s, but the cluster is at %s; upgrade all replicas, then run 'vantage upgrade finish'"
-            .formatted(what, needed, now));
+        "%s needs %s, but the cluster is at %s. Upgrade all replicas, then run 'vantage upgrade finish'"
+            .formatted(operation, needed, current));
   }
 }

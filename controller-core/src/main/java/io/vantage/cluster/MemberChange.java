@@ -4,9 +4,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A replica that joins, one that leaves, or both: the one leaves after the other has joined. */
+/**
+ * A membership change that adds a replica, removes one, or replaces one. In a replacement, the old
+ * replica leaves after the new one has joined.
+ */
 public record MemberChange(Optional<Replica> joining, Optional<ReplicaId> leaving) {
-  /** No change; as a request, it cancels the one in progress. */
+  /** The empty change. Requesting it cancels the change in progress. */
   public static final MemberChange NONE = new MemberChange(Optional.empty(), Optional.empty());
 
   public static MemberChange add(Replica replica) {

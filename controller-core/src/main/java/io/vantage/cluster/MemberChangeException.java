@@ -1,6 +1,6 @@
 package io.vantage.cluster;
 
-/** A change of members or partitions was refused; nothing has changed. */
+/** Thrown when a change of members or partitions is refused. Nothing has changed in that case. */
 public final class MemberChangeException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

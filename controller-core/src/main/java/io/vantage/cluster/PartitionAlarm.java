@@ -3,7 +3,10 @@ package io.vantage.cluster;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Something that went wrong in a partition and that an operator should know, though it goes on. */
+/**
+ * A problem in a partition that the operator should know about, although the partition keeps
+ * working.
+ */
 public record PartitionAlarm(Kind kind, Instant since, String what) {
   /** How long an alarm is shown. */
   private static final Duration SHOWN = Duration.ofDays(1);

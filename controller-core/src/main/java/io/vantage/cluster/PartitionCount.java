@@ -6,30 +6,33 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * How many data partitions a cluster has.
+ * The number of data partitions in a cluster.
  *
- * @param first those that it began with; never changes
- * @param now these and the added ones; never shrinks
+ * @param initial the number that the cluster was created with, which never changes
+ * @param current the number including added partitions, which never decreases
  */
-public record PartitionCount(int first, int now) {
+public record PartitionCount(int initial, int current) {
   public static final int MAX = 1000;
 
   public PartitionCount {
-    checkArgument(0 <= first && first <= now && now <= MAX, "no count of partitions: %s", now);
+    checkArgument(
+        0 <= initial && initial <= current && current <= MAX,
+        "invalid number of partitions: %s",
+        current);
   }
 
-  /** Returns the count of a cluster to which nothing was added. */
-  public static PartitionCount of(int first) {
-    return new PartitionCount(first, first);
+  /** Returns the count of a cluster to which no partition has been added. */
+  public static PartitionCount of(int initial) {
+    return new PartitionCount(initial, initial);
   }
 
   /** Returns the data partitions, in order. */
   public List<PartitionId> ids() {
-    return IntStream.rangeClosed(1, now).mapToObj(PartitionId::data).toList();
+    return IntStream.rangeClosed(1, current).mapToObj(PartitionId::data).toList();
   }
 
   /** Returns the partition that would be added next. */
   public PartitionId next() {
-    return PartitionId.data(now + 1);
+    return PartitionId.data(current + 1);
   }
 }

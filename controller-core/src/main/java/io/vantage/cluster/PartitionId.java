@@ -2,13 +2,13 @@ package io.vantage.cluster;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-/** Name of a partition: {@code system} or {@code p1}, {@code p2}, ... */
+/** The name of a partition: {@code system}, or {@code p1}, {@code p2} and so on. */
 public record PartitionId(String name) implements Comparable<PartitionId> {
   /** The partition that owns global state: switch map, configuration and app state. */
   public static final PartitionId SYSTEM = new PartitionId("system");
 
   public PartitionId {
-    Names.check("partition", name);
+    NameRule.check("partition", name);
   }
 
   /** Returns the data partition with the given number, counted from 1. */
@@ -17,7 +17,7 @@ public record PartitionId(String name) implements Comparable<PartitionId> {
     return new PartitionId("p" + number);
   }
 
-  /** Returns the number of a data partition; 0 for any other name. */
+  /** Returns the number of a data partition, or 0 for any other name. */
   public int number() {
     return name.matches("p[1-9]\\d{0,8}") ? Integer.parseInt(name.substring(1)) : 0;
   }

@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * This replica's part in one partition: a Raft group whose log feeds a {@link StateMachine}.
- * Thread-safe; no method blocks.
+ * The replicated log of one partition, as this replica sees it. Each partition is a Raft group
+ * whose log feeds a {@link StateMachine}. All methods are thread-safe, and none blocks.
  */
 public interface PartitionLog {
-  /** Number of committed entries that a replica may lack before it {@link #lags}. */
+  /** The number of committed entries that a replica may be behind before it {@link #lags}. */
   int MAX_LAG = 1_000;
 
   PartitionId id();
@@ -20,25 +20,25 @@ public interface PartitionLog {
   Leadership leadership();
 
   /**
-   * Returns whether this replica leads and has applied the first entry of its term, so that its
-   * state contains all updates acknowledged before. Use it to decide which replica acts on
-   * switches.
+   * Returns whether this replica is the <em>settled</em> leader: it leads and has applied the first
+   * entry of its term. Its state then contains all updates that earlier leaders acknowledged. Use
+   * this to decide which replica controls the switches.
    */
   boolean isSettledLeader();
 
   /**
    * Returns whether this replica is the {@linkplain #isSettledLeader settled leader} in exactly
-   * this term. Ask it before acting on an earlier decision: the replica may have been deposed and
-   * elected again since.
+   * this term. Check this before acting on an earlier decision, because the replica may have lost
+   * and regained leadership since then.
    */
   default boolean leadsIn(long term) {
-    return isSettledLeader() && leadership().term() == term; // in this order: terms only grow
+    return isSettledLeader() && leadership().term() == term; // read the term last: it only grows
   }
 
   /**
-   * Registers a leadership listener. It is called with the current leadership first, then after
-   * every change and once a new leader has settled, always with the latest value. Calls are made in
-   * order on the partition's thread; the listener must not block.
+   * Registers a leadership listener. It is called once with the current leadership, then after
+   * every change, and again when a new leader has settled. It always receives the latest value.
+   * Calls are made in order on the partition's thread, so the listener must not block.
    */
   void onLeadership(Consumer<Leadership> listener);
 
@@ -46,63 +46,72 @@ public interface PartitionLog {
    * Commits an update exactly once, from any replica, even across leader changes and lost sessions.
    * While no leader is known, the update waits.
    *
-   * <p>The future completes once the replica that serves the request has applied the update,
-   * perhaps on the apply thread: what depends on it must not block. It fails with {@link
-   * java.util.concurrent.TimeoutException} at the proposal deadline; the update may still be
-   * committed, but is not resent for much longer, so that it cannot undo later updates. It fails
-   * with {@link OverloadedException} immediately if the bounded queue of waiting updates is full,
-   * and with {@link IllegalArgumentException} if it is too large or fails {@link
-   * StateMachine#check}; the update was then not accepted.
+   * <p>The future completes once the replica that serves the request has applied the update. That
+   * may happen on the apply thread, so callbacks must not block.
+   *
+   * <p>The future fails with {@link java.util.concurrent.TimeoutException} at the proposal
+   * deadline. The update may still be committed after that. It is resent only for a limited time,
+   * so that it cannot overwrite later updates.
+   *
+   * <p>The future fails at once with {@link OverloadedException} if too many updates are waiting,
+   * and with {@link IllegalArgumentException} if the update is too large or fails {@link
+   * StateMachine#check}. In both cases the update was not accepted.
    */
   CompletableFuture<Committed> propose(byte[] update);
 
-  /** Completes once the local state machine has applied {@code index}; fails by the deadline. */
+  /**
+   * Returns a future that completes once the local state machine has applied {@code index}, or
+   * fails at the deadline.
+   */
   CompletableFuture<Void> awaitApplied(long index, Duration deadline);
 
   /** Returns the level that the local state machine has reached. */
   Level level();
 
   /**
-   * Has all replicas hash their states at the same index, as they also do from time to time. One
-   * that differs from the majority replaces its state. Fails after a minute without a result.
+   * Makes all replicas hash their states at the same index, which they also do periodically. A
+   * replica that differs from the majority replaces its state. The future fails if there is no
+   * result within a minute.
    */
   CompletableFuture<StateHashes> compareStates();
 
-  /** Returns the latest alarm of each kind, for a day. */
+  /** Returns the latest alarm of each kind, if it was raised within the last day. */
   List<PartitionAlarm> alarms();
 
   /** Returns the index of the last log entry that the local state machine has applied. */
   long appliedIndex();
 
   /**
-   * Returns whether the local state is far behind the leader's, as after a disconnection: by more
-   * than {@link #MAX_LAG} entries, or by a snapshot that it is being sent.
+   * Returns whether the local state is far behind the leader's, for example after a disconnection.
+   * That is the case if it lacks more than {@link #MAX_LAG} entries or is receiving a snapshot.
    */
   boolean lags();
 
   /**
-   * Returns why the local state does not follow the log, if that is so. The state is then stale and
-   * this replica does not lead; it recovers by itself where possible.
+   * Returns why the local state machine cannot apply the log, or empty if it can. During a fault,
+   * the state is stale and this replica does not lead. The replica recovers by itself where
+   * possible.
    */
   Optional<String> fault();
 
   /**
-   * Transfers leadership to another replica; can be called on any replica. Requests are held
-   * meanwhile, not rejected. The old leader keeps leading unless the target wins the election.
-   * Never completes exceptionally; see {@link TransferOutcome}.
+   * Transfers leadership to another replica. This can be called on any replica. Requests are held
+   * during the transfer, not rejected. The old leader keeps leading unless the target wins the
+   * election. The future never fails: it reports problems as a {@link TransferOutcome}.
    *
-   * @param limit longest time to hold requests; a transfer that takes longer is aborted
+   * @param limit the maximum time to hold requests. A transfer that takes longer is aborted
    */
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit);
 
   /**
-   * Sets the preferred successors of a leader whose process ends, best first. Replicas with the
-   * same list elect the first one that can lead. This is a hint and may be ignored.
+   * Sets which replicas should take over if the leader's process ends, best first. If all replicas
+   * have the same list, they elect the first one that is able to lead. This is a hint and may be
+   * ignored.
    *
-   * @param replicas those not listed come last
+   * @param replicas the preferred replicas. Replicas that are not listed come last
    */
   void preferSuccessors(List<ReplicaId> replicas);
 
-  /** Returns the preferred successors of the leader, best first; empty if there are none. */
+  /** Returns the preferred successors of the leader, best first, or an empty list. */
   List<ReplicaId> preferredSuccessors();
 }

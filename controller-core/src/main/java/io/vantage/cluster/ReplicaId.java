@@ -1,9 +1,9 @@
 package io.vantage.cluster;
 
-/** Name of a controller replica, for example {@code r1}. */
+/** The name of a controller replica, for example {@code r1}. */
 public record ReplicaId(String name) implements Comparable<ReplicaId> {
   public ReplicaId {
-    Names.check("replica", name);
+    NameRule.check("replica", name);
   }
 
   @Override

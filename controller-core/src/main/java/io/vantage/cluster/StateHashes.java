@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * The hashes of a partition's state that replicas had at the same log index.
  *
- * @param byReplica without those that gave none: they are down, far behind, or of an old release
+ * @param byReplica the hash of each replica. Replicas that are down or far behind are missing
  */
 public record StateHashes(long index, Map<ReplicaId, String> byReplica) {
   public StateHashes {

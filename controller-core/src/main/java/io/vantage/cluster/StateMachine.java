@@ -13,13 +13,13 @@ public interface StateMachine {
   /**
    * Applies a committed update.
    *
-   * @param index log index of the entry; updates in the same entry share it
+   * @param index the log index of the entry. All updates in one entry have the same index
    * @param term Raft term in which the leader appended the entry
-   * @param timeMillis the leader's wall clock when it appended the entry; never decreases
+   * @param timeMillis the leader's wall clock when it appended the entry. It never decreases
    * @param update the update as proposed
-   * @return the response for the proposer; keep it small, as it is stored to answer retries
-   * @throws IncompatibleUpdateException if this replica is too old to understand the update; the
-   *     partition then stops on this replica instead of diverging from the others
+   * @return the response for the proposer. Keep it small, because it is stored to answer retries
+   * @throws IncompatibleUpdateException if this replica is too old to understand the update. The
+   *     partition then stops on this replica, so that its state cannot diverge
    */
   byte[] apply(long index, long term, long timeMillis, byte[] update);
 
@@ -27,24 +27,30 @@ public interface StateMachine {
    * Checks an update before it is proposed, and again before the leader appends it. Unlike the
    * other methods, this one is called on any thread, and must not read the state.
    *
-   * @throws RuntimeException if the bytes are no update of the current level
+   * @throws RuntimeException if the bytes are not a valid update at the current level
    */
   default void check(byte[] update) {}
 
-  /** Sets the level of the updates and snapshots that follow. The first is {@link Level#FIRST}. */
+  /**
+   * Sets the level of the updates and snapshots that follow. Until the first call, the level is
+   * {@link Level#FIRST}.
+   */
   default void enter(Level level) {}
 
-  /** The complete state at one moment; later updates do not change it. Thread-safe. */
+  /** An immutable copy of the complete state, which any thread may use. */
   @FunctionalInterface
   interface Image {
-    /** Writes the state; equal states give equal bytes. The caller closes the stream. */
+    /** Writes the state. Equal states must produce equal bytes. The caller closes the stream. */
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Returns the state as it is now. Updates wait meanwhile: leave slow work to the image. */
+  /**
+   * Returns a copy of the current state. Updates are blocked during this call, so leave slow work
+   * to {@link Image#writeTo}.
+   */
   Image capture();
 
-  /** Writes the state as it is now. */
+  /** Writes the current state. */
   default void snapshot(OutputStream out) throws IOException {
     capture().writeTo(out);
   }

@@ -11,14 +11,14 @@ public sealed interface TransferOutcome {
   record Moved(PartitionId partition, ReplicaId from, ReplicaId to, long term, long pauseNanos)
       implements TransferOutcome {}
 
-  /** The target was already the leader; nothing changed. */
+  /** The target was already the leader, so nothing changed. */
   record AlreadyThere(PartitionId partition, ReplicaId leader, long term)
       implements TransferOutcome {}
 
-  /** Leadership did not move, or a replica other than the target won; no update was lost. */
+  /** Leadership did not move, or a replica other than the target won. No update was lost. */
   record Aborted(PartitionId partition, Reason reason, String detail) implements TransferOutcome {}
 
-  /** Why a transfer was aborted. */
+  /** The reason why a transfer was aborted. */
   enum Reason {
     UNKNOWN_TARGET,
     NO_LEADER,
@@ -28,7 +28,7 @@ public sealed interface TransferOutcome {
     TARGET_REFUSED,
     OTHER_LEADER,
     TIMEOUT,
-    /** Whoever asked may not move this leader, for example an elector that was replaced. */
+    /** The requester may not move this leader, for example because it is no longer the elector. */
     REQUEST_REFUSED
   }
 }

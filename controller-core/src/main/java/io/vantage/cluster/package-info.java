@@ -1,6 +1,6 @@
 /**
- * The cluster as the rest of Vantage sees it: replicas, partitions, leaders, a replicated log per
- * partition and messages between replicas. Contains only ports and settings; {@code cluster.raft}
- * implements them.
+ * Defines the cluster as the rest of Vantage sees it: replicas, partitions, leaders, a replicated
+ * log per partition, and messages between replicas. This package contains only interfaces, values
+ * and settings. The implementation is in {@code cluster.raft}.
  */
 package io.vantage.cluster;

@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** How the parts of a replica create threads, pass tasks to them, and wait for results. */
+/** Helper methods to create threads, submit tasks and wait for futures. */
 public final class Async {
   private Async() {}
 
@@ -23,14 +23,15 @@ public final class Async {
     return thread;
   }
 
-  /** Returns an executor with one such thread. */
+  /** Returns an executor with one daemon thread. */
   public static ScheduledExecutorService thread(String name) {
     return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
   }
 
   /**
-   * Returns an executor whose threads end when they are idle. It rejects tasks while so many wait.
-   * Without an executor, futures would start a thread for each task on a machine with two cores.
+   * Returns a thread pool whose threads end when they are idle. It rejects new tasks while {@code
+   * maxWaiting} tasks are queued. Prefer it to the default executor of futures, which starts a
+   * thread for each task on a machine with two cores.
    */
   public static Executor workers(String name, int threads, int maxWaiting) {
     ThreadPoolExecutor pool =
@@ -50,11 +51,14 @@ public final class Async {
     try {
       executor.execute(task);
     } catch (RejectedExecutionException stopped) {
-      // Its owner has ended, and the task with it.
+      // The executor's owner has shut down, so the task is no longer needed.
     }
   }
 
-  /** Completes with true soon after a condition holds, or with false when the time is up. */
+  /**
+   * Polls a condition. The future completes with true once the condition holds, or with false at
+   * the time limit.
+   */
   public static CompletableFuture<Boolean> until(BooleanSupplier condition, Duration limit) {
     boolean holds = condition.getAsBoolean();
     if (holds || limit.isNegative()) {
@@ -66,7 +70,10 @@ public final class Async {
         .thenCompose(later -> until(condition, limit.minus(pause)));
   }
 
-  /** Completes when all have; fails if one of them has. */
+  /**
+   * Returns a future that completes when all given futures have completed, and fails if any of them
+   * failed.
+   */
   public static CompletableFuture<Void> allOf(Collection<? extends CompletableFuture<?>> all) {
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
   }

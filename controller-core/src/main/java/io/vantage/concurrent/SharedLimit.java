@@ -10,41 +10,47 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * A limit on what all senders may hold together, such as bytes or connections. When it is exceeded,
- * whoever has made no progress for the longest time is evicted; if nobody has stalled, whoever
- * holds most. So slow senders and greedy ones lose their own place, not others theirs. Thread-safe.
+ * Limits a resource that many clients share, such as memory or connections. When the limit is
+ * exceeded, the client that has been stalled longest is evicted. If no client is stalled, the one
+ * that holds the most is evicted. So a slow or greedy client cannot lock out the others.
+ * Thread-safe.
  */
 public final class SharedLimit {
   private final long limit;
-  private final long patienceNanos;
+  private final long stallTimeoutNanos;
   private final LongSupplier nanoTime;
   private final Set<Share> holders = new LinkedHashSet<>();
   private long total;
 
   /**
-   * @param limit only a single holder may exceed it
-   * @param patience time without progress after which a holder has stalled
+   * Creates a limit.
+   *
+   * @param limit the maximum total. A client may exceed it only while it is the only holder
+   * @param stallTimeout the time without progress after which a client counts as stalled
    */
-  public SharedLimit(long limit, Duration patience, LongSupplier nanoTime) {
+  public SharedLimit(long limit, Duration stallTimeout, LongSupplier nanoTime) {
     this.limit = limit;
-    this.patienceNanos = patience.toNanos();
+    this.stallTimeoutNanos = stallTimeout.toNanos();
     this.nanoTime = nanoTime;
   }
 
-  /** Returns a budget of bytes, in which a holder has stalled after one second. */
+  /** Returns a memory limit. A client counts as stalled after one second without progress. */
   public static SharedLimit ofBytes(long bytes) {
     return new SharedLimit(bytes, Duration.ofSeconds(1), System::nanoTime);
   }
 
-  /** Returns a budget of places, in which a newcomer takes that of the least active holder. */
-  public static SharedLimit ofConnections(int places) {
-    return new SharedLimit(places, Duration.ZERO, System::nanoTime);
+  /**
+   * Returns a connection limit. When it is reached, a new connection evicts the least recently
+   * active one.
+   */
+  public static SharedLimit ofConnections(int maxConnections) {
+    return new SharedLimit(maxConnections, Duration.ZERO, System::nanoTime);
   }
 
   /**
    * Returns an empty share.
    *
-   * @param evict called at most once, on the thread of another holder; must not block
+   * @param evict called at most once, on another client's thread. It must not block
    */
   public Share open(Runnable evict) {
     return new Share(evict);
@@ -69,7 +75,7 @@ public final class SharedLimit {
     Share slowest =
         Collections.max(holders, Comparator.comparingLong(it -> now - it.progressNanos));
     Share largest = Collections.max(holders, Comparator.comparingLong(it -> it.amount));
-    if (now - slowest.progressNanos >= patienceNanos) {
+    if (now - slowest.progressNanos >= stallTimeoutNanos) {
       return slowest;
     }
     return largest.amount > growing.amount ? largest : growing;
@@ -90,7 +96,7 @@ public final class SharedLimit {
     share.ended = true;
   }
 
-  /** What one sender holds. */
+  /** The amount that one client holds. */
   public final class Share implements AutoCloseable {
     private final Runnable evict;
     private volatile long amount;
@@ -102,18 +108,18 @@ public final class SharedLimit {
     }
 
     /**
-     * Holds this much from now on, and evicts others if need be.
+     * Sets the amount that this client holds, and evicts clients if the limit is exceeded.
      *
-     * @return false if this share has lost its place; the caller must then free what it holds
+     * @return false if this share was evicted. The caller must then free what it holds
      */
-    public boolean hold(long wanted) {
-      if (wanted != amount) {
-        resize(this, wanted).stream().filter(each -> each != this).forEach(it -> it.evict.run());
+    public boolean hold(long newAmount) {
+      if (newAmount != amount) {
+        resize(this, newAmount).stream().filter(each -> each != this).forEach(it -> it.evict.run());
       }
       return !ended;
     }
 
-    /** Notes that the sender has not stalled. */
+    /** Records that the client has made progress. */
     public void progress() {
       progressNanos = nanoTime.getAsLong();
     }

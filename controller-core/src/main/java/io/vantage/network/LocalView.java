@@ -86,7 +86,7 @@ public final class LocalView implements NetworkView {
   /** Shows the partitions of the cluster, which has opened them all. */
   void setPartitions(PartitionCount count) {
     partitionInfo.set(
-        new Partitions(count.ids(), count.first(), partitionInfo.get().configured, true));
+        new Partitions(count.ids(), count.initial(), partitionInfo.get().configured, true));
   }
 
   /**

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 /** A base for fake clusters whose members, partitions and level never change. */
 public interface FixedCluster extends Cluster {
   @Override
-  default Roster roster() {
-    return Roster.of(members());
+  default ClusterMembership membership() {
+    return ClusterMembership.of(members());
   }
 
   @Override

@@ -215,7 +215,7 @@ class NetworkTypesTest {
     assertThatThrownBy(() -> CODEC.decode(bytes, NetworkCommand.class))
         .isInstanceOf(IncompatibleUpdateException.class)
         .hasMessageContaining("version 9")
-        .hasMessageContaining("supported is 1");
+        .hasMessageContaining("only version 1");
   }
 
   @Test

@@ -29,17 +29,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The encoding of a record, or of a record component of a given declared type. Numbers have
- * variable length; small ones of either sign take one byte. Every length is checked against the
- * rest of the input before anything is allocated.
+ * Writes and reads a record, or a record component of a given declared type. Integers have variable
+ * length, so small ones take one byte. Every length is checked against the remaining input before
+ * any memory is allocated.
  */
 record Encoding(Writer writer, Reader reader) {
-  /** Writes a value; {@code depth} is the number of values of {@code any} type around it. */
+  /**
+   * Writes a value. {@code depth} is the number of enclosing values that were written with a type
+   * ID.
+   */
   interface Writer {
     void write(Output out, Object value, int depth);
   }
 
-  /** Reads a value; see {@link Writer} for the depth. */
+  /** Reads a value. See {@link Writer} for the meaning of {@code depth}. */
   interface Reader {
     Object read(Input in, int depth);
   }
@@ -82,10 +85,10 @@ record Encoding(Writer writer, Reader reader) {
   }
 
   /**
-   * Returns the encoding of a declared type; fails for types that have none.
+   * Returns the encoding of a declared type, or throws if the type is not supported.
    *
-   * @param nested returns the encoding of a record, or that of values of several types, given what
-   *     these have in common
+   * @param nested returns the encoding for a record class, or for an interface with several
+   *     implementations
    */
   static Encoding of(Type declared, Function<Class<?>, Encoding> nested) {
     if (declared instanceof ParameterizedType generic) {
@@ -99,7 +102,7 @@ record Encoding(Writer writer, Reader reader) {
     } else if (type.isRecord() || type.isInterface()) {
       return nested.apply(type);
     }
-    throw new IllegalArgumentException("no way to write a " + declared.getTypeName());
+    throw new IllegalArgumentException("unsupported type " + declared.getTypeName());
   }
 
   private static Encoding ofGeneric(
@@ -115,7 +118,7 @@ record Encoding(Writer writer, Reader reader) {
       Type[] parts = generic.getActualTypeArguments();
       return ofMap(of(parts[0], nested), of(parts[1], nested));
     }
-    throw new IllegalArgumentException("no way to write a " + generic.getTypeName());
+    throw new IllegalArgumentException("unsupported type " + generic.getTypeName());
   }
 
   private static Encoding basic(BiConsumer<Output, Object> writer, Function<Input, ?> reader) {
@@ -124,9 +127,9 @@ record Encoding(Writer writer, Reader reader) {
   }
 
   /**
-   * Returns the encoding of a record: its components in declared order. Reads it through the
-   * canonical constructor, so that the record's own checks also apply to decoded values. Uses
-   * reflection, since method handles would generate hundreds of classes at every start.
+   * Returns the encoding of a record, which writes its components in declared order. Reading calls
+   * the canonical constructor, so the record's own checks also apply to decoded values. This uses
+   * reflection, because method handles would generate hundreds of classes at every start.
    */
   static Encoding ofRecord(Class<?> type, Function<Class<?>, Encoding> nested) {
     checkArgument(type.isRecord(), "%s is not a record", type.getName());
@@ -145,7 +148,7 @@ record Encoding(Writer writer, Reader reader) {
       constructor = type.getDeclaredConstructor(parameters);
       constructor.setAccessible(true);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException("cannot reach the components of " + type.getName(), e);
+      throw new IllegalArgumentException("cannot access the components of " + type.getName(), e);
     }
     return new Encoding(
         (out, value, depth) -> {
@@ -184,7 +187,10 @@ record Encoding(Writer writer, Reader reader) {
     }
   }
 
-  /** An enum constant, written as its position. New ones go last and need a new format version. */
+  /**
+   * Encodes an enum constant as its ordinal. New constants must go last, and need a new format
+   * version.
+   */
   private static Encoding ofEnum(Object[] constants) {
     return basic(
         (out, value) -> out.writeVarInt(((Enum<?>) value).ordinal(), true),
@@ -206,7 +212,10 @@ record Encoding(Writer writer, Reader reader) {
     return in.readBytes(readLength(in));
   }
 
-  /** Reads a length that the rest of the input can hold, at one byte or more per element. */
+  /**
+   * Reads a length, and checks it against the remaining input. Each element takes at least one
+   * byte.
+   */
   private static int readLength(Input in) {
     int length = in.readVarInt(true);
     int left = in.limit() - in.position();
@@ -220,7 +229,7 @@ record Encoding(Writer writer, Reader reader) {
   private static boolean readFlag(Input in) {
     int flag = in.readByte();
     if (flag != 0 && flag != 1) {
-      throw new KryoException("neither yes nor no: " + flag);
+      throw new KryoException("invalid boolean: " + flag);
     }
     return flag == 1;
   }
@@ -235,7 +244,9 @@ record Encoding(Writer writer, Reader reader) {
         (in, depth) -> readFlag(in) ? Optional.of(content.read(in, depth)) : Optional.empty());
   }
 
-  /** A list or set. The order of a set depends only on its elements: equal sets, equal bytes. */
+  /**
+   * Encodes a list or a set. A set's elements are sorted, so that equal sets produce equal bytes.
+   */
   private static Encoding ofCollection(Encoding element, boolean isSet) {
     return new Encoding(
         (out, value, depth) -> {
@@ -259,7 +270,10 @@ record Encoding(Writer writer, Reader reader) {
         });
   }
 
-  /** A map, for messages only: the order of its entries is that of the sender. */
+  /**
+   * Encodes a map. Use maps only in messages, not in stored state, because the order of the entries
+   * is not deterministic.
+   */
   private static Encoding ofMap(Encoding keys, Encoding values) {
     return new Encoding(
         (out, value, depth) -> {

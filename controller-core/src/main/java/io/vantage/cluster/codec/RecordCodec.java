@@ -15,27 +15,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A codec between records and bytes, for what is replicated, stored or told to others. Each message
- * begins with the format version (one byte) and its type ID. Type IDs of what is stored are
- * assigned explicitly, never derived, so that a renamed or new type does not affect stored data.
+ * Converts records to bytes and back, for data that is replicated, stored or sent to other
+ * replicas. Each message starts with the format version (one byte) and a type ID. Stored types have
+ * explicit IDs, so that renaming or adding a type does not affect stored data.
  *
- * <p>The encoding follows the order of a record's components: adding, removing or reordering
- * components or enum constants requires a new format version. Decoding never guesses and never
- * allocates more than the input can hold. Thread-safe; never blocks.
+ * <p>The encoding follows the order of a record's components. Adding, removing or reordering
+ * components or enum constants therefore requires a new format version. Decoding rejects malformed
+ * input, and never allocates more than the input can hold. The codec is thread-safe and never
+ * blocks.
  */
 public final class RecordCodec {
-  /** Largest message, in bytes. */
+  /** The maximum size of a message, in bytes. */
   public static final int MAX_BYTES = 1 << 20;
 
   private static final int FIRST_FREE_ID = 10;
 
-  /** The only type with an ID that is no record. */
+  /** The only type that has an ID but is not a record. */
   private static final Type INTEGER = new Type(0, Integer.class);
 
-  /** Added to type IDs, as Kryo did when it wrote them. */
+  /** The format stores each type ID plus this offset. */
   private static final int ID_OFFSET = 2;
 
-  /** Deeper than any of our records; malformed input fails here, not with a stack overflow. */
+  /** The maximum nesting depth. It keeps malformed input from causing a stack overflow. */
   private static final int MAX_DEPTH = 24;
 
   private final int version;
@@ -45,6 +46,8 @@ public final class RecordCodec {
   private final Map<Class<?>, Encoding> records = new HashMap<>();
 
   /**
+   * Creates a codec for stored data.
+   *
    * @param version format version, 1..255
    * @param types every record that may appear, at top level or behind an interface, with unique IDs
    *     from 10
@@ -64,11 +67,11 @@ public final class RecordCodec {
   }
 
   /**
-   * Returns a codec for messages between running replicas, which are never stored. Such a record
-   * must not change, or replicas of two releases could not work together: add another, under a new
-   * subject.
+   * Returns a codec for messages between running replicas, which are never stored. Do not change
+   * such a record after a release, or replicas of two releases could not work together. Add a new
+   * record under a new subject instead.
    *
-   * @param kinds records, or sealed interfaces of records; type IDs follow from their order
+   * @param kinds records, or sealed interfaces of records. Their order determines the type IDs
    */
   public static RecordCodec forMessages(Class<?>... kinds) {
     List<Type> types = new ArrayList<>();
@@ -89,6 +92,8 @@ public final class RecordCodec {
   }
 
   /**
+   * Encodes a value of a registered type.
+   *
    * @throws IllegalArgumentException if the value's type is not registered, a component is null, or
    *     the result would exceed {@link #MAX_BYTES}
    */
@@ -113,8 +118,8 @@ public final class RecordCodec {
   public <T> T decode(byte[] bytes, Class<T> kind) {
     if (bytes.length > 0 && (bytes[0] & 0xff) != version) {
       throw new IncompatibleUpdateException(
-          ("format version %d of a message of %d bytes is not supported here; supported is %d;"
-                  + " data of an older release need that release, or an empty data directory")
+          ("format version %d of a message of %d bytes is not supported, only version %d."
+                  + " Use the release that wrote the data, or an empty data directory")
               .formatted(bytes[0] & 0xff, bytes.length, version));
     }
     try {
@@ -130,14 +135,15 @@ public final class RecordCodec {
       throw e;
     } catch (RuntimeException e) {
       throw new IncompatibleUpdateException(
-          "a message of %d bytes is no %s of format version %d: %s"
+          "a message of %d bytes is not a valid %s of format version %d: %s"
               .formatted(bytes.length, name(kind), version, e.getMessage()),
           e);
     }
   }
 
   /**
-   * Returns the encoding of a record, or of a value of several possible types after its type ID.
+   * Returns the encoding of a record. For any other type, the encoding writes a type ID before the
+   * value.
    */
   private Encoding nested(Class<?> type) {
     return type.isRecord()
@@ -171,7 +177,7 @@ public final class RecordCodec {
               .map(type -> type.id + " " + name(type.type))
               .collect(Collectors.joining(", "));
       throw new IncompatibleUpdateException(
-          "type id %d is not known here; known are %s".formatted(id, known));
+          "type id %d is not known here. Known types: %s".formatted(id, known));
     }
     return encoding.read(input, deeper(depth));
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Callers that wait until the local state reaches an index. Thread-safe. */
+/** Tracks the callers that wait for the local state to reach a log index. Thread-safe. */
 final class AppliedWaiters {
   private record Waiter(long index, long number, CompletableFuture<Void> future) {}
 
@@ -23,7 +23,9 @@ final class AppliedWaiters {
           Comparator.comparingLong(Waiter::index).thenComparingLong(Waiter::number));
 
   /**
-   * @param thread completes the futures
+   * Creates an empty set of waiters.
+   *
+   * @param thread the thread that completes the futures
    */
   AppliedWaiters(RaftReplica replica, ThreadContext thread) {
     this.replica = replica;
@@ -35,21 +37,22 @@ final class AppliedWaiters {
     CompletableFuture<Void> future = new CompletableFuture<>();
     Waiter waiter = new Waiter(index, numbers.incrementAndGet(), future);
     waiting.add(waiter);
-    String late =
+    String timeoutMessage =
         "%s: index %d not applied within %d ms"
             .formatted(replica.partition, index, deadline.toMillis());
     Scheduled timer =
-        thread.schedule(deadline, () -> future.completeExceptionally(new TimeoutException(late)));
+        thread.schedule(
+            deadline, () -> future.completeExceptionally(new TimeoutException(timeoutMessage)));
     future.whenComplete(
         (reached, error) -> {
           timer.cancel();
           waiting.remove(waiter);
         });
-    applied(); // perhaps meanwhile
+    applied(); // the index may have been reached in the meantime
     return future;
   }
 
-  /** Notes that the state machine has applied an entry. */
+  /** Completes the waiters whose index has been reached. Called after each applied entry. */
   void applied() {
     if (waiting.isEmpty()) {
       return;

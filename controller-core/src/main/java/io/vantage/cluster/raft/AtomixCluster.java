@@ -6,6 +6,7 @@ import io.atomix.storage.StorageException;
 import io.atomix.utils.concurrent.BlockingAwareThreadPoolContextFactory;
 import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
@@ -16,7 +17,6 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.cluster.raft.engine.ReplicaResources;
@@ -40,11 +40,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A cluster replica on Atomix's Raft engine. Thread-safe. */
+/** Implements {@link Cluster} with Atomix's Raft engine. Thread-safe. */
 public final class AtomixCluster implements Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixCluster.class);
   private static final long CLOSE_SECONDS = 5;
-  private static final long WATCH_MILLIS = 100;
+  private static final long DISK_CHECK_MILLIS = 100;
 
   private final ClusterSettings settings;
   private final Transport transport;
@@ -53,7 +53,7 @@ public final class AtomixCluster implements Cluster {
   private final ThreadContextFactory sessionThreads;
   private final OpenPartitions open;
   final SortedMap<PartitionId, AtomixPartition> partitions;
-  private final Levels levels;
+  private final LevelUpdater levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
   private volatile boolean upToDate;
   private final MemberRequests memberRequests;
@@ -62,10 +62,10 @@ public final class AtomixCluster implements Cluster {
   /**
    * Opens the logs in the configured directory. The replica joins the cluster on {@link #start()}.
    *
-   * @param machines creates the empty state machine of a partition; called once per partition
-   * @param diskFailed called when the disk fails, is full or is gone; must end this replica at
-   *     once, because it is unknown what reached the disk. A restarted replica continues with
-   *     whatever did
+   * @param machines creates the empty state machine of a partition, once per partition
+   * @param diskFailed called when the disk fails, is full or is gone. It must stop this replica at
+   *     once, because nobody knows which writes reached the disk. After a restart, the replica
+   *     continues with what is on the disk
    * @throws java.io.UncheckedIOException if the directory cannot be used
    * @throws IllegalStateException if another process uses the directory, or its data cannot be used
    */
@@ -82,7 +82,7 @@ public final class AtomixCluster implements Cluster {
   }
 
   /** A factory for a partition's service, which calls {@code onStop} when it has to stop. */
-  interface Services {
+  interface ServiceFactory {
     ReplicatedService make(PartitionId id, Consumer<Throwable> onStop);
   }
 
@@ -90,20 +90,20 @@ public final class AtomixCluster implements Cluster {
       ClusterSettings configured,
       Transport transport,
       Consumer<Throwable> diskFailed,
-      Services services) {
+      ServiceFactory services) {
     Optional<PartitionCount> stored = ReplicaDirectory.partitions(configured.directory());
     this.settings =
-        stored.map(count -> configured.withDataPartitions(count.now())).orElse(configured);
+        stored.map(count -> configured.withDataPartitions(count.current())).orElse(configured);
     this.transport = transport;
     directory = ReplicaDirectory.reserve(settings);
     messaging = new ReplicaMessaging(settings);
-    levels = new Levels(this);
+    levels = new LevelUpdater(this);
     sessionThreads =
         new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
     DiskGuard disk = new DiskGuard(diskFailed);
     var unused =
         diskWatch.scheduleWithFixedDelay(
-            disk::checkFiles, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+            disk::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     ReplicaResources shared = new ReplicaResources(settings, messaging, disk, sessionThreads);
     open =
         new OpenPartitions(
@@ -133,8 +133,8 @@ public final class AtomixCluster implements Cluster {
   }
 
   @Override
-  public Roster roster() {
-    return messaging.peers.roster();
+  public ClusterMembership membership() {
+    return messaging.peers.membership();
   }
 
   @Override
@@ -159,17 +159,17 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public CompletableFuture<Void> addPartition(PartitionId id) {
-    BooleanSupplier serves =
+    BooleanSupplier isUsable =
         () ->
             partitions.containsKey(id)
                 && engine(id).replica.isCaughtUp()
                 && !engine(id).level().isBelow(engine(PartitionId.SYSTEM).level());
     return memberRequests
         .add(id)
-        .thenCompose(counted -> Async.until(serves, settings.timing().proposal()))
+        .thenCompose(stored -> Async.until(isUsable, settings.timing().proposal()))
         .thenCompose(
-            served ->
-                served
+            usable ->
+                usable
                     ? CompletableFuture.completedFuture(null)
                     : CompletableFuture.failedFuture(
                         new TimeoutException(id + " has no leader yet")));
@@ -192,7 +192,7 @@ public final class AtomixCluster implements Cluster {
 
   AtomixPartition engine(PartitionId id) {
     AtomixPartition partition = partitions.get(id);
-    checkArgument(partition != null, "no partition %s; there are %s", id, partitions.keySet());
+    checkArgument(partition != null, "no partition %s, only %s", id, partitions.keySet());
     return partition;
   }
 
@@ -203,18 +203,19 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public CompletableFuture<Void> start() {
-    // In this order: the engine cannot handle requests before it has its configuration.
+    // Start the partitions first, because the engine cannot handle requests before it has its
+    // configuration.
     partitions.values().forEach(AtomixPartition::start);
     messaging.open(transport);
-    levels.look();
+    levels.check();
     return open.follow(diskWatch)
-        .thenCompose(ready -> levels.awaitFirst())
+        .thenCompose(ready -> levels.awaitInitialization())
         .thenRun(() -> upToDate = true);
   }
 
-  /** Does this in all partitions; completes when it is done in all. */
-  private CompletableFuture<Void> all(Function<AtomixPartition, CompletableFuture<Void>> what) {
-    return Async.allOf(partitions.values().stream().map(what).toList());
+  /** Runs an action on every partition, and completes when all have finished. */
+  private CompletableFuture<Void> all(Function<AtomixPartition, CompletableFuture<Void>> action) {
+    return Async.allOf(partitions.values().stream().map(action).toList());
   }
 
   @Override
@@ -248,7 +249,7 @@ public final class AtomixCluster implements Cluster {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("{}: not all partitions were closed in order", settings.local(), e);
+      LOG.warn("{}: not all partitions were closed cleanly", settings.local(), e);
     }
     sessionThreads.close();
     directory.close();

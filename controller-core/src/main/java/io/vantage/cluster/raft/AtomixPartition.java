@@ -31,12 +31,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A partition on the Raft engine. Its own state belongs to the partition thread. */
+/**
+ * Implements {@link PartitionLog} with the Raft engine. Its mutable state is confined to the
+ * partition thread.
+ */
 final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixPartition.class);
 
   /** The last values that listeners received. */
-  private record Told(Leadership leadership, boolean settledHere) {}
+  private record Notification(Leadership leadership, boolean settledHere) {}
 
   private final PartitionId id;
   final ThreadContext thread;
@@ -49,35 +52,41 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private final AtomicInteger queued = new AtomicInteger();
   private final AtomicBoolean notifying = new AtomicBoolean();
   private final List<Consumer<Leadership>> listeners = new ArrayList<>();
-  private Told told = new Told(new Leadership(PartitionId.SYSTEM, 0, Optional.empty()), false);
+  private Notification lastNotified =
+      new Notification(new Leadership(PartitionId.SYSTEM, 0, Optional.empty()), false);
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile RuntimeException stopped;
 
   /**
-   * @param incarnation larger than at any earlier start of this replica
+   * Opens the partition's files.
+   *
+   * @param incarnation a number that is larger than at any earlier start of this replica
    */
   AtomixPartition(
-      PartitionId id, ReplicaResources shared, AtomixCluster.Services services, long incarnation) {
+      PartitionId id,
+      ReplicaResources shared,
+      AtomixCluster.ServiceFactory services,
+      long incarnation) {
     this.id = id;
     thread = new EngineThread("partition-" + shared.settings().local() + "-" + id, shared.disk());
     replica = new RaftReplica(id, shared, services.make(id, this::stop), this);
     transfers = new LeadershipTransfer(replica);
-    Duration longestPause = shared.settings().timing().election();
-    reconfiguration = new Reconfiguration(replica, target -> transfer(target, longestPause));
+    Duration maxPause = shared.settings().timing().election();
+    reconfiguration = new Reconfiguration(replica, target -> transfer(target, maxPause));
     failover = new FailoverElection(replica);
     queues = new ProposalQueues(replica, thread, incarnation);
     waiters = new AppliedWaiters(replica, thread);
   }
 
-  /** Joins the partition; see {@link #ready()}. */
+  /** Starts to join the partition. {@link #ready()} reports when that is done. */
   void start() {
     replica.start();
     queues.start();
   }
 
   /**
-   * Completes once a leader is known here, everything it had committed before is applied, and this
-   * replica may vote. Fails if the partition is closed first.
+   * Returns a future that completes once this replica knows a leader, has applied everything
+   * committed before it joined, and may vote. It fails if the partition is closed first.
    */
   CompletableFuture<Void> ready() {
     onLeadership(
@@ -122,33 +131,33 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     thread.execute(
         () -> {
           listeners.add(listener);
-          tell(listener, replica.leadership());
+          notifyListener(listener, replica.leadership());
         });
   }
 
   @Override
   public CompletableFuture<Committed> propose(byte[] update) {
     ClusterSettings.Limits limits = replica.settings.limits();
-    int limit = limits.updateBytes() - Batch.PER_UPDATE;
+    int limit = limits.updateBytes() - Batch.UPDATE_OVERHEAD;
     if (update.length > limit) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
               "an update of %d bytes exceeds the limit of %d, which follows from Limits.entryBytes"
                   .formatted(update.length, limit)));
     }
-    Optional<String> objection = replica.service.objection(update);
-    if (objection.isPresent()) {
-      return CompletableFuture.failedFuture(new IllegalArgumentException(objection.get()));
+    Optional<String> violation = replica.service.validate(update);
+    if (violation.isPresent()) {
+      return CompletableFuture.failedFuture(new IllegalArgumentException(violation.get()));
     }
-    RuntimeException end = stopped;
-    if (end != null) {
-      return CompletableFuture.failedFuture(end);
+    RuntimeException failure = stopped;
+    if (failure != null) {
+      return CompletableFuture.failedFuture(failure);
     }
     if (queued.incrementAndGet() > limits.queuedUpdates()) {
       queued.decrementAndGet();
       return CompletableFuture.failedFuture(
           new OverloadedException(
-              id + ": " + limits.queuedUpdates() + " updates are waiting already"));
+              id + ": " + limits.queuedUpdates() + " updates are already waiting"));
     }
     CompletableFuture<Committed> future = new CompletableFuture<>();
     future.whenComplete((committed, error) -> queued.decrementAndGet());
@@ -181,9 +190,9 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
 
   /** Fails a future that was queued too late for {@link #stop} or {@link #close} to see it. */
   private void failIfStopped(CompletableFuture<?> future) {
-    RuntimeException end = stopped;
-    if (end != null) {
-      future.completeExceptionally(end);
+    RuntimeException failure = stopped;
+    if (failure != null) {
+      future.completeExceptionally(failure);
     }
   }
 
@@ -236,24 +245,24 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   @Override
   public void leadershipChanged() {
     if (notifying.compareAndSet(false, true)) {
-      thread.execute(this::spreadLeadership);
+      thread.execute(this::publishLeadership);
     }
   }
 
-  private void spreadLeadership() {
+  private void publishLeadership() {
     notifying.set(false);
     replica.waitQueue.release();
-    Told now = new Told(replica.leadership(), replica.isSettled());
+    Notification now = new Notification(replica.leadership(), replica.isSettled());
     if (now.leadership.leader().isPresent()) {
       queues.all.forEach(ProposalQueue::leadershipChanged);
     }
-    if (!now.equals(told)) {
-      told = now;
-      listeners.forEach(listener -> tell(listener, now.leadership));
+    if (!now.equals(lastNotified)) {
+      lastNotified = now;
+      listeners.forEach(listener -> notifyListener(listener, now.leadership));
     }
   }
 
-  private void tell(Consumer<Leadership> listener, Leadership leadership) {
+  private void notifyListener(Consumer<Leadership> listener, Leadership leadership) {
     try {
       listener.accept(leadership);
     } catch (RuntimeException e) {
@@ -269,14 +278,17 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     waiters.applied();
   }
 
-  /** Recovers the state if possible, else stops the partition here. Runs on the apply thread. */
+  /**
+   * Starts to recover the state if possible. Otherwise stops the partition on this replica. Runs on
+   * the apply thread.
+   */
   void stop(Throwable cause) {
     if (replica.recovery.isPossible() && !(cause instanceof IncompatibleUpdateException)) {
       replica.recovery.begin(cause);
       return;
     }
     LOG.error(
-        "{}: stopped on {}, since its state machine cannot apply the log: {}",
+        "{}: stopped on {}, because its state machine cannot apply the log: {}",
         id,
         replica.settings.local(),
         cause.getMessage(),
@@ -296,7 +308,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     return Optional.ofNullable(stopped).map(Throwable::getCause);
   }
 
-  /** Leaves the partition; pending calls fail. */
+  /** Leaves the partition, and fails all pending calls. */
   CompletableFuture<Void> close() {
     stopped = new IllegalStateException(id + " is closed");
     thread.execute(

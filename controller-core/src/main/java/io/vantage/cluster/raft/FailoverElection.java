@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An early election that replaces a leader whose process has ended, without waiting for the
- * election timeout. It is as safe as a late one (Raft, section 5.2): a candidate wins only with a
- * majority and an up-to-date log.
+ * Starts an early election when the leader's process has ended, without waiting for the election
+ * timeout. This is as safe as a normal election (Raft, section 5.2), because a candidate still
+ * needs a majority and an up-to-date log.
  *
- * <p>To avoid split votes, the survivors stand in turn: preferred replicas first, then the others
- * in an order that differs between partitions and so spreads leadership. If no candidate wins,
- * another round follows with turns twice as long:
+ * <p>To avoid split votes, each surviving replica gets its own time slot in which it becomes a
+ * candidate. Preferred replicas go first. The order of the others differs between partitions, which
+ * spreads the leaders. If no candidate wins, another round follows with slots that are twice as
+ * long:
  *
  * <pre>{@code
  * leader lost
@@ -29,9 +30,9 @@ import java.util.stream.Stream;
  * +---- round 1 ----+------------- round 2 -------------+ ...
  * }</pre>
  *
- * <p>A replica that has voted for another one leaves the election to the engine. One with a long
- * backlog sits out the first round, because it could not serve at once. After the election timeout,
- * the engine continues alone.
+ * <p>A replica that has voted for another replica leaves the election to the engine. A replica with
+ * a long backlog skips the first round, because it could not serve requests at once. After the
+ * election timeout, only the engine's normal elections continue.
  *
  * <p>All methods run on the Raft thread unless noted.
  */
@@ -45,7 +46,8 @@ final class FailoverElection {
   FailoverElection(RaftReplica replica) {
     this.replica = replica;
     this.settings = replica.settings;
-    replica.messaging.onEnded(gone -> replica.getThreadContext().execute(() -> ended(gone)));
+    replica.messaging.onEnded(
+        lostLeader -> replica.getThreadContext().execute(() -> onProcessEnded(lostLeader)));
   }
 
   /** Sets the preferred successors, best first. Thread-safe. */
@@ -53,52 +55,55 @@ final class FailoverElection {
     preferred = replicas.stream().filter(replica.voters.ids()::contains).toList();
   }
 
-  private void ended(ReplicaId gone) {
+  private void onProcessEnded(ReplicaId lostLeader) {
     Leadership last = replica.leadership();
-    if (last.isLedBy(gone) && replica.voters.ids().contains(settings.local())) {
+    if (last.isLedBy(lostLeader) && replica.voters.ids().contains(settings.local())) {
       List<ReplicaId> survivors = new ArrayList<>(replica.voters.ids());
       Collections.sort(survivors);
-      survivors.remove(gone);
+      survivors.remove(lostLeader);
       Collections.rotate(survivors, -replica.partition.number());
-      List<ReplicaId> turns =
+      List<ReplicaId> order =
           Stream.of(preferred, survivors)
               .flatMap(List::stream)
               .distinct()
               .filter(survivors::contains)
               .toList();
-      round(
-          new Vacancy(last, turns.indexOf(settings.local()), turns.size()),
+      scheduleRound(
+          new Vacancy(last, order.indexOf(settings.local()), order.size()),
           settings.timing().heartbeat().multipliedBy(2),
           Duration.ZERO);
     }
   }
 
   /**
-   * A time without a leader.
+   * A period without a leader.
    *
    * @param last the leadership that has ended
-   * @param rank the turn of this replica, from 0
-   * @param survivors number of turns
+   * @param rank the slot of this replica, counted from 0
+   * @param survivors the number of slots in a round
    */
   private record Vacancy(Leadership last, int rank, int survivors) {}
 
   /**
-   * @param slot length of a turn in this round
+   * Schedules this replica's candidacy in one round, and the start of the next round.
+   *
+   * @param slot the length of a slot in this round
    * @param begin start of the round, measured from the loss of the leader
    */
-  private void round(Vacancy vacancy, Duration slot, Duration begin) {
+  private void scheduleRound(Vacancy vacancy, Duration slot, Duration begin) {
     if (isOver(vacancy) || begin.compareTo(settings.timing().election()) >= 0) {
       return;
     }
     ThreadContext thread = replica.getThreadContext();
-    Duration all = slot.multipliedBy(vacancy.survivors);
-    if (!begin.isZero() || !replica.hasMuchToApply()) {
-      thread.schedule(slot.multipliedBy(vacancy.rank), () -> stand(vacancy));
+    Duration roundLength = slot.multipliedBy(vacancy.survivors);
+    if (!begin.isZero() || !replica.hasLargeBacklog()) {
+      thread.schedule(slot.multipliedBy(vacancy.rank), () -> startElection(vacancy));
     }
-    thread.schedule(all, () -> round(vacancy, slot.multipliedBy(2), begin.plus(all)));
+    thread.schedule(
+        roundLength, () -> scheduleRound(vacancy, slot.multipliedBy(2), begin.plus(roundLength)));
   }
 
-  private void stand(Vacancy vacancy) {
+  private void startElection(Vacancy vacancy) {
     if (isOver(vacancy) || !replica.mayLead()) {
       return;
     }

@@ -24,22 +24,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Transfers of a partition's leadership to a replica that is asked to stand for election.
+ * Transfers a partition's leadership by asking the target replica to start an election.
  *
  * <pre>{@code
  * any replica --- "transfer" ---> leader --- "elect" ---> target
  * }</pre>
  */
 final class LeadershipTransfer {
-  private static final Duration PAUSE = Duration.ofMillis(10);
-  private static final Duration STEP = Duration.ofMillis(1);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
-  private static final long LARGEST_LAG = 5000;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(10);
+  private static final Duration STEP_INTERVAL = Duration.ofMillis(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final long MAX_LAG = 5000;
 
   private static final RecordCodec CODEC =
       RecordCodec.forMessages(Request.class, TransferOutcome.class);
 
-  /** A transfer that a follower passes to the leader. */
+  /** A transfer request that a follower forwards to the leader. */
   private record Request(ReplicaId target, long limitMillis) {}
 
   private final RaftReplica replica;
@@ -54,34 +54,35 @@ final class LeadershipTransfer {
     this.messaging = replica.messaging;
     this.id = replica.partition;
     this.local = settings.local();
-    messaging.handleInternal("transfer/" + id, (from, payload) -> lead(payload));
-    messaging.handleInternal("elect/" + id, (from, term) -> stand(Longs.fromByteArray(term)));
+    messaging.handleInternal("transfer/" + id, (from, payload) -> handleForwarded(payload));
+    messaging.handleInternal(
+        "elect/" + id, (from, term) -> startElection(Longs.fromByteArray(term)));
   }
 
   /** Starts a transfer from any replica. Thread-safe. */
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit) {
-    if (messaging.peers.roster().find(target).isEmpty()) {
+    if (messaging.peers.membership().find(target).isEmpty()) {
       return completedFuture(new Aborted(id, Reason.UNKNOWN_TARGET, target + " is not a member"));
     }
     CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
-    seek(target, limit, System.nanoTime() + limit.toNanos(), outcome);
+    transferWithRetries(target, limit, System.nanoTime() + limit.toNanos(), outcome);
     return outcome;
   }
 
-  private void seek(
+  private void transferWithRetries(
       ReplicaId target, Duration limit, long deadline, CompletableFuture<TransferOutcome> outcome) {
     attempt(target, limit)
         .exceptionally(
             error -> new Aborted(id, Reason.NO_LEADER, "the leader does not answer: " + error))
         .thenAccept(
-            end -> {
-              if (end instanceof Aborted aborted
+            result -> {
+              if (result instanceof Aborted aborted
                   && aborted.reason() == Reason.NO_LEADER
                   && System.nanoTime() - deadline < 0) {
-                CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(() -> seek(target, limit, deadline, outcome));
+                CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> transferWithRetries(target, limit, deadline, outcome));
               } else {
-                outcome.complete(end);
+                outcome.complete(result);
               }
             });
   }
@@ -92,7 +93,7 @@ final class LeadershipTransfer {
       return move(target, limit);
     }
     return now.leader()
-        .map(leader -> askLeader(leader, target, limit))
+        .map(leader -> forwardToLeader(leader, target, limit))
         .orElseGet(() -> completedFuture(new Aborted(id, Reason.NO_LEADER, "no leader is known")));
   }
 
@@ -100,58 +101,61 @@ final class LeadershipTransfer {
     return new Move(target, limit)
         .start()
         .completeOnTimeout(
-            new Aborted(id, Reason.TIMEOUT, "no end within twice " + limit.toMillis() + " ms"),
+            new Aborted(
+                id,
+                Reason.TIMEOUT,
+                "the transfer did not finish within twice " + limit.toMillis() + " ms"),
             2 * limit.toMillis(),
             TimeUnit.MILLISECONDS);
   }
 
-  /** Runs on the target. Stands for election at once if the caller's term is still the latest. */
-  private CompletableFuture<byte[]> stand(long term) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+  /** Starts an election at once if the caller's term is still the latest. Runs on the target. */
+  private CompletableFuture<byte[]> startElection(long term) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     replica
         .getThreadContext()
         .execute(
             () -> {
-              boolean stands =
+              boolean accepted =
                   !replica.isClosed()
                       && replica.mayLead()
-                      && !replica.hasMuchToApply()
+                      && !replica.hasLargeBacklog()
                       && replica.getTerm() == term
                       && replica.getRole() == RaftServer.Role.FOLLOWER;
-              answer.complete(new byte[] {(byte) (stands ? 1 : 0)});
-              if (stands) {
+              response.complete(new byte[] {(byte) (accepted ? 1 : 0)});
+              if (accepted) {
                 replica.transition(RaftServer.Role.CANDIDATE);
               }
             });
-    return answer;
+    return response;
   }
 
-  private CompletableFuture<TransferOutcome> askLeader(
+  private CompletableFuture<TransferOutcome> forwardToLeader(
       ReplicaId leader, ReplicaId target, Duration limit) {
     byte[] payload = CODEC.encode(new Request(target, limit.toMillis()));
     Duration deadline = limit.multipliedBy(2).plus(settings.timing().command());
     return messaging
         .requestInternal(leader, "transfer/" + id, payload, deadline)
-        .thenApply(answer -> CODEC.decode(answer, TransferOutcome.class));
+        .thenApply(response -> CODEC.decode(response, TransferOutcome.class));
   }
 
-  /** Runs on the leader. Performs a transfer that another replica requested. */
-  private CompletableFuture<byte[]> lead(byte[] payload) {
+  /** Performs a transfer that another replica requested. Runs on the leader. */
+  private CompletableFuture<byte[]> handleForwarded(byte[] payload) {
     Request request = CODEC.decode(payload, Request.class);
     return move(request.target, Duration.ofMillis(request.limitMillis)).thenApply(CODEC::encode);
   }
 
   /**
-   * A leadership transfer, as the old leader runs it. Requests wait while the target catches up and
-   * stands for election. The old leader does not step down by itself, so aborting a transfer only
-   * means releasing the requests.
+   * One leadership transfer, run by the old leader. Requests are held while the target catches up
+   * and runs its election. The old leader does not step down by itself, so to abort a transfer it
+   * only has to release the requests.
    *
    * <pre>{@code
    * old leader                            target
    *     | waits if the target lags          |
    *     | holds requests                    |
    *     |----- last entries --------------->|
-   *     |----- "stand for election" ------->|
+   *     |----- "start an election" -------->|
    *     |<---- leader of a later term ------|
    *     | releases requests                 |
    * }</pre>
@@ -168,14 +172,17 @@ final class LeadershipTransfer {
     private long requested;
     private long begin;
     private boolean holds;
-    private boolean asked;
+    private boolean electionRequested;
 
     Move(ReplicaId target, Duration limit) {
       this.target = target;
       this.limit = limit;
     }
 
-    /** Starts the transfer; cancelling the future does not end it. Call once. Thread-safe. */
+    /**
+     * Starts the transfer, and must be called only once. Cancelling the future does not stop the
+     * transfer. Thread-safe.
+     */
     CompletableFuture<TransferOutcome> start() {
       replica.getThreadContext().execute(this::begin);
       return outcome.copy();
@@ -195,24 +202,26 @@ final class LeadershipTransfer {
       } else if (!replica.voters.mayTakeOver(target)) {
         abort(Reason.TARGET_REFUSED, target + " is joining or leaving the cluster");
       } else {
-        await();
+        awaitTarget();
       }
     }
 
     /**
-     * Waits a while for a target that lags or has just missed a request. Requests are not held yet,
+     * Waits briefly for a target that lags or has just missed a request. Requests are not held yet,
      * so that a dead target causes no pause.
      */
-    private void await() {
+    private void awaitTarget() {
       if (replica.getRaftRole() != role || replica.waitQueue.isHeld()) {
-        abort(Reason.TRANSFER_IN_PROGRESS, "another leader or transfer came first");
-      } else if (member.getFailureCount() == 0 && member.canInstall() && lag() <= LARGEST_LAG) {
+        abort(
+            Reason.TRANSFER_IN_PROGRESS,
+            "the leader has changed, or another transfer is in progress");
+      } else if (member.getFailureCount() == 0 && member.canInstall() && lag() <= MAX_LAG) {
         holds = true;
         replica.waitQueue.hold(true);
         begin = System.nanoTime();
         step();
       } else if (System.nanoTime() - requested < limit.toNanos() / 3) {
-        replica.getThreadContext().schedule(LOOK_AGAIN, this::await);
+        replica.getThreadContext().schedule(POLL_INTERVAL, this::awaitTarget);
       } else {
         abortUnready();
       }
@@ -223,12 +232,12 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Returns whether no request is between the wait queue and its response. Such a request could
-     * still be appended, and the target would stand for election with a log that lacks it. The wait
-     * is limited, since a response can get lost.
+     * Returns whether all requests that passed the wait queue have been answered. An unanswered
+     * request could still be appended, and the target would then start its election without that
+     * entry. The wait is limited, because a response can get lost.
      */
-    private boolean isQuiet() {
-      return replica.waitQueue.inside() == 0 || System.nanoTime() - begin > limit.toNanos() / 2;
+    private boolean isDrained() {
+      return replica.waitQueue.inFlight() == 0 || System.nanoTime() - begin > limit.toNanos() / 2;
     }
 
     private void step() {
@@ -241,48 +250,49 @@ final class LeadershipTransfer {
         finish(new Moved(id, local, target, now.term(), pause));
       } else if (now.term() > term && now.leader().isPresent()) {
         abort(Reason.OTHER_LEADER, now.leader().get() + " was elected");
-      } else if (pause > limit.toNanos() && asked) {
+      } else if (pause > limit.toNanos() && electionRequested) {
         abort(
             Reason.TIMEOUT,
-            "no new leader within " + limit.toMillis() + " ms; one may still take over");
+            "no new leader within " + limit.toMillis() + " ms, but the target may still take over");
       } else if (pause > limit.toNanos()) {
         abortUnready();
-      } else if (replica.isClosed() || (!asked && replica.getRaftRole() != role)) {
+      } else if (replica.isClosed() || (!electionRequested && replica.getRaftRole() != role)) {
         abort(Reason.OTHER_LEADER, local + " lost the leadership meanwhile");
       } else {
-        replica.getThreadContext().schedule(STEP, this::step);
+        replica.getThreadContext().schedule(STEP_INTERVAL, this::step);
         boolean committedAll = replica.getCommitIndex() >= replica.getLogWriter().getLastIndex();
-        if (!asked && isQuiet() && lag() <= 0 && committedAll) {
-          ask();
+        if (!electionRequested && isDrained() && lag() <= 0 && committedAll) {
+          requestElection();
         }
       }
     }
 
-    /** Asks the target to stand for election in the next term. */
-    private void ask() {
-      asked = true;
+    /** Asks the target to start an election for the next term. */
+    private void requestElection() {
+      electionRequested = true;
       Duration deadline = settings.timing().command();
       messaging
           .requestInternal(target, "elect/" + id, Longs.toByteArray(term), deadline)
-          .thenApply(answer -> answer[0] == 1)
+          .thenApply(response -> response[0] == 1)
           .whenCompleteAsync(
-              (stands, error) -> {
+              (accepted, error) -> {
                 if (outcome.isDone() || replica.getTerm() > term) {
                   return;
                 }
                 if (error != null) {
                   abort(Reason.TARGET_UNREACHABLE, target + ": " + error.getMessage());
-                } else if (!stands) {
+                } else if (!accepted) {
                   abort(
                       Reason.TARGET_REFUSED,
-                      target + " is not a follower of this term or still has much to apply");
+                      target
+                          + " is not a follower of this term or has too many entries left to apply");
                 }
               },
               replica.getThreadContext());
     }
 
     private void abortUnready() {
-      // While the target receives a snapshot, nothing of its log matches yet.
+      // The match index is 0 while the target receives a snapshot.
       if (member.getFailureCount() > 0 || (holds && member.getMatchIndex() == 0)) {
         abort(Reason.TARGET_UNREACHABLE, target + " does not answer");
       } else {
@@ -294,11 +304,11 @@ final class LeadershipTransfer {
       finish(new Aborted(id, reason, detail));
     }
 
-    private void finish(TransferOutcome end) {
+    private void finish(TransferOutcome result) {
       if (holds) {
         replica.waitQueue.hold(false);
       }
-      outcome.complete(end);
+      outcome.complete(result);
     }
   }
 }

@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.common.base.Throwables;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
-import io.vantage.cluster.Roster;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.Reconfiguration;
@@ -20,88 +20,96 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Requests to change members or partitions, on their way to the leader of the system partition.
+ * Forwards requests to change members or partitions to the leader of the system partition.
  * Thread-safe.
  */
 final class MemberRequests {
   private static final String SUBJECT = "change-members";
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  /** A refusal is final only after this long: what a leader knows of the others may lag. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /**
+   * A refused request is retried for this long, because the leader's knowledge of the other
+   * replicas may be out of date.
+   */
+  private static final Duration REFUSAL_RETRY_TIME = Duration.ofSeconds(1);
 
-  /** If neither accepted nor refused, the request is to be repeated. */
-  private record Answer(boolean accepted, Optional<String> refusal) {}
+  /** The leader's response. If the request was neither accepted nor refused, it must be retried. */
+  private record Response(boolean accepted, Optional<String> refusal) {}
 
-  private static final Answer AGAIN = new Answer(false, Optional.empty());
+  private static final Response RETRY = new Response(false, Optional.empty());
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(MemberChange.class, Answer.class, PartitionId.class);
+      RecordCodec.forMessages(MemberChange.class, Response.class, PartitionId.class);
 
   private final RaftReplica system;
-  private final Reconfiguration steps;
+  private final Reconfiguration reconfiguration;
 
-  MemberRequests(RaftReplica system, Reconfiguration steps) {
+  MemberRequests(RaftReplica system, Reconfiguration reconfiguration) {
     this.system = system;
-    this.steps = steps;
+    this.reconfiguration = reconfiguration;
     system.messaging.handleInternal(
         SUBJECT,
-        (from, change) -> lead(CODEC.decode(change, Object.class)).thenApply(CODEC::encode));
+        (from, change) ->
+            handleOnLeader(CODEC.decode(change, Object.class)).thenApply(CODEC::encode));
   }
 
-  /** See {@link io.vantage.cluster.Cluster#changeMembers}. */
+  /**
+   * Requests a membership change, as described at {@link io.vantage.cluster.Cluster#changeMembers}.
+   */
   CompletableFuture<Void> submit(MemberChange change) {
     Optional<String> exclusion = system.messaging.peers.exclusion();
     if (exclusion.isPresent()) {
       return failedFuture(new MemberChangeException(exclusion.get()));
     }
-    Roster roster = system.messaging.peers.roster();
+    ClusterMembership membership = system.messaging.peers.membership();
     return change
         .joining()
         .filter(
-            added -> roster.find(added.id()).isEmpty() && !roster.removed().contains(added.id()))
-        .map(added -> repeat(() -> probe(added), System.nanoTime()))
+            added ->
+                membership.find(added.id()).isEmpty() && !membership.removed().contains(added.id()))
+        .map(added -> retry(() -> probe(added), System.nanoTime()))
         .orElse(completedFuture(null))
-        .thenCompose(answers -> repeat(() -> ask(change), System.nanoTime()));
+        .thenCompose(reachable -> retry(() -> sendToLeader(change), System.nanoTime()));
   }
 
-  /** Completes when a majority knows of the partition. */
+  /** Requests a new partition, and completes when a majority knows of it. */
   CompletableFuture<Void> add(PartitionId partition) {
-    return repeat(() -> ask(partition), System.nanoTime());
+    return retry(() -> sendToLeader(partition), System.nanoTime());
   }
 
-  private CompletableFuture<Answer> probe(Replica added) {
-    return steps
+  private CompletableFuture<Response> probe(Replica added) {
+    return reconfiguration
         .probe(added)
-        .thenApply(done -> new Answer(true, Optional.empty()))
+        .thenApply(done -> new Response(true, Optional.empty()))
         .exceptionally(
             error ->
                 refusal(
-                    "%s at %s; start it there, with an empty data directory and join = true"
+                    "%s at %s. Start it there, with an empty data directory and join = true"
                         .formatted(
                             Throwables.getCausalChain(error).get(1).getMessage(),
                             added.address())));
   }
 
-  private CompletableFuture<Void> repeat(Supplier<CompletableFuture<Answer>> attempt, long since) {
+  private CompletableFuture<Void> retry(Supplier<CompletableFuture<Response>> attempt, long since) {
     return attempt
         .get()
         .thenCompose(
-            answer -> {
-              Duration spent = Duration.ofNanos(System.nanoTime() - since);
-              if (answer.accepted) {
+            response -> {
+              Duration elapsed = Duration.ofNanos(System.nanoTime() - since);
+              if (response.accepted) {
                 return completedFuture(null);
-              } else if (answer.refusal.isPresent() && spent.compareTo(PATIENCE) > 0) {
-                return failedFuture(new MemberChangeException(answer.refusal.get()));
-              } else if (spent.compareTo(system.settings.timing().proposal()) > 0) {
+              } else if (response.refusal.isPresent()
+                  && elapsed.compareTo(REFUSAL_RETRY_TIME) > 0) {
+                return failedFuture(new MemberChangeException(response.refusal.get()));
+              } else if (elapsed.compareTo(system.settings.timing().proposal()) > 0) {
                 return failedFuture(new TimeoutException("no majority has confirmed the change"));
               }
               return new CompletableFuture<Void>()
-                  .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                  .thenCompose(later -> repeat(attempt, since));
+                  .completeOnTimeout(null, RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+                  .thenCompose(later -> retry(attempt, since));
             });
   }
 
-  private CompletableFuture<Answer> ask(Object change) {
+  private CompletableFuture<Response> sendToLeader(Object change) {
     Duration deadline = system.settings.timing().command();
     return system
         .leadership()
@@ -109,24 +117,27 @@ final class MemberRequests {
         .map(
             leader ->
                 leader.equals(system.settings.local())
-                    ? lead(change).orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                    ? handleOnLeader(change).orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
                     : system
                         .messaging
                         .requestInternal(leader, SUBJECT, CODEC.encode(change), deadline)
-                        .thenApply(answer -> CODEC.decode(answer, Answer.class)))
-        .orElse(completedFuture(AGAIN))
-        .exceptionally(error -> AGAIN);
+                        .thenApply(response -> CODEC.decode(response, Response.class)))
+        .orElse(completedFuture(RETRY))
+        .exceptionally(error -> RETRY);
   }
 
-  /** Takes a {@link MemberChange}, or the ID of a partition to add. */
-  private CompletableFuture<Answer> lead(Object change) {
+  /**
+   * Handles a request on the leader. The request is a {@link MemberChange}, or the ID of a
+   * partition to add.
+   */
+  private CompletableFuture<Response> handleOnLeader(Object change) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return new Answer(
+            return new Response(
                 change instanceof PartitionId id
-                    ? steps.addPartition(id)
-                    : steps.begin((MemberChange) change),
+                    ? reconfiguration.addPartition(id)
+                    : reconfiguration.begin((MemberChange) change),
                 Optional.empty());
           } catch (MemberChangeException e) {
             return refusal(e.getMessage());
@@ -135,7 +146,7 @@ final class MemberRequests {
         system.getThreadContext());
   }
 
-  private static Answer refusal(String reason) {
-    return new Answer(false, Optional.of(reason));
+  private static Response refusal(String reason) {
+    return new Response(false, Optional.of(reason));
   }
 }

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions that a replica has open: at first those on its disk, or the configured ones if
- * that is empty; then those that the system partition counts (ADR 41). Thread-safe.
+ * Keeps the right set of partitions open on this replica (ADR 41). At start, these are the
+ * partitions on its disk, or the configured ones if the disk is empty. Later it follows the number
+ * that the system partition stores. Thread-safe.
  */
 final class OpenPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(OpenPartitions.class);
@@ -37,7 +38,7 @@ final class OpenPartitions {
   private final List<Consumer<PartitionCount>> countListeners = new ArrayList<>();
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
-  /** Completes when all partitions are open that the cluster had when this replica joined. */
+  /** Completes once this replica has opened every partition that existed when it joined. */
   private final CompletableFuture<Void> complete = new CompletableFuture<>();
 
   private Optional<PartitionCount> stored;
@@ -46,8 +47,10 @@ final class OpenPartitions {
   private boolean closed;
 
   /**
-   * @param configured the number in the settings
-   * @param stored the number on the disk
+   * Creates the set without opening any partition yet.
+   *
+   * @param configured the number of data partitions in the settings
+   * @param stored the number of data partitions on the disk
    */
   OpenPartitions(
       ReplicaResources shared,
@@ -59,29 +62,29 @@ final class OpenPartitions {
     this.configured = configured;
     this.stored = stored;
     this.opener = opener;
-    stored.ifPresent(this::learn);
+    stored.ifPresent(this::initializeCount);
   }
 
   /** Opens the files of the partitions that this replica starts with. */
   synchronized void open() {
     if (stored.isPresent()) {
-      shared.requireNothingLost();
+      shared.requireAllPartitions();
     }
     shared.settings().partitions().forEach(id -> all.put(id, opener.apply(id)));
   }
 
-  private void learn(PartitionCount count) {
-    peers.firstPartitions = PartitionCount.of(count.first()).ids();
-    if (configured != count.now()) {
+  private void initializeCount(PartitionCount count) {
+    peers.initialPartitions = PartitionCount.of(count.initial()).ids();
+    if (configured != count.current()) {
       LOG.warn(
-          "the setting \"partitions\" means {}, but the cluster has {} data partitions, and that"
-              + " counts. \"vantage partition add\" adds one; none can be removed",
+          "the setting \"partitions\" is {}, but the cluster has {} data partitions, so the"
+              + " setting is ignored. Use \"vantage partition add\" to add one. Partitions cannot be removed",
           configured,
-          count.now());
+          count.current());
     }
   }
 
-  /** See {@link io.vantage.cluster.Cluster#onPartitionCount}. */
+  /** Registers a listener, as described at {@link io.vantage.cluster.Cluster#onPartitionCount}. */
   synchronized void onCount(Consumer<PartitionCount> listener) {
     countListeners.add(listener);
     stored.ifPresent(listener);
@@ -92,52 +95,57 @@ final class OpenPartitions {
     all.values().forEach(partition -> partition.onLeadership(listener));
   }
 
-  /** Returns why this replica would look for the state of apps in the wrong partitions. */
+  /**
+   * Returns why this replica's partitions do not match the cluster's. With a mismatch, it would
+   * look for app state in the wrong partitions.
+   */
   Optional<String> conflict() {
     return conflict;
   }
 
   /**
-   * Follows the cluster's partitions from now on, on a thread that may block.
+   * Opens new partitions from now on as the cluster adds them. The given thread may be blocked.
    *
-   * @return completes when all are ready that the cluster had when this replica joined
+   * @return a future that completes when every partition that existed when this replica joined is
+   *     ready
    */
   CompletableFuture<Void> follow(Executor thread) {
-    all.values().forEach(AtomixPartition::ready); // they prepare their sessions meanwhile
+    all.values().forEach(AtomixPartition::ready); // opens their sessions early
     AtomixPartition system = all.get(PartitionId.SYSTEM);
     CompletableFuture<Void> joined = system.ready();
-    Runnable look = () -> Async.tryExecute(thread, () -> look(joined));
-    peers.onChange(look);
-    var unused = system.replica.rejoin.done.thenRun(look);
+    Runnable reconcile = () -> Async.tryExecute(thread, () -> reconcile(joined));
+    peers.onChange(reconcile);
+    var unused = system.replica.rejoin.done.thenRun(reconcile);
     return joined
-        .thenRun(look)
+        .thenRun(reconcile)
         .thenCompose(ready -> complete)
         .thenCompose(
             open -> Async.allOf(all.values().stream().map(AtomixPartition::ready).toList()));
   }
 
-  private synchronized void look(CompletableFuture<Void> joined) {
+  private synchronized void reconcile(CompletableFuture<Void> joined) {
     NonVotingRejoin system = all.get(PartitionId.SYSTEM).replica.rejoin;
-    // In this order: with an empty disk, what a replica has heard before it may vote can be stale.
+    // Read the partition count only after this replica may vote. Before that, a replica with an
+    // empty disk may have received a stale count.
     boolean caughtUp = joined.isDone();
-    Optional<PartitionCount> told =
+    Optional<PartitionCount> agreed =
         closed || !system.done.isDone() ? Optional.empty() : peers.agreedPartitions();
-    if (told.isEmpty()) {
+    if (agreed.isEmpty()) {
       return;
     }
-    int first = stored.orElse(told.get()).first();
-    if (first != told.get().first()) {
+    int first = stored.orElse(agreed.get()).initial();
+    if (first != agreed.get().initial()) {
       conflict =
           Optional.of(
-              "its data began with %d data partitions, but the cluster with %d; with an empty data directory, the others fill it again"
-                  .formatted(first, told.get().first()));
+              "its data was created with %d data partitions, but the cluster with %d. Start with an empty data directory, and the other replicas will fill it"
+                  .formatted(first, agreed.get().initial()));
       return;
     }
     conflict = Optional.empty();
     try {
-      if (stored.isEmpty() || stored.get().now() < told.get().now()) {
+      if (stored.isEmpty() || stored.get().current() < agreed.get().current()) {
         boolean neverHad = stored.isPresent() && (followed || !system.wasLost());
-        shared.disk().watch(() -> change(told.get(), neverHad));
+        shared.disk().watch(() -> applyCount(agreed.get(), neverHad));
       }
       followed = true;
       if (caughtUp) {
@@ -150,10 +158,12 @@ final class OpenPartitions {
   }
 
   /**
-   * @param neverHad whether this replica is sure that it has not had the missing partitions before.
-   *     If so, it votes in them at once; else they count as lost, like those of an empty disk
+   * Stores a new partition count, and opens or closes partitions to match it.
+   *
+   * @param neverHad whether this replica is sure that it never had the missing partitions. If so,
+   *     it votes in them at once. Otherwise it treats them as lost, as it does with an empty disk
    */
-  private void change(PartitionCount count, boolean neverHad) {
+  private void applyCount(PartitionCount count, boolean neverHad) {
     List<PartitionId> missing = count.ids().stream().filter(id -> !all.containsKey(id)).toList();
     if (neverHad) {
       missing.forEach(shared::markUnused);
@@ -161,14 +171,14 @@ final class OpenPartitions {
     ReplicaDirectory.store(count, shared.settings().directory());
     missing.forEach(id -> shared.messaging().withhold(id, () -> add(id)));
     if (stored.isEmpty()) {
-      learn(count);
+      initializeCount(count);
     }
     stored = Optional.of(count);
     countListeners.forEach(listener -> listener.accept(count));
     for (PartitionId id : missing) {
       leadershipListeners.forEach(all.get(id)::onLeadership);
     }
-    // Only the settings had these, so that their logs are empty.
+    // These partitions existed only in the settings, so their logs are empty.
     for (PartitionId id : List.copyOf(all.tailMap(count.next()).keySet())) {
       all.remove(id).close().orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS).join();
     }
@@ -182,7 +192,7 @@ final class OpenPartitions {
     LOG.info("partition {} was added", id);
   }
 
-  /** Opens no more; the caller closes {@link #all}. */
+  /** Stops opening partitions. The caller closes those in {@link #all}. */
   synchronized void stop() {
     closed = true;
     complete.completeExceptionally(new IllegalStateException("the cluster is closed"));

@@ -26,11 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stream of proposals into the log. It has one batch in flight at a time, because the engine
- * stalls when a session has several; updates proposed meanwhile form the next batch. A batch is
- * resent until it is answered, always with the same sequence number, so that it is applied only
- * once. Where responses take long, a batch waits a moment for its caller's next updates, which
- * would otherwise have to wait for the response.
+ * Sends proposals to the log, in order and in batches. Only one batch is in flight at a time,
+ * because the engine stalls when a session has several. Updates that arrive in the meantime form
+ * the next batch.
+ *
+ * <p>A batch is resent until it is answered. It keeps its sequence number, so that it is applied
+ * only once. When latency is high, a new batch waits briefly for more updates, which would
+ * otherwise have to wait a whole round trip.
  *
  * <pre>{@code
  *              +------- next batch -------+
@@ -40,28 +42,30 @@ import org.slf4j.LoggerFactory;
  *                        +-----+ resend
  * }</pre>
  *
- * <p>Thread-safe. To spare an update hand-overs, several threads work under this queue's lock: the
- * Raft thread sends a batch, and a leader's apply thread completes its futures. Proposers never
- * take the lock. The partition thread handles other answers, and deadlines, since the Raft thread
- * may hang in a flush.
+ * <p>This class is thread-safe. To avoid thread switches, several threads work under its lock. The
+ * Raft thread sends a batch, and on a leader the apply thread completes its futures. The partition
+ * thread handles all other responses and the deadlines, because the Raft thread may be stuck in a
+ * flush. Proposers never take the lock.
  */
 final class ProposalQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalQueue.class);
-  private static final long SHORTEST_PAUSE_NANOS = 5_000_000;
-  private static final long LONGEST_PAUSE_NANOS = 100_000_000;
-  private static final int STRANGE_ANSWERS = 3;
-  private static final long FAR_NANOS = 5_000_000;
+  private static final long MIN_BACKOFF_NANOS = 5_000_000;
+  private static final long MAX_BACKOFF_NANOS = 100_000_000;
+  private static final int MAX_PROTOCOL_ERRORS = 3;
+  private static final long HIGH_LATENCY_NANOS = 5_000_000;
   private static final Duration LINGER = Duration.ofMillis(1);
   private static final int SMOOTHING = 4;
 
-  /** Updates per log entry. */
-  private static final int MOST_UPDATES = 512;
+  /** The maximum number of updates in one log entry. */
+  private static final int MAX_BATCH_UPDATES = 512;
 
-  /** Further proposal deadlines after which a batch that nobody waits for is given up. */
-  private static final int MORE_DEADLINES = 2;
+  /**
+   * A batch whose updates have all timed out is abandoned after this many more proposal deadlines.
+   */
+  private static final int ABANDON_AFTER_DEADLINES = 2;
 
   private record Proposal(byte[] update, long deadlineNanos, CompletableFuture<Committed> future) {
-    boolean isLate(long now) {
+    boolean isExpired(long now) {
       return now - deadlineNanos >= 0;
     }
   }
@@ -73,10 +77,10 @@ final class ProposalQueue {
     CommandRequest request;
     int attempt;
     long sentNanos;
-    long againNanos;
-    long patienceNanos;
-    long pauseNanos = SHORTEST_PAUSE_NANOS;
-    int strange;
+    long resendAtNanos;
+    long timeoutNanos;
+    long backoffNanos = MIN_BACKOFF_NANOS;
+    int protocolErrors;
 
     InFlightBatch(byte[] batch, List<Proposal> proposals) {
       this.batch = batch;
@@ -89,36 +93,45 @@ final class ProposalQueue {
   private final ClusterSettings.Timing timing;
   private final RaftReplica replica;
   private final ThreadContext thread;
-  private final Runnable wakeLater;
+  private final Runnable scheduleTick;
 
-  /** Whether a batch is in flight or about to be, so that a new update needs to wake nobody. */
+  /**
+   * Whether a batch is in flight or about to be sent. If so, a new update does not have to schedule
+   * a send.
+   */
   private final AtomicBoolean busy = new AtomicBoolean();
 
-  /** Updates that are in no batch yet, in order; any thread adds to them. */
+  /** The updates that are not in a batch yet, in order. Any thread may add to them. */
   private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
 
   private long incarnation;
   private long batchSequence;
-  private InFlightBatch flight;
+  private InFlightBatch inFlight;
 
-  /** Smoothed response time; read by any thread. */
-  private volatile long answerNanos;
+  /** The smoothed response time. Any thread may read it. */
+  private volatile long responseNanos;
 
   /**
-   * @param incarnation larger than at any earlier start of this replica
-   * @param wakeLater ensures that {@link #tick} is called soon
+   * Creates an empty queue.
+   *
+   * @param incarnation a number that is larger than at any earlier start of this replica
+   * @param scheduleTick ensures that {@link #tick} is called soon
    */
   ProposalQueue(
-      int number, long incarnation, RaftReplica replica, ThreadContext thread, Runnable wakeLater) {
+      int number,
+      long incarnation,
+      RaftReplica replica,
+      ThreadContext thread,
+      Runnable scheduleTick) {
     this.name = replica.settings.local() + "/" + number;
     this.incarnation = incarnation;
     this.timing = replica.settings.timing();
     this.replica = replica;
     this.thread = thread;
-    this.wakeLater = wakeLater;
+    this.scheduleTick = scheduleTick;
     this.session =
         new QueueSession(
-            replica, task -> thread.execute(() -> locked(task)), wakeLater, this::sessionOpened);
+            replica, task -> thread.execute(() -> locked(task)), scheduleTick, this::sessionOpened);
   }
 
   private synchronized void locked(Runnable task) {
@@ -130,7 +143,7 @@ final class ProposalQueue {
     session.prepare();
   }
 
-  /** Returns what keeps the session alive, if there is one. */
+  /** Returns the data for a keep-alive request, if a session is open. */
   synchronized Optional<QueueSession.Progress> progress() {
     return session.isOpen()
         ? Optional.of(new QueueSession.Progress(session.id, session.acknowledged))
@@ -140,51 +153,52 @@ final class ProposalQueue {
   /** Queues an update. */
   void offer(byte[] update, CompletableFuture<Committed> future) {
     waiting.add(new Proposal(update, System.nanoTime() + timing.proposal().toNanos(), future));
-    wake();
+    scheduleSend();
   }
 
-  private void wake() {
+  private void scheduleSend() {
     if (busy.compareAndSet(false, true)) {
       if (hasLowLatency()) {
-        replica.getThreadContext().execute(this::pump);
+        replica.getThreadContext().execute(this::sendNextBatch);
       } else {
-        replica.getThreadContext().schedule(LINGER, this::pump);
+        replica.getThreadContext().schedule(LINGER, this::sendNextBatch);
       }
-      wakeLater.run();
+      scheduleTick.run();
     }
   }
 
-  /** Returns whether responses come soon, so that waiting for one costs little. */
+  /** Returns whether responses arrive quickly, so that waiting for one costs little. */
   boolean hasLowLatency() {
-    return answerNanos < FAR_NANOS;
+    return responseNanos < HIGH_LATENCY_NANOS;
   }
 
-  /** Returns whether the queue has nothing to do; the result is soon out of date. */
+  /** Returns whether the queue has nothing to do. The result may be out of date at once. */
   boolean isIdle() {
     return !busy.get();
   }
 
-  private synchronized void pump() {
-    if (flight != null) {
+  private synchronized void sendNextBatch() {
+    if (inFlight != null) {
       return;
     }
     if (!waiting.isEmpty()) {
-      flight = nextFlight(takeBatch());
-      wakeLater.run();
+      inFlight = newBatch(takeBatch());
+      scheduleTick.run();
       dispatch();
       return;
     }
     busy.set(false);
-    if (!waiting.isEmpty()) { // it came in between, and has woken nobody
-      wake();
+    if (!waiting.isEmpty()) { // an update arrived just now, and saw the queue as busy
+      scheduleSend();
     }
   }
 
   /**
-   * Returns a new batch. Its number is the time in microseconds, or larger: after a virtual machine
-   * was set back with its memory, no number is used again for other updates.
+   * Returns a new batch. Its sequence number is at least the current time in microseconds. So a
+   * virtual machine that is reverted to a memory snapshot does not reuse a number for different
+   * updates.
    */
-  private InFlightBatch nextFlight(List<Proposal> proposals) {
+  private InFlightBatch newBatch(List<Proposal> proposals) {
     List<byte[]> updates = proposals.stream().map(Proposal::update).toList();
     long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     batchSequence = Math.max(batchSequence + 1, micros);
@@ -195,13 +209,13 @@ final class ProposalQueue {
   /** Returns as many waiting updates as fit into an entry. */
   private List<Proposal> takeBatch() {
     List<Proposal> taken = new ArrayList<>();
-    int room = replica.settings.limits().updateBytes();
-    while (!waiting.isEmpty() && taken.size() < MOST_UPDATES) {
-      int bytes = waiting.peek().update.length + Batch.PER_UPDATE;
-      if (!taken.isEmpty() && bytes > room) {
+    int freeBytes = replica.settings.limits().updateBytes();
+    while (!waiting.isEmpty() && taken.size() < MAX_BATCH_UPDATES) {
+      int bytes = waiting.peek().update.length + Batch.UPDATE_OVERHEAD;
+      if (!taken.isEmpty() && bytes > freeBytes) {
         break;
       }
-      room -= bytes;
+      freeBytes -= bytes;
       taken.add(waiting.poll());
     }
     return taken;
@@ -213,58 +227,62 @@ final class ProposalQueue {
       session.prepare();
       return;
     }
-    if (flight.request == null) {
-      flight.request = session.command(flight.batch);
+    if (inFlight.request == null) {
+      inFlight.request = session.command(inFlight.batch);
     }
-    InFlightBatch sent = flight;
+    InFlightBatch sent = inFlight;
     CommandRequest request = sent.request;
     int attempt = ++sent.attempt;
     sent.sentNanos = System.nanoTime();
     // Back off, so as not to overload a leader that is slow to answer.
-    sent.patienceNanos =
+    sent.timeoutNanos =
         Math.min(
-            Math.max(2 * sent.patienceNanos, timing.command().toNanos()),
-            timing.longestAnswer().toNanos());
-    sent.againNanos = sent.sentNanos + sent.patienceNanos;
+            Math.max(2 * sent.timeoutNanos, timing.command().toNanos()),
+            timing.maxResponseWait().toNanos());
+    sent.resendAtNanos = sent.sentNanos + sent.timeoutNanos;
     replica
         .protocol()
         .submit(request)
         .whenComplete(
-            (response, error) -> onAnswer(() -> answered(sent, request, attempt, response, error)));
+            (response, error) ->
+                dispatchResponse(() -> onResponse(sent, request, attempt, response, error)));
   }
 
-  /** What depends on a future may take a while: heartbeats must not wait for it. */
-  private void onAnswer(Runnable task) {
+  /**
+   * Handles a response away from the Raft thread, because callbacks may be slow and must not delay
+   * heartbeats.
+   */
+  private void dispatchResponse(Runnable task) {
     if (!replica.isOnApplyThread()) {
       thread.execute(task);
       return;
     }
     try {
       task.run();
-    } catch (RuntimeException e) { // nobody else would see it
-      LOG.error("{} queue {}: cannot handle an answer", replica.partition, name, e);
+    } catch (RuntimeException e) { // the future would swallow it
+      LOG.error("{} queue {}: cannot handle a response", replica.partition, name, e);
     }
   }
 
-  private synchronized void answered(
+  private synchronized void onResponse(
       InFlightBatch sent,
       CommandRequest request,
       int attempt,
       CommandResponse response,
       Throwable error) {
-    if (sent != flight) {
+    if (sent != inFlight) {
       return;
     }
     boolean current = sent.request == request;
     if (error == null && response.status() == RaftResponse.Status.OK) {
       if (current) {
         session.acknowledged = request.sequenceNumber();
-        answerNanos += (System.nanoTime() - sent.sentNanos - answerNanos) / SMOOTHING;
+        responseNanos += (System.nanoTime() - sent.sentNanos - responseNanos) / SMOOTHING;
       } else {
         // The new session may have received the batch too, so its next number is unknown.
         loseSession();
       }
-      complete(Batch.Answer.decode(response.result()));
+      complete(Batch.Response.decode(response.result()));
     } else if (current && attempt == sent.attempt) {
       retry(error == null ? response : null);
     }
@@ -277,55 +295,55 @@ final class ProposalQueue {
         type == RaftError.Type.UNKNOWN_SESSION
             || type == RaftError.Type.CLOSED_SESSION
             || type == RaftError.Type.UNKNOWN_CLIENT;
-    boolean strange = type == RaftError.Type.PROTOCOL_ERROR;
-    if (lost || (strange && ++flight.strange >= STRANGE_ANSWERS)) {
+    boolean protocolError = type == RaftError.Type.PROTOCOL_ERROR;
+    if (lost || (protocolError && ++inFlight.protocolErrors >= MAX_PROTOCOL_ERRORS)) {
       LOG.info("{} queue {}: session {} lost ({})", replica.partition, name, session.id, type);
       loseSession();
       return;
     }
-    flight.againNanos = System.nanoTime() + flight.pauseNanos;
-    flight.pauseNanos = Math.min(2 * flight.pauseNanos, LONGEST_PAUSE_NANOS);
+    inFlight.resendAtNanos = System.nanoTime() + inFlight.backoffNanos;
+    inFlight.backoffNanos = Math.min(2 * inFlight.backoffNanos, MAX_BACKOFF_NANOS);
   }
 
   /** Opens a new session, through which the batch in flight is sent again. */
   synchronized void loseSession() {
     session.forget();
-    if (flight != null) {
-      flight.request = null;
-      flight.strange = 0;
+    if (inFlight != null) {
+      inFlight.request = null;
+      inFlight.protocolErrors = 0;
     }
     session.prepare();
   }
 
   private void sessionOpened() {
-    if (flight != null) {
+    if (inFlight != null) {
       dispatch();
     }
   }
 
-  private void complete(Batch.Answer answer) {
-    if (!(answer instanceof Batch.Answer.Applied applied)) {
-      // An earlier life of this replica used larger numbers: its disk has been lost since, or its
-      // virtual machine was set back to a snapshot.
-      long known = answer instanceof Batch.Answer.Stale stale ? stale.incarnation() : 0;
+  private void complete(Batch.Response outcome) {
+    if (!(outcome instanceof Batch.Response.Applied applied)) {
+      // An earlier process of this replica used larger numbers. Since then, its disk was lost or
+      // its virtual machine was reverted to a snapshot.
+      long known = outcome instanceof Batch.Response.Stale stale ? stale.incarnation() : 0;
       incarnation = Math.max(incarnation, known) + 1;
-      flight = nextFlight(flight.proposals);
+      inFlight = newBatch(inFlight.proposals);
       dispatch();
       return;
     }
-    List<Proposal> proposals = flight.proposals;
-    flight = null;
-    // First complete those who wait: their next proposals make the following batch fuller.
+    List<Proposal> proposals = inFlight.proposals;
+    inFlight = null;
+    // Complete the futures first, so that proposals from their callbacks join the next batch.
     try {
       for (int i = 0; i < proposals.size(); i++) {
         complete(proposals.get(i), applied.index(), applied.results().get(i));
       }
     } finally {
-      pump(); // nobody else would, as the queue counts as busy
+      sendNextBatch(); // no other thread will, because the queue is marked as busy
     }
   }
 
-  private void complete(Proposal proposal, long index, Batch.Answer.Result result) {
+  private void complete(Proposal proposal, long index, Batch.Response.Result result) {
     if (result.ok()) {
       proposal.future.complete(new Committed(replica.partition, index, result.bytes()));
     } else {
@@ -334,12 +352,12 @@ final class ProposalQueue {
     }
   }
 
-  /** Resends the batch in flight, since a new leader is known or has settled. */
+  /** Resends the batch in flight, because a new leader is known or has settled. */
   synchronized void leadershipChanged() {
     session.leadershipChanged();
-    if (flight != null && session.isOpen()) {
-      flight.pauseNanos = SHORTEST_PAUSE_NANOS;
-      flight.patienceNanos = 0;
+    if (inFlight != null && session.isOpen()) {
+      inFlight.backoffNanos = MIN_BACKOFF_NANOS;
+      inFlight.timeoutNanos = 0;
       dispatch();
     }
   }
@@ -350,37 +368,37 @@ final class ProposalQueue {
    * @return whether there is anything left to handle
    */
   synchronized boolean tick(long now) {
-    while (!waiting.isEmpty() && waiting.peek().isLate(now)) {
+    while (!waiting.isEmpty() && waiting.peek().isExpired(now)) {
       expire(waiting.poll());
     }
-    if (flight != null && !flight.proposals.isEmpty()) {
-      flight.proposals.stream().filter(p -> p.isLate(now)).forEach(this::expire);
-      long earlier = now - MORE_DEADLINES * timing.proposal().toNanos();
-      if (flight.proposals.stream().allMatch(p -> p.isLate(earlier))) {
-        supersede();
+    if (inFlight != null && !inFlight.proposals.isEmpty()) {
+      inFlight.proposals.stream().filter(p -> p.isExpired(now)).forEach(this::expire);
+      long earlier = now - ABANDON_AFTER_DEADLINES * timing.proposal().toNanos();
+      if (inFlight.proposals.stream().allMatch(p -> p.isExpired(earlier))) {
+        abandonBatch();
       }
     }
     boolean opening = session.tick(now);
     if (isOverdue(now)) {
       dispatch();
     }
-    return flight != null || opening || !waiting.isEmpty();
+    return inFlight != null || opening || !waiting.isEmpty();
   }
 
   /**
-   * Replaces the batch in flight, which nobody has waited for in a long time. It must not take
-   * effect once there is a leader again, perhaps after later decisions. The next batch, even an
-   * empty one, takes its place; once that is applied, the state machine refuses the old one.
+   * Abandons the batch in flight, whose updates timed out long ago. It must not take effect when
+   * there is a leader again, because it could overwrite later updates. The next batch replaces it,
+   * even if that is empty. Once the new batch is applied, the state machine refuses the old one.
    */
-  private void supersede() {
-    flight = nextFlight(takeBatch());
+  private void abandonBatch() {
+    inFlight = newBatch(takeBatch());
     loseSession();
   }
 
   private boolean isOverdue(long now) {
-    return flight != null
+    return inFlight != null
         && session.isOpen()
-        && now - flight.againNanos >= 0
+        && now - inFlight.resendAtNanos >= 0
         && !replica.waitQueue.holds();
   }
 
@@ -394,8 +412,8 @@ final class ProposalQueue {
 
   /** Fails all pending updates. */
   synchronized void fail(RuntimeException cause) {
-    List<Proposal> pending = new ArrayList<>(flight == null ? List.of() : flight.proposals);
-    flight = null;
+    List<Proposal> pending = new ArrayList<>(inFlight == null ? List.of() : inFlight.proposals);
+    inFlight = null;
     for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {
       pending.add(next);
     }

@@ -13,32 +13,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
- * The queues of a partition on this replica. Assigns proposals to queues, enforces their deadlines
- * and keeps their sessions alive. All methods run on the partition thread unless noted.
+ * Manages the proposal queues of one partition on this replica. It assigns proposals to queues,
+ * enforces their deadlines and keeps their sessions alive. All methods run on the partition thread
+ * unless noted.
  *
- * <p>Updates proposed by one thread keep their order. Each thread has a home queue; where responses
- * take long, a thread with nothing in flight uses an idle queue instead. Only a quarter of the
- * queues are home queues: with short round trips, fuller batches are worth more than more batches.
+ * <p>Updates that one thread proposes keep their order. Each thread has a home queue. When latency
+ * is high, a thread with nothing in flight may use any idle queue instead. Only a quarter of the
+ * queues are home queues, because with low latency a few large batches are cheaper than many small
+ * ones.
  */
 final class ProposalQueues {
   private static final Duration TICK = Duration.ofMillis(10);
-  private static final int CALLERS = 256;
-  private static final int HOME = 4;
+  private static final int CALLER_SLOTS = 256;
+  private static final int QUEUES_PER_HOME_QUEUE = 4;
 
-  /** Threads whose IDs map to the same slot. Guarded by itself. */
+  /** The state of all threads whose IDs map to the same slot. Each instance is its own lock. */
   private static final class Caller {
     private ProposalQueue queue;
-    private int underWay;
+    private int inFlight;
 
-    /** Whether an update has failed that the queue may still be sending. */
-    private boolean uncertain;
+    /** Whether an update has timed out or failed, but may still be in the queue. */
+    private boolean mayStillBeQueued;
   }
 
   private final RaftReplica replica;
   private final ThreadContext thread;
   final List<ProposalQueue> all;
   private final List<ProposalQueue> homes;
-  private final Caller[] callers = new Caller[CALLERS];
+  private final Caller[] callers = new Caller[CALLER_SLOTS];
   private final AtomicBoolean ticking = new AtomicBoolean();
 
   ProposalQueues(RaftReplica replica, ThreadContext thread, long incarnation) {
@@ -46,9 +48,9 @@ final class ProposalQueues {
     this.thread = thread;
     all =
         IntStream.range(0, replica.settings.limits().queues())
-            .mapToObj(i -> new ProposalQueue(i, incarnation, replica, thread, this::wakeLater))
+            .mapToObj(i -> new ProposalQueue(i, incarnation, replica, thread, this::scheduleTick))
             .toList();
-    homes = all.subList(0, Math.max(1, all.size() / HOME));
+    homes = all.subList(0, Math.max(1, all.size() / QUEUES_PER_HOME_QUEUE));
     Arrays.setAll(callers, i -> new Caller());
   }
 
@@ -65,11 +67,11 @@ final class ProposalQueues {
   /** Queues an update. Thread-safe. */
   void offer(byte[] update, CompletableFuture<Committed> future) {
     int number = Long.hashCode(Thread.currentThread().getId());
-    Caller caller = callers[Math.floorMod(number, CALLERS)];
+    Caller caller = callers[Math.floorMod(number, CALLER_SLOTS)];
     synchronized (caller) {
-      if (caller.underWay++ == 0 && (!caller.uncertain || caller.queue.isIdle())) {
+      if (caller.inFlight++ == 0 && (!caller.mayStillBeQueued || caller.queue.isIdle())) {
         caller.queue = choose(number);
-        caller.uncertain = false;
+        caller.mayStillBeQueued = false;
       }
       caller.queue.offer(update, future);
     }
@@ -77,8 +79,8 @@ final class ProposalQueues {
         future.whenComplete(
             (committed, error) -> {
               synchronized (caller) {
-                caller.underWay--;
-                caller.uncertain |= error != null;
+                caller.inFlight--;
+                caller.mayStillBeQueued |= error != null;
               }
             });
   }
@@ -91,13 +93,13 @@ final class ProposalQueues {
     return all.stream().filter(ProposalQueue::isIdle).findFirst().orElse(home);
   }
 
-  /** Opens the sessions that are needed first. */
+  /** Opens the sessions of the home queues. */
   void prepare() {
     homes.forEach(ProposalQueue::prepare);
   }
 
   /** Ensures that the queues handle their deadlines soon. Thread-safe. */
-  private void wakeLater() {
+  private void scheduleTick() {
     if (ticking.compareAndSet(false, true)) {
       thread.schedule(TICK, this::tick);
     }
@@ -106,12 +108,12 @@ final class ProposalQueues {
   private void tick() {
     ticking.set(false);
     long now = System.nanoTime();
-    boolean again = false;
+    boolean pending = false;
     for (ProposalQueue queue : all) {
-      again |= queue.tick(now);
+      pending |= queue.tick(now);
     }
-    if (again) {
-      wakeLater();
+    if (pending) {
+      scheduleTick();
     }
   }
 
@@ -123,7 +125,7 @@ final class ProposalQueues {
     }
     long[] sessions = open.stream().mapToLong(QueueSession.Progress::id).toArray();
     long[] acknowledged = open.stream().mapToLong(QueueSession.Progress::acknowledged).toArray();
-    // If a session has expired nevertheless, its queue learns so from the answer to its next batch.
+    // The response is ignored. If a session has expired, its queue finds out with its next batch.
     var unused = replica.protocol().submit(new KeepAliveRequest(sessions, acknowledged, sessions));
   }
 }

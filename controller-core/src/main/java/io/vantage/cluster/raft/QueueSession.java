@@ -14,24 +14,24 @@ import io.vantage.cluster.raft.engine.ServiceType;
 import java.util.concurrent.Executor;
 
 /**
- * A queue's session with the state machine. Attempts to open one back off exponentially: a response
- * that comes too late has still opened a session, and every open session costs every replica time
- * with each command.
+ * A proposal queue's session with the state machine. Attempts to open a session back off
+ * exponentially. An attempt that times out may still open a session, and every open session slows
+ * down each command on every replica.
  *
  * <p>All methods run under the lock of the queue.
  */
 final class QueueSession {
-  private static final long SHORTEST_PAUSE_NANOS = 20_000_000;
-  private static final long LONGEST_PAUSE_NANOS = 2_000_000_000;
+  private static final long MIN_BACKOFF_NANOS = 20_000_000;
+  private static final long MAX_BACKOFF_NANOS = 2_000_000_000;
   private static final long NONE = 0;
 
-  /** A session, and the sequence number of its last command that was answered. */
+  /** A session's ID, and the sequence number of its last answered command. */
   record Progress(long id, long acknowledged) {}
 
   private final RaftReplica replica;
   private final ClusterSettings.Timing timing;
   private final Executor locked;
-  private final Runnable wakeLater;
+  private final Runnable scheduleTick;
   private final Runnable onOpen;
 
   /** The engine's ID of the session. */
@@ -42,22 +42,24 @@ final class QueueSession {
 
   private long sequence;
 
-  /** Whether a session is being opened; false once there is one. */
+  /** Whether a session is being opened. It is false once the session is open. */
   private boolean opening;
 
-  private long againNanos;
-  private long pauseNanos = SHORTEST_PAUSE_NANOS;
+  private long retryAtNanos;
+  private long backoffNanos = MIN_BACKOFF_NANOS;
 
   /**
-   * @param locked runs a task under the lock
-   * @param wakeLater ensures that {@link #tick} is called soon
+   * Creates a session that is not open yet.
+   *
+   * @param locked runs a task under the queue's lock
+   * @param scheduleTick ensures that {@link #tick} is called soon
    * @param onOpen called when a session is open
    */
-  QueueSession(RaftReplica replica, Executor locked, Runnable wakeLater, Runnable onOpen) {
+  QueueSession(RaftReplica replica, Executor locked, Runnable scheduleTick, Runnable onOpen) {
     this.replica = replica;
     this.timing = replica.settings.timing();
     this.locked = locked;
-    this.wakeLater = wakeLater;
+    this.scheduleTick = scheduleTick;
     this.onOpen = onOpen;
   }
 
@@ -88,14 +90,16 @@ final class QueueSession {
   /** Resets the back-off, since a new leader may answer sooner. */
   void leadershipChanged() {
     if (opening) {
-      pauseNanos = SHORTEST_PAUSE_NANOS;
-      againNanos = System.nanoTime() + pauseNanos;
+      backoffNanos = MIN_BACKOFF_NANOS;
+      retryAtNanos = System.nanoTime() + backoffNanos;
     }
   }
 
-  /** Retries if it is time to. Returns whether a session is still being opened. */
+  /**
+   * Tries again to open the session if a retry is due. Returns whether it is still being opened.
+   */
   boolean tick(long now) {
-    if (opening && now - againNanos >= 0) {
+    if (opening && now - retryAtNanos >= 0) {
       open();
     }
     return opening;
@@ -103,8 +107,8 @@ final class QueueSession {
 
   private void open() {
     opening = true;
-    againNanos = System.nanoTime() + timing.command().multipliedBy(2).toNanos() + pauseNanos;
-    pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+    retryAtNanos = System.nanoTime() + timing.command().multipliedBy(2).toNanos() + backoffNanos;
+    backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
     OpenSessionRequest request =
         new OpenSessionRequest(
             replica.settings.local().name(),
@@ -114,7 +118,7 @@ final class QueueSession {
             ReadConsistency.LINEARIZABLE,
             timing.session().toMillis(),
             timing.session().toMillis());
-    wakeLater.run();
+    scheduleTick.run();
     replica
         .protocol()
         .submit(request)
@@ -126,11 +130,11 @@ final class QueueSession {
       return;
     }
     if (error != null || response.status() != RaftResponse.Status.OK) {
-      againNanos = System.nanoTime() + pauseNanos;
+      retryAtNanos = System.nanoTime() + backoffNanos;
       return;
     }
     opening = false;
-    pauseNanos = SHORTEST_PAUSE_NANOS;
+    backoffNanos = MIN_BACKOFF_NANOS;
     id = response.session();
     onOpen.run();
   }

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's directory, reserved for one process.
+ * A replica's data directory, locked for one process.
  *
- * @param incarnation larger than at any earlier start, even if the directory was wiped meanwhile
+ * @param incarnation a number that is larger than at any earlier start, even if the directory was
+ *     wiped in between
  */
 record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
@@ -31,14 +32,17 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   private static final String PARTITIONS = "partitions";
   private static final Pattern COUNT = Pattern.compile("(\\d{1,4}) (\\d{1,4})\n");
 
-  /** Free space needed per log, in files; the engine needs room for three to create another. */
+  /**
+   * The free space that each log needs, counted in log files. The engine creates a new file only if
+   * there is room for three.
+   */
   private static final long FREE_FILES = 4;
 
   /**
-   * Reserves the directory.
+   * Locks the directory.
    *
-   * @throws IllegalStateException if it is in use, or is on a disk so full that this replica would
-   *     end at the next file of a log
+   * @throws IllegalStateException if it is in use, or if the disk has no room for the next log
+   *     files
    */
   static ReplicaDirectory reserve(ClusterSettings settings) {
     Path path = settings.directory();
@@ -51,7 +55,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
       try {
-        checkState(isFree(lock), "directory %s is used by another process", path);
+        checkState(tryLock(lock), "directory %s is used by another process", path);
         requireSpace(settings);
         return new ReplicaDirectory(lock, nextIncarnation(lock));
       } catch (IOException | RuntimeException e) {
@@ -63,10 +67,10 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
     }
   }
 
-  private static boolean isFree(FileChannel lock) throws IOException {
+  private static boolean tryLock(FileChannel lock) throws IOException {
     try {
       return lock.tryLock() != null;
-    } catch (OverlappingFileLockException ofThisProcess) {
+    } catch (OverlappingFileLockException lockedByThisProcess) {
       return false;
     }
   }
@@ -81,7 +85,10 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
         needed >> 10);
   }
 
-  /** Returns the partitions that a directory holds; empty until a cluster has filled it. */
+  /**
+   * Returns the number of partitions in a directory, or empty if the replica has not joined a
+   * cluster yet.
+   */
   static Optional<PartitionCount> partitions(Path path) {
     Path file = path.resolve(PARTITIONS);
     if (!Files.exists(file)) {
@@ -102,7 +109,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   }
 
   static void store(PartitionCount count, Path path) {
-    String text = count.first() + " " + count.now() + "\n";
+    String text = count.initial() + " " + count.current() + "\n";
     try {
       LogFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
     } catch (IOException e) {

@@ -1,9 +1,10 @@
 /**
- * The cluster ports of {@code io.vantage.cluster} on Atomix's Raft engine: one Raft group per
- * partition, with our own proposal path ({@link io.vantage.cluster.raft.ProposalQueues}) and
- * leadership transfer ({@link io.vantage.cluster.raft.LeadershipTransfer}). Below it, {@code
- * engine} has the embedded engine with workarounds for its defects, and {@code storage} its files.
- * No other code in Vantage knows Atomix.
+ * Implements the interfaces of {@code io.vantage.cluster} with Atomix's Raft engine. There is one
+ * Raft group per partition. Proposals ({@link io.vantage.cluster.raft.ProposalQueues}) and
+ * leadership transfers ({@link io.vantage.cluster.raft.LeadershipTransfer}) use our own code.
+ *
+ * <p>The subpackage {@code engine} embeds the engine and works around its defects, and {@code
+ * storage} handles its files. No other code in Vantage depends on Atomix.
  *
  * <p>Each partition has three threads, which interact only through tasks and volatile fields:
  *

@@ -24,11 +24,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Mutual TLS 1.3 between replicas. The common name in a certificate is the name of its replica;
- * addresses play no part. Thread-safe.
+ * Provides mutual TLS 1.3 between replicas. A replica is identified by the common name in its
+ * certificate, not by its address. Thread-safe.
  */
 public final class PeerTls {
-  /** The first byte of a TLS handshake; no frame is long enough to begin with it. */
+  /**
+   * The first byte of a TLS handshake. A plain frame never starts with it, because that would
+   * exceed the frame size limit.
+   */
   public static final int HANDSHAKE = 22;
 
   private record Contexts(SslContext server, SslContext client) {}
@@ -54,10 +57,10 @@ public final class PeerTls {
   }
 
   /**
-   * Sets the identity for new connections; open ones continue.
+   * Sets the identity for new connections. Open connections are not affected.
    *
-   * @param chain this replica's certificate first
-   * @param authorities those whose certificates are trusted
+   * @param chain the certificate chain, starting with this replica's certificate
+   * @param authorities the trusted certificate authorities
    * @throws GeneralSecurityException if the other replicas would refuse this identity
    */
   public void use(
@@ -86,7 +89,10 @@ public final class PeerTls {
     return Map.copyOf(seen);
   }
 
-  /** Returns the handler for a call, whose handshake fails unless this replica answers. */
+  /**
+   * Returns the TLS handler for an outgoing connection. Its handshake fails unless the given
+   * replica is at the other end.
+   */
   public Optional<SslHandler> calling(ReplicaId replica, ByteBufAllocator allocator) {
     return contexts.map(each -> each.client.newHandler(allocator, replica.name(), -1));
   }
@@ -96,7 +102,7 @@ public final class PeerTls {
   }
 
   /**
-   * Checks that the other end of a connection, whose handshake is over, is this replica.
+   * Checks, after the handshake, that the given replica is at the other end of a connection.
    *
    * @throws SSLPeerUnverifiedException if it is not
    */
@@ -126,7 +132,7 @@ public final class PeerTls {
         .formatted(Tls.nameIn(certificate), expected);
   }
 
-  /** Checks the name of a called replica during the handshake, before anything is sent to it. */
+  /** Checks the name of the remote replica during the handshake, before any data is sent to it. */
   private static final class NameCheck extends X509ExtendedTrustManager {
     private final X509TrustManager signatures;
 
@@ -134,7 +140,10 @@ public final class PeerTls {
       this.signatures = signatures;
     }
 
-    /** A replica both calls and answers. */
+    /**
+     * Checks that a certificate is valid for this replica, both as a TLS client and as a TLS
+     * server.
+     */
     void requireReplica(ReplicaId replica, X509Certificate[] chain) throws CertificateException {
       if (!Tls.nameIn(chain[0]).equals(replica.name())) {
         throw new CertificateException(wrongName(chain[0], replica.name()));

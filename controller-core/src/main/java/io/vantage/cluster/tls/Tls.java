@@ -13,16 +13,16 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** What all uses of TLS share: between replicas, with switches, and for HTTPS. */
+/** Helper methods for all uses of TLS: between replicas, with switches, and for HTTPS. */
 public final class Tls {
-  /** The type for key stores in memory; the default one takes 0.1 s to protect a key. */
+  /** The type of in-memory key stores. The default type takes 0.1 s to encrypt a key. */
   public static final String IN_MEMORY = "JKS";
 
-  private static final int LONGEST_REASON = 200;
+  private static final int MAX_REASON_LENGTH = 200;
 
   private Tls() {}
 
-  /** Returns what checks that certificates are valid, and signed by one of these authorities. */
+  /** Returns a trust manager that accepts valid certificates signed by one of these authorities. */
   public static X509TrustManager trusting(List<X509Certificate> authorities)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance(IN_MEMORY);
@@ -35,7 +35,7 @@ public final class Tls {
     return (X509TrustManager) factory.getTrustManagers()[0];
   }
 
-  /** Returns the common name in a certificate; an empty text unless it has exactly one. */
+  /** Returns the common name in a certificate, or an empty string unless there is exactly one. */
   public static String nameIn(X509Certificate certificate) {
     try {
       List<Rdn> names =
@@ -47,9 +47,12 @@ public final class Tls {
     }
   }
 
-  /** Returns why a connection has failed, for the log; it may quote the other end. */
+  /**
+   * Returns why a connection failed, in a form that is safe to log. The text may come from the
+   * remote end.
+   */
   public static String reason(Throwable failure) {
     String text = String.valueOf(Throwables.getRootCause(failure).getMessage());
-    return Ascii.truncate(text, LONGEST_REASON, "...").replaceAll("\\p{Cntrl}", " ");
+    return Ascii.truncate(text, MAX_REASON_LENGTH, "...").replaceAll("\\p{Cntrl}", " ");
   }
 }

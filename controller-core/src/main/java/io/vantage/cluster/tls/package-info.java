@@ -1,2 +1,2 @@
-/** How replicas prove their names to each other. */
+/** Authenticates replicas to each other with TLS. */
 package io.vantage.cluster.tls;

@@ -10,22 +10,23 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A frame on a connection between replicas. Sizes are in bytes; names begin with a length byte.
+ * A frame on a connection between replicas. Sizes are in bytes. Each name starts with one byte for
+ * its length.
  *
  * <pre>{@code
  * length 4 | 'H' | magic 4 | version 1 | from | to     Hello
  * length 4 | 'R' | ID 8 | subject | payload            Request
- * length 4 | 'A' | ID 8 | payload                      Answer
+ * length 4 | 'A' | ID 8 | payload                      Response
  * length 4 | 'F' | ID 8 | reason                       Failure
  * }</pre>
  */
 sealed interface PeerFrame {
-  /** Largest frame, in bytes. */
+  /** The maximum size of a frame, in bytes. */
   int LIMIT = 32 << 20;
 
   int MAGIC = 0x56414E54;
 
-  /** Version of these frames and of all messages in them. */
+  /** The version of these frames and of all messages in them. */
   byte VERSION = 3;
 
   int NAME_LIMIT = 255;
@@ -35,9 +36,9 @@ sealed interface PeerFrame {
 
   record Request(long id, String subject, byte[] payload) implements PeerFrame {}
 
-  record Answer(long id, byte[] payload) implements PeerFrame {}
+  record Response(long id, byte[] payload) implements PeerFrame {}
 
-  /** Sent instead of an answer if the request failed. */
+  /** The reply to a request that failed. */
   record Failure(long id, String reason) implements PeerFrame {}
 
   static ByteBuf encode(PeerFrame frame, ByteBufAllocator allocator) {
@@ -51,8 +52,8 @@ sealed interface PeerFrame {
       out.writeByte('R').writeLong(request.id());
       writeName(out, request.subject());
       out.writeBytes(request.payload());
-    } else if (frame instanceof Answer answer) {
-      out.writeByte('A').writeLong(answer.id()).writeBytes(answer.payload());
+    } else if (frame instanceof Response response) {
+      out.writeByte('A').writeLong(response.id()).writeBytes(response.payload());
     } else if (frame instanceof Failure failure) {
       out.writeByte('F').writeLong(failure.id());
       out.writeCharSequence(failure.reason(), StandardCharsets.UTF_8);
@@ -67,7 +68,7 @@ sealed interface PeerFrame {
   }
 
   /**
-   * Decodes a frame without its length.
+   * Decodes a frame whose length field has already been removed.
    *
    * @throws CorruptedFrameException if it is not a valid frame
    */
@@ -77,7 +78,7 @@ sealed interface PeerFrame {
       return switch (kind) {
         case 'H' -> readHello(in);
         case 'R' -> new Request(in.readLong(), readName(in), getBytes(in));
-        case 'A' -> new Answer(in.readLong(), getBytes(in));
+        case 'A' -> new Response(in.readLong(), getBytes(in));
         case 'F' -> new Failure(in.readLong(), new String(getBytes(in), StandardCharsets.UTF_8));
         default -> throw new CorruptedFrameException("frame of kind " + kind);
       };

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to another replica, opened on demand and reopened after it breaks. All state
- * belongs to one event loop.
+ * The outgoing connection to another replica. It is opened on demand, and reopened after it breaks.
+ * All state is confined to one event loop.
  *
  * <pre>{@code
  *     +-------------- accepted --------------+
@@ -52,14 +52,14 @@ import org.slf4j.LoggerFactory;
  */
 final class TcpPeer {
   private static final Logger LOG = LoggerFactory.getLogger(TcpPeer.class);
-  private static final int OPEN_REQUESTS = 10_000;
+  private static final int MAX_PENDING_REQUESTS = 10_000;
   private static final int CONNECT_MILLIS = 1000;
-  private static final int FLUSH_AT_ONCE = 256;
-  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final int MAX_FRAMES_PER_FLUSH = 256;
+  private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private record Open(PeerFrame.Request frame, CompletableFuture<byte[]> answer) {}
+  private record PendingRequest(PeerFrame.Request frame, CompletableFuture<byte[]> response) {}
 
   private final ReplicaId local;
   final Replica remote;
@@ -68,8 +68,10 @@ final class TcpPeer {
   private final EventLoop loop;
   private final Runnable ended;
 
-  /** Requests without an answer, in order. While there is no connection, none has been sent. */
-  private final Map<Long, Open> requests = new LinkedHashMap<>();
+  /**
+   * The unanswered requests, in order. While there is no connection, none of them has been sent.
+   */
+  private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
 
   private long lastId;
   private CompletableFuture<InetSocketAddress> lookup = CompletableFuture.completedFuture(null);
@@ -79,14 +81,16 @@ final class TcpPeer {
   private boolean lost;
   private boolean closed;
 
-  /** The last failure of TLS that was logged. */
-  private String refusal = "";
+  /** The last TLS failure that was logged. */
+  private String lastTlsError = "";
 
-  private long pauseNanos = SHORTEST_PAUSE_NANOS;
-  private long notBefore = System.nanoTime();
-  private long heard = System.nanoTime();
+  private long backoffNanos = MIN_BACKOFF_NANOS;
+  private long nextConnectNanos = System.nanoTime();
+  private long lastReadNanos = System.nanoTime();
 
   /**
+   * Creates a peer that is not connected yet.
+   *
    * @param resolver looks up the address, and may block
    * @param ended called on the event loop when the other process has most likely ended
    */
@@ -107,37 +111,38 @@ final class TcpPeer {
 
   /** Sends a request. Thread-safe. */
   CompletableFuture<byte[]> request(String subject, byte[] payload, Duration deadline) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     if (payload.length > PeerFrame.LIMIT - PeerFrame.NAME_LIMIT - 16) {
-      answer.completeExceptionally(
+      response.completeExceptionally(
           new IllegalArgumentException(
               subject + ": " + payload.length + " bytes exceed the limit of " + PeerFrame.LIMIT));
-      return answer;
+      return response;
     }
     long deadlineNanos = System.nanoTime() + deadline.toNanos();
     try {
-      loop.execute(() -> send(subject, payload, deadlineNanos, answer));
+      loop.execute(() -> send(subject, payload, deadlineNanos, response));
     } catch (RejectedExecutionException e) {
-      answer.completeExceptionally(new ConnectException("the network is closed"));
+      response.completeExceptionally(new ConnectException("the network is closed"));
     }
-    return answer;
+    return response;
   }
 
   private void send(
-      String subject, byte[] payload, long deadlineNanos, CompletableFuture<byte[]> answer) {
+      String subject, byte[] payload, long deadlineNanos, CompletableFuture<byte[]> response) {
     long now = System.nanoTime();
     if (closed) {
-      answer.completeExceptionally(new ConnectException("the network is closed"));
-    } else if (requests.size() >= OPEN_REQUESTS || (channel != null && !channel.isWritable())) {
-      answer.completeExceptionally(
-          new OverloadedException("too much is under way to " + remote.id()));
-    } else if (channel == null && !connecting && now - notBefore < 0) {
-      answer.completeExceptionally(new ConnectException(remote.id() + " cannot be reached"));
+      response.completeExceptionally(new ConnectException("the network is closed"));
+    } else if (requests.size() >= MAX_PENDING_REQUESTS
+        || (channel != null && !channel.isWritable())) {
+      response.completeExceptionally(
+          new OverloadedException("too many requests are pending for " + remote.id()));
+    } else if (channel == null && !connecting && now - nextConnectNanos < 0) {
+      response.completeExceptionally(new ConnectException(remote.id() + " cannot be reached"));
     } else {
       PeerFrame.Request frame = new PeerFrame.Request(++lastId, subject, payload);
-      requests.put(frame.id(), new Open(frame, answer));
+      requests.put(frame.id(), new PendingRequest(frame, response));
       var timer = loop.schedule(() -> expire(frame), deadlineNanos - now, TimeUnit.NANOSECONDS);
-      answer.whenComplete((response, error) -> timer.cancel(false));
+      response.whenComplete((result, error) -> timer.cancel(false));
       if (channel != null) {
         write(frame);
       } else {
@@ -147,15 +152,16 @@ final class TcpPeer {
   }
 
   private void expire(PeerFrame.Request frame) {
-    Open late = requests.remove(frame.id());
+    PendingRequest late = requests.remove(frame.id());
     if (late == null) {
       return;
     }
-    if (channel != null && System.nanoTime() - heard > SILENCE_NANOS) {
+    if (channel != null && System.nanoTime() - lastReadNanos > SILENCE_NANOS) {
       // The connection is half-open: the other side has vanished without closing it.
       channel.close();
     }
-    late.answer.completeExceptionally(new TimeoutException(frame.subject() + " to " + remote.id()));
+    late.response.completeExceptionally(
+        new TimeoutException(frame.subject() + " to " + remote.id()));
   }
 
   private void write(PeerFrame frame) {
@@ -177,7 +183,7 @@ final class TcpPeer {
         .whenCompleteAsync((address, error) -> connect(address), loop);
   }
 
-  /** Uses the address known before if the name server does not answer. */
+  /** Connects to the resolved address, or to the previous one if the DNS lookup failed. */
   private void connect(InetSocketAddress resolved) {
     if (resolved != null && !resolved.isUnresolved()) {
       address = resolved;
@@ -195,13 +201,14 @@ final class TcpPeer {
         .handler(
             new ChannelInitializer<Channel>() {
               @Override
-              protected void initChannel(Channel fresh) {
-                tls.calling(remote.id(), fresh.alloc()).ifPresent(fresh.pipeline()::addLast);
+              protected void initChannel(Channel newChannel) {
+                tls.calling(remote.id(), newChannel.alloc())
+                    .ifPresent(newChannel.pipeline()::addLast);
                 // Frames that are written one right after the other leave together.
-                fresh
+                newChannel
                     .pipeline()
                     .addLast(
-                        new FlushConsolidationHandler(FLUSH_AT_ONCE, true),
+                        new FlushConsolidationHandler(MAX_FRAMES_PER_FLUSH, true),
                         PeerFrame.splitter(),
                         new Outbound());
               }
@@ -210,13 +217,13 @@ final class TcpPeer {
         .addListener((ChannelFuture done) -> connected(done.channel(), done.cause()));
   }
 
-  private void connected(Channel fresh, Throwable error) {
+  private void connected(Channel newChannel, Throwable error) {
     connecting = false;
     if (error != null || closed) {
-      notBefore = System.nanoTime() + pauseNanos;
-      pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
-      if (fresh != null) {
-        fresh.close();
+      nextConnectNanos = System.nanoTime() + backoffNanos;
+      backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+      if (newChannel != null) {
+        newChannel.close();
       }
       failAll(new ConnectException(remote.id() + " cannot be reached"));
       if (lost && !closed && isRefusal(error)) {
@@ -224,22 +231,25 @@ final class TcpPeer {
       }
       lost &= isReset(error);
       if (lost && !closed) {
-        loop.schedule(this::lookAgain, pauseNanos, TimeUnit.NANOSECONDS);
+        loop.schedule(this::reconnect, backoffNanos, TimeUnit.NANOSECONDS);
       }
       return;
     }
     lost = false;
-    channel = fresh;
-    heard = System.nanoTime();
+    channel = newChannel;
+    lastReadNanos = System.nanoTime();
     write(new PeerFrame.Hello(local.name(), remote.id().name()));
-    requests.values().forEach(open -> write(open.frame));
+    requests.values().forEach(pending -> write(pending.frame));
   }
 
   private static boolean isRefusal(Throwable error) {
     return error instanceof ConnectException && !(error instanceof ConnectTimeoutException);
   }
 
-  /** Returns whether the other process has ended, or will, with this connection in its queue. */
+  /**
+   * Returns whether the connection was reset. That happens when the other process ends before it
+   * has accepted the connection.
+   */
   private static boolean isReset(Throwable error) {
     return error instanceof SocketException
         && !(error instanceof ConnectException)
@@ -247,10 +257,10 @@ final class TcpPeer {
   }
 
   /**
-   * Called when the other replica has closed its connection to us. If we have none to it, only a
-   * new one can tell whether its process has ended. Thread-safe.
+   * Checks whether the other replica is still running, after it has closed its connection to us. If
+   * we have no connection to it, this opens one to find out. Thread-safe.
    */
-  void callerLeft() {
+  void onInboundClosed() {
     if (loop.isShuttingDown()) {
       return;
     }
@@ -263,22 +273,25 @@ final class TcpPeer {
         });
   }
 
-  private void lookAgain() {
+  private void reconnect() {
     if (lost && !closed && channel == null) {
       connect();
     }
   }
 
-  /** Returns the future of a request; one that nobody knows if its deadline has passed. */
+  /**
+   * Removes a request and returns its future. If the request has already timed out, this returns a
+   * dummy future.
+   */
   private CompletableFuture<byte[]> take(long id) {
-    Open open = requests.remove(id);
-    return open == null ? new CompletableFuture<>() : open.answer;
+    PendingRequest pending = requests.remove(id);
+    return pending == null ? new CompletableFuture<>() : pending.response;
   }
 
   private void failAll(IOException cause) {
-    List<Open> failed = new ArrayList<>(requests.values());
+    List<PendingRequest> failed = new ArrayList<>(requests.values());
     requests.clear();
-    failed.forEach(open -> open.answer.completeExceptionally(cause));
+    failed.forEach(pending -> pending.response.completeExceptionally(cause));
   }
 
   void close() {
@@ -301,14 +314,14 @@ final class TcpPeer {
       if (!identified) {
         tls.identify(remote.id(), context.channel());
         identified = true;
-        refusal = "";
+        lastTlsError = "";
       }
 
-      heard = System.nanoTime();
-      pauseNanos = SHORTEST_PAUSE_NANOS;
+      lastReadNanos = System.nanoTime();
+      backoffNanos = MIN_BACKOFF_NANOS;
       PeerFrame frame = PeerFrame.decode(bytes);
-      if (frame instanceof PeerFrame.Answer answer) {
-        take(answer.id()).complete(answer.payload());
+      if (frame instanceof PeerFrame.Response response) {
+        take(response.id()).complete(response.payload());
       } else if (frame instanceof PeerFrame.Failure failure) {
         take(failure.id())
             .completeExceptionally(
@@ -323,28 +336,29 @@ final class TcpPeer {
       if (channel == context.channel()) {
         channel = null;
 
-        long pause = pauseNanos;
-        notBefore = System.nanoTime() + pause;
-        pauseNanos = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+        long pause = backoffNanos;
+        nextConnectNanos = System.nanoTime() + pause;
+        backoffNanos = Math.min(2 * pause, MAX_BACKOFF_NANOS);
         failAll(new ConnectException("connection to " + remote.id() + " was lost"));
         if (closed) {
           return;
         }
         lost = true;
-        if (pause == SHORTEST_PAUSE_NANOS) {
+        if (pause == MIN_BACKOFF_NANOS) {
           connect();
-        } else { // it hangs up without an answer, as a proxy does
-          loop.schedule(TcpPeer.this::lookAgain, pause, TimeUnit.NANOSECONDS);
+        } else { // it keeps closing without a response, as a proxy does
+          loop.schedule(TcpPeer.this::reconnect, pause, TimeUnit.NANOSECONDS);
         }
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      boolean ofTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException;
-      if (ofTls && !Tls.reason(cause).equals(refusal)) {
-        refusal = Tls.reason(cause);
-        LOG.warn("{}: no TLS connection to {}: {}", local, remote.id(), refusal);
+      boolean isTlsError =
+          cause instanceof DecoderException && cause.getCause() instanceof SSLException;
+      if (isTlsError && !Tls.reason(cause).equals(lastTlsError)) {
+        lastTlsError = Tls.reason(cause);
+        LOG.warn("{}: no TLS connection to {}: {}", local, remote.id(), lastTlsError);
       }
       context.close();
     }

@@ -29,9 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A transport over TCP. Each replica opens one connection to every other replica for its requests.
- * The first frame names both ends, which {@link PeerTls} proves; the caller's address is never
- * looked up in DNS, which would block the event loop.
+ * Implements {@link Transport} over TCP. Each replica opens one connection to every other replica
+ * for its own requests. The first frame names both ends, and {@link PeerTls} verifies these names.
+ * The client's address is never looked up in DNS, because that would block the event loop.
  */
 public final class TcpTransport implements Transport {
   private static final int THREADS = 2;
@@ -64,8 +64,9 @@ public final class TcpTransport implements Transport {
   }
 
   /**
-   * Returns where to listen for a replica of this address. On Debian, a machine's own name stands
-   * for a loopback address, where other machines cannot connect; then, all addresses are used.
+   * Returns the address to listen on, given the replica's own address. On Debian, a machine's host
+   * name resolves to a loopback address, which other machines cannot reach. In that case this
+   * returns the wildcard address.
    */
   public static InetSocketAddress reachable(InetSocketAddress own) {
     String host = own.getHostString();
@@ -112,19 +113,19 @@ public final class TcpTransport implements Transport {
           () -> receiver.ended(member.id()));
     }
 
-    private void callerLeft(ReplicaId caller) {
-      Optional.ofNullable(peers.get(caller)).ifPresent(TcpPeer::callerLeft);
+    private void onInboundClosed(ReplicaId caller) {
+      Optional.ofNullable(peers.get(caller)).ifPresent(TcpPeer::onInboundClosed);
     }
 
     void listen(Replica self) {
-      PeerPort port = new PeerPort(local, tls, receiver, this::callerLeft);
+      PeerServer port = new PeerServer(local, tls, receiver, this::onInboundClosed);
       ServerBootstrap server =
           new ServerBootstrap()
               .group(loops)
               .channel(NioServerSocketChannel.class)
               .option(ChannelOption.SO_REUSEADDR, true)
               .childOption(ChannelOption.TCP_NODELAY, true)
-              // Else connections of machines that lost their power stay open forever.
+              // Without this, connections from machines that lost power stay open forever.
               .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childHandler(
                   new ChannelInitializer<Channel>() {

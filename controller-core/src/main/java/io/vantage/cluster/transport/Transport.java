@@ -6,39 +6,42 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A transport for requests between replicas: TCP between processes, memory in simulations. */
+/**
+ * Carries requests between replicas. Real replicas use TCP, and simulations use an in-memory
+ * network.
+ */
 public interface Transport {
-  /** Connects a replica to the network. Blocks until it can be reached. */
+  /** Connects a replica to the network. Blocks until other replicas can reach it. */
   Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver);
 
   /** A replica's connection to the network. Thread-safe. */
   interface Endpoint extends AutoCloseable {
     /**
-     * Sends a request; never blocks.
+     * Sends a request without blocking.
      *
-     * @return the response; fails with {@link java.util.concurrent.TimeoutException} by the
-     *     deadline, or sooner if the replica cannot be reached or cannot answer
+     * @return the response. The future fails with {@link java.util.concurrent.TimeoutException} at
+     *     the deadline, or sooner if the replica is unreachable or fails to handle the request
      */
     CompletableFuture<byte[]> request(
         ReplicaId to, String subject, byte[] payload, Duration deadline);
 
-    /** Replaces the replicas that requests can be sent to; never blocks. */
+    /** Sets the replicas that requests can be sent to. Never blocks. */
     default void update(List<Replica> members) {}
 
-    /** Leaves the network; pending requests fail. */
+    /** Leaves the network, and fails all pending requests. */
     @Override
     void close();
   }
 
-  /** A handler of requests from other replicas. Runs on a network thread; must not block. */
+  /** Handles requests from other replicas. It runs on a network thread and must not block. */
   @FunctionalInterface
   interface Receiver {
     /** Returns the response, or a failed future if there is no handler. */
     CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload);
 
     /**
-     * Called when the process of a replica has most likely ended: a connection to it broke, and its
-     * address refuses a new one. Not called for a replica that only falls silent.
+     * Reports that a replica's process has most likely ended, because a connection to it broke and
+     * a new one was refused. It is not called for a replica that merely stops responding.
      */
     default void ended(ReplicaId replica) {}
   }

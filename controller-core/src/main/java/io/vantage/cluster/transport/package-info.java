@@ -1,2 +1,2 @@
-/** The network between replicas: TCP, or memory for simulations. */
+/** Carries requests between replicas over TCP. */
 package io.vantage.cluster.transport;

@@ -200,7 +200,7 @@ class RecordCodecTest {
     assertThatThrownBy(() -> new RecordCodec(1, List.of(new Type(10, String.class))))
         .hasMessageContaining("not a record");
     assertThatThrownBy(() -> new RecordCodec(1, List.of(new Type(10, NoWay.class))))
-        .hasMessageContaining("no way to write a java.lang.Thread");
+        .hasMessageContaining("unsupported type java.lang.Thread");
     assertThatThrownBy(() -> new RecordCodec(256, List.of())).hasMessageContaining("256");
   }
 }

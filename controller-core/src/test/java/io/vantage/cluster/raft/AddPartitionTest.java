@@ -158,11 +158,11 @@ class AddPartitionTest {
             !subject.endsWith("p2-append") || !to.equals(id(4)));
     added.join();
     cluster.at(1).changeMembers(change).join();
-    assertRefused(cluster.at(1).addPartition(P3), "one change at a time: r4 joins");
-    assertThat(cluster.at(1).roster().isChanging()).as("r4 lacks p2").isTrue();
+    assertRefused(cluster.at(1).addPartition(P3), "another change is in progress (r4 joins)");
+    assertThat(cluster.at(1).membership().isChanging()).as("r4 lacks p2").isTrue();
 
     network.filter((from, to, subject, answer, payload) -> true);
-    await(() -> !cluster.at(1).roster().isChanging());
+    await(() -> !cluster.at(1).membership().isChanging());
     cluster.stop(id(3));
     cluster.at(4).addPartition(P3).join();
     for (PartitionId partition : List.of(P2, P3)) {

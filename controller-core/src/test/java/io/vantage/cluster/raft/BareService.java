@@ -38,10 +38,10 @@ final class BareService extends ReplicatedService {
   public byte[] apply(Commit<byte[]> commit) {
 
     Batch batch = Batch.decode(commit.value());
-    List<Batch.Answer.Result> results = new ArrayList<>(batch.updates().size());
+    List<Batch.Response.Result> results = new ArrayList<>(batch.updates().size());
     for (int i = 0; i < batch.updates().size(); i++) {
-      results.add(new Batch.Answer.Result(true, ByteBuffer.allocate(8).putLong(++count).array()));
+      results.add(new Batch.Response.Result(true, ByteBuffer.allocate(8).putLong(++count).array()));
     }
-    return Batch.Answer.encode(new Batch.Answer.Applied(commit.index(), results));
+    return Batch.Response.encode(new Batch.Response.Applied(commit.index(), results));
   }
 }

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 public final class ClusterBenchmark {
   private static final PartitionId P1 = PartitionId.data(1);
 
-  private static final AtomixCluster.Services BARE = (id, onStop) -> new BareService(onStop);
+  private static final AtomixCluster.ServiceFactory BARE = (id, onStop) -> new BareService(onStop);
   private static final DatapathId DPID = new DatapathId(1);
   private static final int HOSTS = 10_000;
 
@@ -239,7 +239,7 @@ public final class ClusterBenchmark {
   }
 
   /** The state machine of the network, a view of its own for each replica. */
-  private static AtomixCluster.Services network() {
+  private static AtomixCluster.ServiceFactory network() {
     return (id, onStop) -> new ReplicatedService(view(id).stateMachine(id), onStop);
   }
 

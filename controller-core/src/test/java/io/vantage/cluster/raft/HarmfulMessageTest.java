@@ -96,10 +96,10 @@ class HarmfulMessageTest {
       Leadership before = cluster.log(cluster.leader(P1), P1).leadership();
       long term = Long.MAX_VALUE;
       for (ReplicaId to : cluster.ids()) {
-        refused(cluster, to, "vote", new VoteRequest(term, "r1", term, term), "absurd term");
-        refused(cluster, to, "poll", new PollRequest(term, "r1", term, term), "absurd term");
+        refused(cluster, to, "vote", new VoteRequest(term, "r1", term, term), "implausible term");
+        refused(cluster, to, "poll", new PollRequest(term, "r1", term, term), "implausible term");
         Object append = new AppendRequest(term, "r1", 0, 0, new ArrayList<>(), 0);
-        refused(cluster, to, "append", append, "absurd term");
+        refused(cluster, to, "append", append, "implausible term");
       }
       cluster.at(1).partition(P1).propose(update("a")).join();
       assertThat(cluster.at(2).partition(P1).leadership()).isEqualTo(before);

@@ -165,7 +165,7 @@ class LifecycleTest {
           .hasMessageContaining("is used by another process");
       assertThatThrownBy(() -> first.partition(P1))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("no partition p1; there are [system]");
+          .hasMessage("no partition p1, only [system]");
     }
   }
 

@@ -52,7 +52,7 @@ final class LocalCluster implements AutoCloseable {
   private final Transport transport;
 
   private final UnaryOperator<TestSettings> adjust;
-  private AtomixCluster.Services services;
+  private AtomixCluster.ServiceFactory services;
 
   /** Creates a cluster with one data partition, unless {@code adjust} changes that. */
   LocalCluster(int size, Path directory, Transport transport, UnaryOperator<TestSettings> adjust) {
@@ -95,7 +95,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Runs other services than recording machines. */
-  void services(AtomixCluster.Services newServices) {
+  void services(AtomixCluster.ServiceFactory newServices) {
     services = newServices;
   }
 
@@ -133,7 +133,7 @@ final class LocalCluster implements AutoCloseable {
     ClusterSettings settings = (joins ? given.joining() : given).given();
     Consumer<Throwable> onDiskFailure = failure -> diskFailures.put(replica, failure);
 
-    AtomixCluster.Services recording =
+    AtomixCluster.ServiceFactory recording =
         (partition, onStop) -> {
           own.put(partition, new RecordingMachine());
           return new ReplicatedService(own.get(partition), onStop);

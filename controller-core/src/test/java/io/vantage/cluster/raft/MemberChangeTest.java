@@ -11,7 +11,7 @@ import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.engine.ForgedGreeting;
+import io.vantage.cluster.raft.engine.ForgedExchange;
 import io.vantage.cluster.raft.engine.Voters;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Disk;
@@ -157,7 +157,7 @@ class MemberChangeTest {
     sleepUninterruptibly(Duration.ofSeconds(1));
     cluster.launch(victim);
 
-    await(() -> cluster.at(4).roster().removed().contains(old));
+    await(() -> cluster.at(4).membership().removed().contains(old));
     cluster.stop(old);
     cluster.stop(cluster.at(4).ids().get(0));
     commit(4, "after");
@@ -175,7 +175,8 @@ class MemberChangeTest {
     change(1, MemberChange.replace(id(3), cluster.address(id(4))));
 
     assertThat(cluster.at(1).ids()).containsExactly(id(1), id(2), id(4));
-    assertRefused(MemberChange.add(cluster.address(id(3))), "r3 was removed; choose a new name");
+    assertRefused(
+        MemberChange.add(cluster.address(id(3))), "r3 was removed, and its name cannot be reused");
   }
 
   @Test
@@ -188,7 +189,7 @@ class MemberChangeTest {
     cluster.stop(id(2));
 
     commit(1, "alone");
-    assertRefused(MemberChange.remove(id(1)), "one change at a time: r2 joins");
+    assertRefused(MemberChange.remove(id(1)), "another change is in progress (r2 joins)");
     change(1, MemberChange.NONE);
     assertThat(cluster.at(1).ids()).containsExactly(id(1));
     assertRefused(MemberChange.remove(id(1)), "r1 is the last member");
@@ -266,9 +267,9 @@ class MemberChangeTest {
     sleepUninterruptibly(Duration.ofSeconds(5));
 
     assertThat(cluster.at(3).exclusion().orElseThrow()).contains("r3 was removed");
-    await(() -> cluster.at(1).roster().removed().contains(id(3)));
-    ForgedGreeting.send(cluster.address(id(3)), cluster.at(1).messaging);
-    assertThat(cluster.at(1).roster().ids()).containsExactly(id(1), id(2));
+    await(() -> cluster.at(1).membership().removed().contains(id(3)));
+    ForgedExchange.send(cluster.address(id(3)), cluster.at(1).messaging);
+    assertThat(cluster.at(1).membership().ids()).containsExactly(id(1), id(2));
     assertThat(cluster.log(id(1), P1).leadership().term()).isEqualTo(term);
   }
 
@@ -350,12 +351,15 @@ class MemberChangeTest {
     AtomixCluster member = cluster.at(cluster.leader(PartitionId.SYSTEM));
     cluster.launch(id(number));
     member.changeMembers(MemberChange.add(cluster.address(id(number)))).join();
-    await(() -> cluster.at(number).isUpToDate() && !cluster.at(number).roster().isChanging());
+    await(() -> cluster.at(number).isUpToDate() && !cluster.at(number).membership().isChanging());
   }
 
   private void change(int at, MemberChange change) {
     cluster.at(at).changeMembers(change).join();
-    await(() -> cluster.at(at).roster().reflects(change) && !cluster.at(at).roster().isChanging());
+    await(
+        () ->
+            cluster.at(at).membership().reflects(change)
+                && !cluster.at(at).membership().isChanging());
   }
 
   private void commit(int at, String update) {

@@ -162,7 +162,7 @@ class ProposalTest {
   void shouldRefuseAnUpdateThatDoesNotFitAnEntryAndTakeTheLargestThatDoes() {
     try (LocalCluster cluster = cluster(s -> s).start()) {
       ReplicaId follower = cluster.follower(P1);
-      int limit = ClusterSettings.Limits.defaults().updateBytes() - Batch.PER_UPDATE;
+      int limit = ClusterSettings.Limits.defaults().updateBytes() - Batch.UPDATE_OVERHEAD;
       assertThatThrownBy(
               () ->
                   cluster

@@ -3,6 +3,7 @@ package io.vantage.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.atomix.cluster.MemberId;
+import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.VoteRequest;
 import io.atomix.protocols.raft.protocol.VoteResponse;
@@ -14,6 +15,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.storage.DiskGuard;
+import io.vantage.cluster.raft.storage.EngineField;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
@@ -70,11 +72,11 @@ class VoteTest {
   void shouldKnowWhetherItsDiskIsNewAndGiveNoVoteThatAnEarlierDiskMayHaveGiven()
       throws IOException {
     try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
-      assertThat(guard.remembers()).isFalse();
+      assertThat(guard.hasRecord()).isFalse();
       guard.renounce(3);
     }
     try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
-      assertThat(guard.remembers()).isTrue();
+      assertThat(guard.hasRecord()).isTrue();
       assertThat(guard.claim(3, "r1")).isFalse();
       assertThat(guard.claim(4, "r1")).isTrue();
     }
@@ -124,7 +126,9 @@ class VoteTest {
       List<ReplicaId> others = cluster.at(voter).others();
 
       assertThat(vote(cluster, voter, others.get(0), term)).isTrue();
-      CompletableFuture.runAsync(() -> replica.setLastVotedFor(null), replica.getThreadContext())
+      CompletableFuture.runAsync(
+              () -> EngineField.of(RaftContext.class, "lastVotedFor").set(replica, null),
+              replica.getThreadContext())
           .join();
 
       assertThat(vote(cluster, voter, others.get(1), term)).isFalse();

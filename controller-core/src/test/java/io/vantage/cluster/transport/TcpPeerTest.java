@@ -104,7 +104,7 @@ class TcpPeerTest {
   void shouldNotTakeAProcessForEndedWhoseNameCannotBeResolvedNow() {
     Replica there = new Replica(new ReplicaId("r2"), "r2.invalid", 5679);
     TcpPeer peer = peer(there, () -> ended.complete(null));
-    peer.callerLeft();
+    peer.onInboundClosed();
     assertThat(peer.request("echo", new byte[1], Duration.ofHours(1))).failsWithin(TIMEOUT);
     peer.close();
     assertThat(loop.submit(ended::isDone)).succeedsWithin(TIMEOUT).isEqualTo(false);

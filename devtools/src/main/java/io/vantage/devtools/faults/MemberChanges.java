@@ -7,7 +7,7 @@ import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.devtools.faults.Fault.Kind;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
@@ -120,13 +120,13 @@ final class MemberChanges {
   }
 
   private void retireUnlessListed(ReplicaId id) {
-    if (ready().stream().noneMatch(replica -> roster(replica).find(id).isPresent())) {
+    if (ready().stream().noneMatch(replica -> membership(replica).find(id).isPresent())) {
       world.retire(id);
     }
   }
 
   private void retireOnceRemoved(ReplicaId id) {
-    if (cluster.replica(id).filter(it -> roster(it).removed().contains(id)).isPresent()) {
+    if (cluster.replica(id).filter(it -> membership(it).removed().contains(id)).isPresent()) {
       after(LINGER_MILLIS, () -> world.retire(id));
     } else if (cluster.ids().contains(id)) {
       after(POLL_INTERVAL.toMillis(), () -> retireOnceRemoved(id));
@@ -149,50 +149,50 @@ final class MemberChanges {
     while (settled().isEmpty() && world.simulation.now() < end) {
       world.simulation.sleep(POLL_INTERVAL);
     }
-    Optional<Roster> roster = settled();
-    if (roster.isEmpty()) {
+    Optional<ClusterMembership> membership = settled();
+    if (membership.isEmpty()) {
       cluster
           .running()
           .forEach(
               it ->
                   checker.violation(
-                      "the membership change is not complete at " + it.id() + ": " + roster(it)));
+                      "the membership change is not complete at " + it.id() + ": " + membership(it)));
       return;
     }
-    cluster.ids().stream().filter(id -> roster.get().find(id).isEmpty()).forEach(world::retire);
-    history.add("the replicas are " + roster.get().ids());
-    if (!cluster.ids().containsAll(roster.get().ids())) {
+    cluster.ids().stream().filter(id -> membership.get().find(id).isEmpty()).forEach(world::retire);
+    history.add("the replicas are " + membership.get().ids());
+    if (!cluster.ids().containsAll(membership.get().ids())) {
       checker.violation("the cluster includes a replica that was refused or removed");
     }
   }
 
-  private Optional<Roster> settled() {
+  private Optional<ClusterMembership> settled() {
     return cluster
         .leader(PartitionId.SYSTEM)
         .flatMap(cluster::replica)
-        .map(MemberChanges::roster)
+        .map(MemberChanges::membership)
         .filter(
-            roster ->
-                !roster.isChanging() && cluster.ids().stream().allMatch(id -> knows(id, roster)));
+            membership ->
+                !membership.isChanging() && cluster.ids().stream().allMatch(id -> knows(id, membership)));
   }
 
-  private boolean knows(ReplicaId id, Roster roster) {
+  private boolean knows(ReplicaId id, ClusterMembership membership) {
     Optional<Cluster> view = cluster.replica(id).map(replica -> replica.controller().cluster());
-    return roster.find(id).isPresent()
-        ? view.map(Cluster::roster).equals(Optional.of(roster))
-        : view.flatMap(Cluster::exclusion).isPresent() || !knowsAMember(view, roster);
+    return membership.find(id).isPresent()
+        ? view.map(Cluster::membership).equals(Optional.of(membership))
+        : view.flatMap(Cluster::exclusion).isPresent() || !knowsAMember(view, membership);
   }
 
   /**
    * Returns whether a replica knows the address of a current replica. Otherwise it cannot learn
    * that it was removed.
    */
-  private static boolean knowsAMember(Optional<Cluster> view, Roster roster) {
-    return view.stream().flatMap(it -> it.ids().stream()).anyMatch(roster.ids()::contains);
+  private static boolean knowsAMember(Optional<Cluster> view, ClusterMembership membership) {
+    return view.stream().flatMap(it -> it.ids().stream()).anyMatch(membership.ids()::contains);
   }
 
-  private static Roster roster(SimulatedReplica replica) {
-    return replica.controller().cluster().roster();
+  private static ClusterMembership membership(SimulatedReplica replica) {
+    return replica.controller().cluster().membership();
   }
 
   private List<SimulatedReplica> ready() {

@@ -51,7 +51,7 @@ final class MemberCommand {
       @Parameters(paramLabel = "REPLICA", description = ReplicaCommand.REPLICA) String replica)
       throws Exception {
     change.request("PUT", PATH, object().put("remove", replica));
-    change.finish(roster -> has(roster, "removed", replica));
+    change.finish(membership -> has(membership, "removed", replica));
   }
 
   @Command(description = "Adds a replica and then removes another one, which may be dead.")
@@ -68,11 +68,11 @@ final class MemberCommand {
           "Cancels the change in progress: a joining replica is removed, a leaving one stays.")
   static void cancel(@Mixin Change change) throws Exception {
     change.request("DELETE", PATH, object());
-    change.finish(roster -> true);
+    change.finish(membership -> true);
   }
 
-  private static boolean has(JsonNode roster, String list, String name) {
-    return roster.path(list).valueStream().anyMatch(each -> each.asText().equals(name));
+  private static boolean has(JsonNode membership, String list, String name) {
+    return membership.path(list).valueStream().anyMatch(each -> each.asText().equals(name));
   }
 
   /** The options and steps that all changes have in common. */
@@ -93,7 +93,7 @@ final class MemberCommand {
                 + ": only a cluster from 'vantage cluster start', without --over-wan, starts replicas itself");
       }
       if (word.isEmpty() && leaving.isPresent() && has(get(PATH), "removed", leaving.get())) {
-        finish(roster -> true); // the command is repeated
+        finish(membership -> true); // the command is repeated
         return;
       }
       Replica added =
@@ -113,7 +113,7 @@ final class MemberCommand {
         }
         throw e;
       }
-      finish(roster -> has(roster, "members", name) || has(roster, "removed", name));
+      finish(membership -> has(membership, "members", name) || has(membership, "removed", name));
       if (!has(get(PATH), "members", name)) {
         throw CliException.failed("adding %s was cancelled", name);
       }
@@ -129,12 +129,12 @@ final class MemberCommand {
       if (unaware == 0) {
         return;
       }
-      JsonNode roster = get(PATH);
+      JsonNode membership = get(PATH);
       String controllers =
           get("replicas")
               .path("replicas")
               .valueStream()
-              .filter(each -> has(roster, "members", each.path("id").asText()))
+              .filter(each -> has(membership, "members", each.path("id").asText()))
               .map(
                   each ->
                       "tcp:"
@@ -165,15 +165,15 @@ final class MemberCommand {
 
     /** Starts the replica that is joining, or else the first whose name was never used. */
     private Replica start(LocalCluster cluster) throws IOException, InterruptedException {
-      JsonNode roster = get(PATH);
+      JsonNode membership = get(PATH);
       LocalReplica replica =
           IntStream.rangeClosed(1, LocalCluster.MAX_REPLICAS)
               .mapToObj(cluster::replica)
-              .filter(each -> !has(roster, "removed", each.id()))
+              .filter(each -> !has(membership, "removed", each.id()))
               .filter(
                   each ->
-                      !has(roster, "members", each.id())
-                          || each.id().equals(roster.path("joining").asText()))
+                      !has(membership, "members", each.id())
+                          || each.id().equals(membership.path("joining").asText()))
               .findFirst()
               .orElseThrow(
                   () ->
@@ -203,7 +203,7 @@ final class MemberCommand {
      * @param known whether the replica that answers has heard of the change
      */
     private void finish(Predicate<JsonNode> known) throws Exception {
-      JsonNode roster =
+      JsonNode membership =
           await(
               PATH,
               seconds,
@@ -213,9 +213,9 @@ final class MemberCommand {
               steps -> steps + "the cluster goes on with that until 'vantage member cancel'");
       Optional<LocalCluster> local = localCluster();
       if (local.isPresent()) {
-        discard(local.get(), name -> has(roster, "removed", name));
+        discard(local.get(), name -> has(membership, "removed", name));
       }
-      print(roster, fill("members: {members}", roster));
+      print(membership, fill("members: {members}", membership));
     }
 
     private void discard(LocalCluster cluster, Predicate<String> names) throws IOException {

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.TransferOutcome.AlreadyThere;
 import io.vantage.cluster.TransferOutcome.Moved;
@@ -190,9 +190,9 @@ record ClusterResource(ApiContext backend, CompletableFuture<String> url) {
   }
 
   private Optional<String> changeOfMembers() {
-    return Optional.of(backend.cluster().roster())
-        .filter(Roster::isChanging)
-        .map(roster -> "members are changing: " + roster.change());
+    return Optional.of(backend.cluster().membership())
+        .filter(ClusterMembership::isChanging)
+        .map(membership -> "members are changing: " + membership.change());
   }
 
   @Route("GET cluster")

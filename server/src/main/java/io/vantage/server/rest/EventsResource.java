@@ -129,9 +129,9 @@ final class EventsResource implements AutoCloseable {
           EventPosition.parseId(id, cluster.partitions().keySet());
       PartitionCount count = partitions;
       // An ID of all earlier partitions is older than an added one, and than all its events.
-      if (seen.size() > count.first() && seen.containsKey(PartitionId.SYSTEM)) {
+      if (seen.size() > count.initial() && seen.containsKey(PartitionId.SYSTEM)) {
         count.ids().stream()
-            .skip(count.first())
+            .skip(count.initial())
             .forEach(added -> seen.putIfAbsent(added, EventPosition.START));
       }
       return seen;

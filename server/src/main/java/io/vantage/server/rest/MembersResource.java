@@ -1,9 +1,9 @@
 package io.vantage.server.rest;
 
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import io.vantage.model.DatapathId;
 import io.vantage.server.openapi.Bounds;
 import io.vantage.server.openapi.Default;
@@ -43,12 +43,12 @@ record MembersResource(ApiContext backend) {
   @Route(value = "GET " + CHANGE, waits = true)
   @Description("Returns the change of members in progress")
   RosterAnswer getMemberChange() {
-    Roster roster = backend.cluster().roster();
+    ClusterMembership membership = backend.cluster().membership();
     return new RosterAnswer(
-        roster.ids(),
-        roster.change().joining().map(Replica::id),
-        roster.change().leaving(),
-        roster.removed());
+        membership.ids(),
+        membership.change().joining().map(Replica::id),
+        membership.change().leaving(),
+        membership.removed());
   }
 
   @Needs(Role.ADMINISTRATOR)

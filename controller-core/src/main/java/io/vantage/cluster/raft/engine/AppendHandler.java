@@ -12,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Handles appends so that no committed entry is lost and none is committed that was never agreed
- * on. An append without a preceding entry is the leader's first after a snapshot, or the first of
- * all; the engine restarts the log for it, even if the append is old. All methods run on the Raft
- * thread unless noted.
+ * Handles append requests on a follower, so that it never loses a committed entry and never commits
+ * an entry that the cluster has not committed.
+ *
+ * <p>The dangerous case is an append without a previous entry. A leader sends one at the start of
+ * its log, or after a snapshot. The engine resets the follower's log for such an append, even if it
+ * is a delayed duplicate. All methods run on the Raft thread unless noted.
  */
 final class AppendHandler {
   private final RaftReplica replica;
@@ -24,7 +26,7 @@ final class AppendHandler {
     this.replica = replica;
   }
 
-  /** Runs on a network thread. */
+  /** Checks an append and passes it to the engine. Runs on a network thread. */
   CompletableFuture<AppendResponse> handle(
       AppendRequest request, Function<AppendRequest, CompletableFuture<AppendResponse>> engine) {
     if (request.prevLogTerm() != 0) {
@@ -39,21 +41,22 @@ final class AppendHandler {
 
     if (request.entries().isEmpty()) {
       if (request.term() >= replica.getTerm()) { // an outdated leader may not know later commits
-        replica.heardOfCommit(request.commitIndex());
+        replica.recordLeaderCommit(request.commitIndex());
       }
       return engine.apply(withoutCommit(request));
     }
-    return supplyAsync(() -> replica.disk.watch(() -> begin(request)), replica.getThreadContext())
-        .thenCompose(answer -> answer);
+    return supplyAsync(
+            () -> replica.disk.watch(() -> appendFirst(request)), replica.getThreadContext())
+        .thenCompose(response -> response);
   }
 
   /**
-   * Handles an append without a preceding entry, for which the engine restarts the log. If our log
-   * has the first of its entries, it matches the leader's up to there (Raft, section 5.3), and may
-   * hold later ones that count as committed through this replica: only those that differ may go.
-   * Another append must not come between this check and the change.
+   * Handles an append without a previous entry, for which the engine would reset the log. If our
+   * log already has the append's first entry, it matches the leader's log up to that entry (Raft,
+   * section 5.3). Our later entries may already count towards a majority, so only entries that
+   * conflict may be removed. No other append may run between this check and the change.
    */
-  private CompletableFuture<AppendResponse> begin(AppendRequest request) {
+  private CompletableFuture<AppendResponse> appendFirst(AppendRequest request) {
     List<RaftLogEntry> entries = request.entries();
     long first = request.prevLogIndex() + 1;
     long term = entries.get(0).term();
@@ -75,9 +78,9 @@ final class AppendHandler {
   }
 
   /**
-   * Returns whether this append would drop committed entries. Without a preceding entry, it
-   * restarts the log at its position, which a delayed or duplicated append must not do. What was
-   * before the log is committed too, although a replica that has just started knows no commit.
+   * Returns whether resetting the log for this append would drop committed entries. Entries before
+   * the start of our log count as committed too, even if this replica has just started and its
+   * commit index is still 0.
    */
   private boolean wouldLoseCommitted(AppendRequest request) {
     long before = replica.getLogReader().getFirstIndex() - 1;
@@ -86,8 +89,9 @@ final class AppendHandler {
   }
 
   /**
-   * Moves the leader back in doubling steps where logs differ, but not past committed entries. The
-   * engine goes back one entry per round trip. Going back too far is harmless.
+   * Speeds up the leader's search for the last matching entry. The engine goes back one entry per
+   * round trip. This method doubles the step each time, but does not go back past committed
+   * entries. Going back too far is harmless.
    */
   private AppendResponse skipBack(AppendRequest request, AppendResponse refusal) {
     long before = request.prevLogIndex() - 1;
@@ -104,8 +108,9 @@ final class AppendHandler {
   }
 
   /**
-   * Removes the commit index. An append without entries or a preceding entry says nothing about our
-   * log; the engine would commit an old leader's entries that the cluster never agreed on.
+   * Returns the append with its commit index set to 0. An append with no entries and no previous
+   * entry does not prove that our log matches the leader's. The engine would still use its commit
+   * index, and commit an old leader's entries that the cluster never agreed on.
    */
   static AppendRequest withoutCommit(AppendRequest request) {
     return new AppendRequest(

@@ -13,22 +13,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A window of appends in flight that gets new entries to distant followers without delay. The
- * engine allows two appends in flight per follower, heartbeats included, the second no sooner than
- * half a round trip after the first; on a wide-area network, an entry would wait for responses that
- * say nothing about it. So appends to a distant follower that has the whole log before them do not
- * count as in flight, up to a limit. Near followers, where fuller batches matter more, and those
- * that lag or have just refused or missed an append keep the engine's pace.
+ * Allows more appends in flight to distant followers, so that new entries are sent without delay.
  *
- * <p>Raft does not depend on this number: a follower checks the preceding entry, and a leader
- * resends what was refused. Responses reach the engine in order of arrival, all by the same path.
- * All methods run on the Raft thread.
+ * <p>The engine allows two appends in flight per follower, including heartbeats, and sends the
+ * second no sooner than half a round trip after the first. On a wide-area network, a new entry
+ * would often wait for an unrelated response. So this class hides a limited number of appends from
+ * the engine's count, if the follower is distant and up to date. The engine's limit still applies
+ * to nearby followers, where larger batches matter more, and to followers that lag or have just
+ * failed an append.
+ *
+ * <p>Raft's safety does not depend on the number of appends in flight, because a follower checks
+ * the previous entry and the leader resends what was refused. Responses reach the engine in the
+ * order of their arrival. All methods run on the Raft thread.
  */
 final class AppendWindow {
-  /** More gains little, and a leader short of CPU needs entries to fill up batches (ADR 16). */
-  private static final int MOST_UNDER_WAY = 4;
+  /**
+   * The maximum number of hidden appends. More would gain little, and a leader that is short of CPU
+   * time needs larger batches (ADR 16).
+   */
+  private static final int MAX_UNCOUNTED = 4;
 
-  private static final long FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final int SMOOTHING = 32;
 
   private final RaftReplica replica;
@@ -41,25 +46,28 @@ final class AppendWindow {
     /** Whether an uncounted heartbeat is in flight. */
     private boolean heartbeat;
 
-    /** Shortest round trip; adapts slowly, so that a busy machine does not seem distant. */
+    /**
+     * The shortest round-trip time. It rises only slowly, so that a busy machine does not seem
+     * distant.
+     */
     private long roundTripNanos;
 
     /** Whether an append sent after the last failure has succeeded. */
-    private boolean steady;
+    private boolean healthy;
 
-    private long troubleNanos = System.nanoTime();
+    private long lastFailureNanos = System.nanoTime();
 
     /** The last successful append, if it was a heartbeat, and the time it was sent. */
     private AppendRequest confirmed;
 
     private long confirmedNanos;
 
-    private boolean isFar() {
-      return roundTripNanos > FAR_NANOS;
+    private boolean isDistant() {
+      return roundTripNanos > DISTANT_NANOS;
     }
 
     /** Returns whether this heartbeat would only repeat one that has just been confirmed. */
-    private boolean knows(AppendRequest heartbeat, long sinceNanos) {
+    private boolean isDuplicate(AppendRequest heartbeat, long sinceNanos) {
       return confirmed != null
           && confirmedNanos - sinceNanos > 0
           && confirmed.term() == heartbeat.term()
@@ -67,20 +75,20 @@ final class AppendWindow {
           && confirmed.commitIndex() == heartbeat.commitIndex();
     }
 
-    private void answered(AppendRequest request, long sentNanos, AppendResponse response) {
+    private void onResponse(AppendRequest request, long sentNanos, AppendResponse response) {
       long now = System.nanoTime();
       if (response == null || response.status() != Status.OK || !response.succeeded()) {
-        steady = false;
-        troubleNanos = now;
+        healthy = false;
+        lastFailureNanos = now;
         confirmed = null;
         return;
       }
       confirmed = request.entries().isEmpty() ? request : null;
       confirmedNanos = sentNanos;
-      long took = now - sentNanos;
-      long longer = (took - roundTripNanos) / SMOOTHING;
-      roundTripNanos = took < roundTripNanos ? took : roundTripNanos + longer;
-      steady |= sentNanos - troubleNanos > 0;
+      long elapsed = now - sentNanos;
+      long increase = (elapsed - roundTripNanos) / SMOOTHING;
+      roundTripNanos = elapsed < roundTripNanos ? elapsed : roundTripNanos + increase;
+      healthy |= sentNanos - lastFailureNanos > 0;
     }
   }
 
@@ -92,31 +100,32 @@ final class AppendWindow {
   /**
    * Sends an append that the engine has just counted as in flight.
    *
-   * @return the response, for the engine; never completes for a heartbeat that is skipped. One is
-   *     skipped while another is in flight, since the engine sends the next with every response as
-   *     long as it needs one; and if it says nothing new, since the engine sends each heartbeat
-   *     twice if its clock has not advanced by a millisecond between the timer and the first
+   * @return the response for the engine. The future never completes if the append is a heartbeat
+   *     that is skipped. That happens while another heartbeat is in flight, because the engine
+   *     would send a new one with every response. It also happens if the heartbeat repeats the last
+   *     one, because the engine sends each heartbeat twice when responses take less than a
+   *     millisecond
    */
   CompletableFuture<AppendResponse> send(
       MemberId to, AppendRequest request, Supplier<CompletableFuture<AppendResponse>> sending) {
     Follower follower = followers.computeIfAbsent(to, id -> new Follower());
     RaftMemberContext state = replica.getCluster().getMemberState(to);
     boolean uncounted =
-        follower.steady
-            && follower.isFar()
-            && follower.uncounted < MOST_UNDER_WAY
+        follower.healthy
+            && follower.isDistant()
+            && follower.uncounted < MAX_UNCOUNTED
             && !state.getLogReader().hasNext();
     boolean heartbeat = request.entries().isEmpty();
-    ComposableFuture<AppendResponse> answer = new ComposableFuture<>();
+    ComposableFuture<AppendResponse> result = new ComposableFuture<>();
     long sentNanos = System.nanoTime();
-    if (heartbeat && follower.knows(request, sentNanos - halfHeartbeatNanos)) {
+    if (heartbeat && follower.isDuplicate(request, sentNanos - halfHeartbeatNanos)) {
       state.completeAppend();
-      return answer;
+      return result;
     }
     if (uncounted) {
       state.completeAppend();
       if (heartbeat && follower.heartbeat) {
-        return answer;
+        return result;
       }
       follower.heartbeat |= heartbeat;
       follower.uncounted++;
@@ -126,25 +135,25 @@ final class AppendWindow {
             .get()
             .whenCompleteAsync(
                 (response, error) -> {
-                  boolean knownTrouble = error != null && sentNanos - follower.troubleNanos < 0;
-                  follower.answered(request, sentNanos, response);
+                  boolean knownFailure = error != null && sentNanos - follower.lastFailureNanos < 0;
+                  follower.onResponse(request, sentNanos, response);
                   if (uncounted) {
                     follower.uncounted--;
                     follower.heartbeat &= !heartbeat;
                   }
                   if (request.term() != replica.getTerm()
                       || replica.getCluster().getMemberState(to) != state
-                      || (uncounted && knownTrouble)) {
-                    // The engine starts to count anew in each term that it leads in. It backs off
-                    // for longer with each failure, and expects no more than two at once.
+                      || (uncounted && knownFailure)) {
+                    // Hide this response. The engine restarts its count in each term. It also backs
+                    // off further with each failure, and expects at most two failures at once.
                     return;
                   }
                   if (uncounted) {
                     state.startAppend();
                   }
-                  answer.accept(response, error);
+                  result.accept(response, error);
                 },
                 replica.getThreadContext());
-    return answer;
+    return result;
   }
 }

@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A service manager that applies committed entries in order and without gaps, and tells the service
- * the term of each entry. It hands a long backlog, as after a restart, to the apply thread in
- * slices, so that votes and heartbeats are not delayed on the Raft thread and memory stays bounded.
- * All methods run on the Raft thread.
+ * Applies committed entries in order and without gaps, and passes the term of each entry to the
+ * service. A long backlog, for example after a restart, goes to the apply thread in slices. This
+ * keeps the Raft thread free for votes and heartbeats, and limits memory use. All methods run on
+ * the Raft thread.
  */
 public final class ApplyManager extends RaftServiceManager {
   private static final int SLICE = 64;
-  private static final int MAX_UNDER_WAY = 512;
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(1);
+  private static final int MAX_PENDING = 512;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
   private static final EngineField READER = EngineField.of(RaftServiceManager.class, "reader");
   private static final EngineField LAST_ENQUEUED =
       EngineField.of(RaftServiceManager.class, "lastEnqueued");
@@ -33,9 +33,9 @@ public final class ApplyManager extends RaftServiceManager {
   private long term = -1;
   private long lastIndex;
   private long before;
-  private long wanted;
+  private long targetIndex;
   private long handedOver;
-  private boolean feeding;
+  private boolean sliceScheduled;
   private final Map<Long, ComposableFuture<Object>> waiting = new HashMap<>();
 
   ApplyManager(RaftReplica replica, ThreadContext applyThread) {
@@ -46,21 +46,22 @@ public final class ApplyManager extends RaftServiceManager {
   }
 
   /**
-   * Restarts with the first entry of the log. Entries covered by the newest snapshot are skipped;
-   * the entry after them restores the state.
+   * Starts again at the first entry of the log. Entries that the newest snapshot covers are
+   * skipped. The engine restores the snapshot when it applies the next entry.
    */
   void restartAtFirstEntry() {
     long first = replica.getLogReader().getFirstIndex();
     ((RaftLogReader) READER.get(this)).reset(first);
     before = first - 1;
     LAST_ENQUEUED.set(this, before);
-    wanted = before;
+    targetIndex = before;
     handedOver = before;
     lastIndex = 0;
     term = -1;
     waiting
         .values()
-        .forEach(each -> each.completeExceptionally(new IllegalStateException("passed over")));
+        .forEach(
+            each -> each.completeExceptionally(new IllegalStateException("skipped by a snapshot")));
     waiting.clear();
   }
 
@@ -92,7 +93,10 @@ public final class ApplyManager extends RaftServiceManager {
     return applied;
   }
 
-  /** The engine would go on without the snapshot if it cannot be opened. */
+  /**
+   * Stops the service if the snapshot was not restored. The engine silently skips a snapshot that
+   * it cannot open.
+   */
   private void requireRestored(Snapshot snapshot) {
     if (!service.takeRestored()
         && replica.getSnapshotStore().getCurrentSnapshot() == snapshot
@@ -113,57 +117,57 @@ public final class ApplyManager extends RaftServiceManager {
   /** Applies entries up to this index, except committed ones that are not in the log yet. */
   @Override
   public void applyAll(long index) {
-    wanted = Math.max(wanted, Math.min(index, replica.getLogWriter().getLastIndex()));
-    feed();
+    targetIndex = Math.max(targetIndex, Math.min(index, replica.getLogWriter().getLastIndex()));
+    submitSlice();
   }
 
   @Override
   @SuppressWarnings("unchecked") // the caller knows the type of its result
   public <T> CompletableFuture<T> apply(long index) {
-    wanted = Math.max(wanted, index);
+    targetIndex = Math.max(targetIndex, index);
     if (index <= handedOver) {
       return super.apply(index);
     }
-    ComposableFuture<Object> answer = waiting.computeIfAbsent(index, i -> new ComposableFuture<>());
-    feed();
-    return (CompletableFuture<T>) answer;
+    ComposableFuture<Object> result = waiting.computeIfAbsent(index, i -> new ComposableFuture<>());
+    submitSlice();
+    return (CompletableFuture<T>) result;
   }
 
-  private void feed() {
-    if (feeding || handedOver >= wanted || replica.recovery.lost) {
+  private void submitSlice() {
+    if (sliceScheduled || handedOver >= targetIndex || replica.recovery.lost) {
       return;
     }
-    if (underWay() > MAX_UNDER_WAY) {
-      feeding = true;
-      replica.getThreadContext().schedule(LOOK_AGAIN, this::feedOn);
+    if (pending() > MAX_PENDING) {
+      sliceScheduled = true;
+      replica.getThreadContext().schedule(POLL_INTERVAL, this::submitNextSlice);
       return;
     }
-    long end = Math.min(wanted, handedOver + SLICE);
+    long end = Math.min(targetIndex, handedOver + SLICE);
     while (handedOver < end) {
       handOver(++handedOver);
     }
-    if (handedOver < wanted) {
-      feeding = true;
-      replica.getThreadContext().execute(this::feedOn);
+    if (handedOver < targetIndex) {
+      sliceScheduled = true;
+      replica.getThreadContext().execute(this::submitNextSlice);
     }
   }
 
-  private void feedOn() {
-    feeding = false;
-    feed();
+  private void submitNextSlice() {
+    sliceScheduled = false;
+    submitSlice();
   }
 
   private void handOver(long index) {
-    ComposableFuture<Object> answer = waiting.remove(index);
-    if (answer == null) {
+    ComposableFuture<Object> result = waiting.remove(index);
+    if (result == null) {
       super.applyAll(index);
     } else {
-      super.apply(index).whenComplete(answer);
+      super.apply(index).whenComplete(result);
     }
   }
 
   /** Returns the number of entries handed to the apply thread but not yet applied. */
-  private long underWay() {
+  private long pending() {
     return handedOver - Math.max(replica.getLastApplied(), before);
   }
 
@@ -176,8 +180,8 @@ public final class ApplyManager extends RaftServiceManager {
    * Skips the entries covered by a snapshot from the leader. The log then begins far ahead, and the
    * engine would queue one task for each index in between, perhaps millions.
    */
-  void skipWhatTheSnapshotHolds() {
-    if (replica.getLogReader().getFirstIndex() > wanted + 1) {
+  void skipEntriesInSnapshot() {
+    if (replica.getLogReader().getFirstIndex() > targetIndex + 1) {
       restartAtFirstEntry();
     }
   }
@@ -189,8 +193,12 @@ public final class ApplyManager extends RaftServiceManager {
   private <T> CompletableFuture<T> refuse(long index) {
     IllegalStateException cause =
         new IllegalStateException(
-            "the log goes on with " + index + " where " + (lastIndex + 1) + " is missing");
-    // At once: the engine counts the entry as applied before the service learns of its end.
+            "the log continues at entry "
+                + index
+                + ", but entry "
+                + (lastIndex + 1)
+                + " is missing");
+    // Set this now, because the engine counts the entry as applied before the service is stopped.
     replica.recovery.lost = true;
     executor().execute(() -> service.stop(cause));
     return CompletableFuture.failedFuture(cause);

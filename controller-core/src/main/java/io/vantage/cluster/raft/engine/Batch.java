@@ -9,24 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The updates of one log entry, numbered so that the state machine can tell a repeated batch from a
- * new one.
+ * The updates in one log entry. Batches are numbered, so that the state machine can recognize a
+ * duplicate.
  *
  * @param queue replica and queue that propose the batch, such as {@code r1/0}
- * @param incarnation grows each time that replica starts
- * @param sequence grows with each batch of the incarnation
+ * @param incarnation increases each time that the replica starts
+ * @param sequence increases with each batch within an incarnation
  */
 public record Batch(String queue, long incarnation, long sequence, List<byte[]> updates) {
   private static final byte VERSION = 1;
 
-  /** Bytes that each update takes in a batch in addition to its own. */
-  public static final int PER_UPDATE = Integer.BYTES;
+  /** The overhead of each update in a batch, in bytes. */
+  public static final int UPDATE_OVERHEAD = Integer.BYTES;
 
   public byte[] encode() {
     byte[] name = queue.getBytes(StandardCharsets.UTF_8);
     int size = 1 + Short.BYTES + name.length + 2 * Long.BYTES + Integer.BYTES;
     for (byte[] update : updates) {
-      size += PER_UPDATE + update.length;
+      size += UPDATE_OVERHEAD + update.length;
     }
     ByteBuffer out = ByteBuffer.allocate(size);
     out.put(VERSION).putShort((short) name.length).put(name);
@@ -40,13 +40,13 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
   /**
    * Returns the batch in a command of the engine.
    *
-   * @throws IncompatibleUpdateException if the command is something else
+   * @throws IncompatibleUpdateException if the command is not a batch
    */
   static Batch of(OperationId operation, byte[] value) {
     if (operation == null
         || value == null
         || !ReplicatedService.BATCH.id().equals(operation.id())) {
-      throw new IncompatibleUpdateException("operation " + operation + " is no batch");
+      throw new IncompatibleUpdateException("operation " + operation + " is not a batch");
     }
     return decode(value);
   }
@@ -84,7 +84,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
   }
 
   /** The state machine's response to a batch. */
-  public sealed interface Answer {
+  public sealed interface Response {
     byte APPLIED = 0;
     byte STALE = 1;
     byte OUTDATED = 2;
@@ -94,26 +94,27 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
      *
      * @param results one per update, in order
      */
-    record Applied(long index, List<Result> results) implements Answer {}
+    record Applied(long index, List<Result> results) implements Response {}
 
-    /** A newer incarnation of this queue has already proposed; nothing was applied. */
-    record Stale(long incarnation) implements Answer {}
+    /** Nothing was applied, because a newer incarnation of this queue has already sent a batch. */
+    record Stale(long incarnation) implements Response {}
 
-    /** A later batch of this queue was already applied; nothing was applied now. */
-    record Outdated() implements Answer {}
+    /** Nothing was applied, because a later batch of this queue was applied first. */
+    record Outdated() implements Response {}
 
     /**
      * The result of one update.
      *
-     * @param ok false if the state machine threw an exception; {@code bytes} is then its message
+     * @param ok false if the state machine threw an exception. In that case, {@code bytes} is its
+     *     message
      */
     record Result(boolean ok, byte[] bytes) {}
 
-    static byte[] encode(Answer answer) {
-      if (answer instanceof Stale stale) {
+    static byte[] encode(Response response) {
+      if (response instanceof Stale stale) {
         return ByteBuffer.allocate(1 + Long.BYTES).put(STALE).putLong(stale.incarnation()).array();
       }
-      if (!(answer instanceof Applied applied)) {
+      if (!(response instanceof Applied applied)) {
         return new byte[] {OUTDATED};
       }
       int size = 1 + Long.BYTES + Integer.BYTES;
@@ -128,7 +129,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
       return out.array();
     }
 
-    static Answer decode(byte[] bytes) {
+    static Response decode(byte[] bytes) {
       ByteBuffer in = ByteBuffer.wrap(bytes);
       byte kind = in.get();
       if (kind == STALE) {

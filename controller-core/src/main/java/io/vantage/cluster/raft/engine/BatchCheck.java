@@ -6,7 +6,7 @@ import io.atomix.primitive.operation.PrimitiveOperation;
 import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.CommandResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
-import io.vantage.cluster.raft.engine.Batch.Answer;
+import io.vantage.cluster.raft.engine.Batch.Response;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,58 +15,60 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The check of a batch from another replica, before it can enter the log. Updates that fail it are
- * left out, and answered as failed; the others of the batch go on. Thread-safe.
+ * Validates a batch from another replica before it enters the log. Invalid updates are removed from
+ * the batch and reported as failed. The valid ones are appended. Thread-safe.
  */
 final class BatchCheck {
   private BatchCheck() {}
 
   /**
+   * Appends the valid updates of a batch, and returns a response that covers all of its updates.
+   *
    * @param log appends a command
-   * @throws io.vantage.cluster.IncompatibleUpdateException if the command is no batch
+   * @throws io.vantage.cluster.IncompatibleUpdateException if the command is not a batch
    */
   static CompletableFuture<CommandResponse> pass(
       CommandRequest request,
       ReplicatedService service,
       Function<CommandRequest, CompletableFuture<CommandResponse>> log) {
     Batch batch = Batch.of(request.operation().id(), request.operation().value());
-    List<Optional<String>> objections = new ArrayList<>();
-    List<byte[]> sound = new ArrayList<>();
+    List<Optional<String>> violations = new ArrayList<>();
+    List<byte[]> valid = new ArrayList<>();
     for (byte[] update : batch.updates()) {
-      Optional<String> objection = service.objection(update);
-      objections.add(objection);
-      if (objection.isEmpty()) {
-        sound.add(update);
+      Optional<String> violation = service.validate(update);
+      violations.add(violation);
+      if (violation.isEmpty()) {
+        valid.add(update);
       }
     }
-    if (sound.size() == objections.size()) {
+    if (valid.size() == violations.size()) {
       return log.apply(request);
     }
-    byte[] rest = new Batch(batch.queue(), batch.incarnation(), batch.sequence(), sound).encode();
+    byte[] rest = new Batch(batch.queue(), batch.incarnation(), batch.sequence(), valid).encode();
     PrimitiveOperation operation = PrimitiveOperation.operation(ReplicatedService.BATCH, rest);
     return log.apply(new CommandRequest(request.session(), request.sequenceNumber(), operation))
-        .thenApply(response -> withObjections(response, objections));
+        .thenApply(response -> withViolations(response, violations));
   }
 
-  private static CommandResponse withObjections(
-      CommandResponse response, List<Optional<String>> objections) {
+  private static CommandResponse withViolations(
+      CommandResponse response, List<Optional<String>> violations) {
     if (response.status() != RaftResponse.Status.OK
-        || !(Answer.decode(response.result()) instanceof Answer.Applied applied)
-        || applied.results().size() == objections.size()) { // an earlier leader took them all
+        || !(Response.decode(response.result()) instanceof Response.Applied applied)
+        || applied.results().size() == violations.size()) { // an earlier leader accepted all
       return response;
     }
-    Iterator<Answer.Result> sound = applied.results().iterator();
-    List<Answer.Result> results =
-        objections.stream()
-            .map(why -> why.map(it -> new Answer.Result(false, it.getBytes(UTF_8))))
-            .map(refused -> refused.orElseGet(sound::next))
+    Iterator<Response.Result> valid = applied.results().iterator();
+    List<Response.Result> results =
+        violations.stream()
+            .map(why -> why.map(it -> new Response.Result(false, it.getBytes(UTF_8))))
+            .map(refused -> refused.orElseGet(valid::next))
             .toList();
     return new CommandResponse(
         response.status(),
         null,
         response.index(),
         response.eventIndex(),
-        Answer.encode(new Answer.Applied(applied.index(), results)),
+        Response.encode(new Response.Applied(applied.index(), results)),
         response.lastSequenceNumber());
   }
 }

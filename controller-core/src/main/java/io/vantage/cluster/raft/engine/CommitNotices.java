@@ -20,23 +20,23 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Tells followers of a commit, which the engine would leave to the next entry or heartbeat. A
- * notice is an ordinary heartbeat that the engine does not know of: it holds up no entry, and
- * nothing depends on its answer.
+ * Notifies followers of a new commit index at once. The engine would wait for the next entry or
+ * heartbeat. A notice is an ordinary heartbeat that is hidden from the engine, so it delays no
+ * entry and its response is ignored.
  *
- * <p>While commits follow each other closely, a notice waits a moment for the next entry, which
- * makes it unnecessary; but not one to the proposer, who may be waiting to read its update. All
- * methods run on the Raft thread unless noted.
+ * <p>When commits are frequent, a notice is delayed briefly, because the next entry usually makes
+ * it unnecessary. A notice to the proposer is never delayed, because the proposer may be waiting to
+ * read its own update. All methods run on the Raft thread unless noted.
  */
 final class CommitNotices {
-  private static final long CLOSELY_NANOS = 20_000_000;
+  private static final long FREQUENT_NANOS = 20_000_000;
   private static final Duration LINGER = Duration.ofMillis(3);
 
   private final RaftReplica replica;
   private final BiConsumer<MemberId, AppendRequest> send;
 
   /** The commit index that each follower learns from the last append sent to it. */
-  private final Map<MemberId, Long> told = new HashMap<>();
+  private final Map<MemberId, Long> notified = new HashMap<>();
 
   private final Set<MemberId> proposers = ConcurrentHashMap.newKeySet();
   private long committedNanos = System.nanoTime();
@@ -47,12 +47,13 @@ final class CommitNotices {
     this.send = send;
   }
 
-  /** Notes an append, which may make a notice unnecessary. */
+  /** Records an append, which may make a notice unnecessary. */
   void sent(MemberId to, AppendRequest append) {
-    told.put(to, Math.min(append.commitIndex(), append.prevLogIndex() + append.entries().size()));
+    notified.put(
+        to, Math.min(append.commitIndex(), append.prevLogIndex() + append.entries().size()));
   }
 
-  /** Notes a command of another replica. Thread-safe. */
+  /** Records which replica proposed a command. Thread-safe. */
   void proposed(CommandRequest command) {
     RaftSession session = replica.getSessions().getSession(command.session());
     if (session != null) {
@@ -63,46 +64,50 @@ final class CommitNotices {
   /** Sends the notices, after the entries have been handed to the apply thread. */
   void committed() {
     long now = System.nanoTime();
-    boolean closely = now - committedNanos < CLOSELY_NANOS;
+    boolean frequent = now - committedNanos < FREQUENT_NANOS;
     committedNanos = now;
     ThreadContext raft = replica.getThreadContext();
-    raft.execute(() -> raft.execute(() -> tellAll(to -> proposers.remove(to) || !closely)));
-    if (closely && !lingering) {
+    raft.execute(
+        () -> raft.execute(() -> notifyFollowers(to -> proposers.remove(to) || !frequent)));
+    if (frequent && !lingering) {
       lingering = true;
       raft.schedule(LINGER, () -> linger(now));
     }
   }
 
-  /** Waits until no commit has followed for a moment: entries carry all commits before them. */
+  /**
+   * Sends the delayed notices once commits have paused. Until then, each new entry carries the
+   * commit index.
+   */
   private void linger(long seenNanos) {
     long newest = committedNanos;
     lingering = newest != seenNanos;
     if (lingering) {
       replica.getThreadContext().schedule(LINGER, () -> linger(newest));
     } else {
-      tellAll(to -> true);
+      notifyFollowers(to -> true);
     }
   }
 
-  private void tellAll(Predicate<MemberId> chosen) {
+  private void notifyFollowers(Predicate<MemberId> chosen) {
     if (replica.getRole() == RaftServer.Role.LEADER && replica.knowsCommitted()) {
       for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
         if (chosen.test(member.getMember().memberId())) {
-          tell(member);
+          notifyFollower(member);
         }
       }
     }
   }
 
-  private void tell(RaftMemberContext member) {
+  private void notifyFollower(RaftMemberContext member) {
     RaftLogReader reader = member.getLogReader();
     if (member.getFailureCount() > 0 || reader == null || reader.hasNext()) {
-      return; // it learns with its next entries
+      return; // its next append carries the commit index
     }
     MemberId to = member.getMember().memberId();
     Indexed<RaftLogEntry> last = reader.getCurrentEntry();
     long commit = replica.getCommitIndex();
-    if (last != null && told.getOrDefault(to, 0L) < commit) {
+    if (last != null && notified.getOrDefault(to, 0L) < commit) {
       AppendRequest notice =
           new AppendRequest(
               replica.getTerm(),

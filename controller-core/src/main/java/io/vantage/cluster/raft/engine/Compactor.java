@@ -27,49 +27,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A compactor that takes a snapshot every few thousand entries and at shutdown, so that a restart
- * has little to apply, and drops the log before it. It also works under load, when the engine's own
- * compaction pauses. The apply thread only captures the state; another thread writes it. All
- * methods run on the Raft thread unless noted.
+ * Takes snapshots and deletes the log entries that they cover. A snapshot is taken every few
+ * thousand entries and at shutdown, so that a restart has little to replay. Unlike the engine's own
+ * compaction, this also works under load.
+ *
+ * <p>The apply thread only captures the state, and another thread writes it. All methods run on the
+ * Raft thread unless noted.
  */
 public final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final long CLOSE_SECONDS = 3;
 
-  /** A snapshot is due after this many entries, or once they fill this share of {@link #limit}. */
-  private static final int ENTRIES = 4096;
+  /**
+   * A snapshot is due after this many entries, or once the entries fill {@link #SHARE_OF_LIMIT} of
+   * {@link #limit}.
+   */
+  private static final int ENTRIES_PER_SNAPSHOT = 4096;
 
-  private static final double SHARE = 1.0 / 16;
+  private static final double SHARE_OF_LIMIT = 1.0 / 16;
 
-  /** A shutdown waits for a snapshot if this much of one is due. */
-  private static final double WORTH_WAITING = 1.0 / 4;
+  /** A shutdown takes a snapshot if {@link #progress} has reached this value. */
+  private static final double SHUTDOWN_THRESHOLD = 1.0 / 4;
 
-  /** Up to the limit, the pause after a snapshot is this many times as long as writing it took. */
-  private static final int PAUSE = 20;
+  /**
+   * While the log is below its limit, the pause after a snapshot is this many times the time it
+   * took to write.
+   */
+  private static final int PAUSE_FACTOR = 20;
 
-  /** How many times the limit the log may grow to while a follower still needs it. */
-  private static final int PATIENCE = 4;
+  /** The log may grow to this many times its limit while a follower still needs its entries. */
+  private static final int MAX_RETENTION_FACTOR = 4;
 
-  /** A follower that has missed this many requests in a row is not waited for. */
-  private static final int SILENT = 3;
+  /** Entries are not kept for a follower that has missed this many requests in a row. */
+  private static final int MAX_MISSED_REQUESTS = 3;
 
   private final RaftReplica replica;
   private final Path directory;
   private final ExecutorService writer;
-  private CompletableFuture<Void> taking = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> inProgress = CompletableFuture.completedFuture(null);
   private volatile long pauseEndNanos = System.nanoTime();
 
-  /** What has been applied since the last snapshot. */
+  /** The number of entries applied since the last snapshot. */
   private long entries;
 
+  /** The size of those entries. */
   private long bytes;
 
-  /** The index of the newest snapshot taken here. */
-  private long taken;
+  /** The index of the newest snapshot that this replica took itself. */
+  private long ownSnapshotIndex;
 
-  /** Snapshots taken since the start. */
+  /** The number of snapshots taken since the start. */
   public final LongAdder snapshots = new LongAdder();
 
   Compactor(RaftReplica replica) {
@@ -80,13 +89,13 @@ public final class Compactor {
 
   /** Starts checking the log. Thread-safe. */
   public void start() {
-    replica.getThreadContext().schedule(INTERVAL, INTERVAL, this::look);
+    replica.getThreadContext().schedule(INTERVAL, INTERVAL, this::check);
   }
 
   /** Returns the size of a partition's log files or snapshots, in bytes. Thread-safe. */
   public static long bytes(Path directory, String suffix) {
     File[] files = directory.toFile().listFiles((parent, name) -> name.endsWith(suffix));
-    // A file that was deleted meanwhile has length 0, and so has a directory that is gone.
+    // Files and the directory may be deleted concurrently. They then count as 0 bytes.
     return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
   }
 
@@ -98,19 +107,19 @@ public final class Compactor {
     }
   }
 
-  private void look() {
+  private void check() {
     if (replica.getRole() == RaftServer.Role.INACTIVE) {
       return;
     }
-    if (due() >= 1 && (System.nanoTime() - pauseEndNanos >= 0 || bytes >= limit())) {
+    if (progress() >= 1 && (System.nanoTime() - pauseEndNanos >= 0 || bytes >= limit())) {
       compactNow();
     }
     dropLog();
   }
 
-  /** Returns how many times over a snapshot is due. */
-  private double due() {
-    return Math.max((double) entries / ENTRIES, bytes / (SHARE * limit()));
+  /** Returns the progress towards the next snapshot. At 1 or more, a snapshot is due. */
+  private double progress() {
+    return Math.max((double) entries / ENTRIES_PER_SNAPSHOT, bytes / (SHARE_OF_LIMIT * limit()));
   }
 
   private long limit() {
@@ -119,17 +128,17 @@ public final class Compactor {
 
   /** Takes a snapshot, unless one is in progress. */
   public void compactNow() {
-    if (!taking.isDone()) {
+    if (!inProgress.isDone()) {
       return;
     }
     entries = 0;
     bytes = 0;
     CompletableFuture<Void> done = new CompletableFuture<>();
-    taking = done;
+    inProgress = done;
     replica.onApplyThread(step(done, () -> capture(done)));
   }
 
-  /** Returns a step of a snapshot, whose failure ends the snapshot. Thread-safe. */
+  /** Wraps one step of taking a snapshot, so that a failure aborts the snapshot. Thread-safe. */
   private Runnable step(CompletableFuture<Void> done, Runnable work) {
     return () -> {
       try {
@@ -144,7 +153,10 @@ public final class Compactor {
     };
   }
 
-  /** Begins a snapshot as the engine's installer reads it. Runs on the apply thread. */
+  /**
+   * Captures the state, and writes the header in the format that the engine expects. Runs on the
+   * apply thread.
+   */
   private void capture(CompletableFuture<Void> done) {
     long index = replica.getLastApplied();
     RaftServiceContext service = replica.getServices().getService(ServiceType.NAME);
@@ -155,7 +167,7 @@ public final class Compactor {
     Snapshot snapshot =
         replica.getSnapshotStore().newTemporarySnapshot(index, new WallClockTimestamp());
     SnapshotWriter out = snapshot.openWriter();
-    out.writeInt(0); // becomes the length of what follows
+    out.writeInt(0); // placeholder for the length
     out.writeLong(service.serviceId().id());
     out.writeString(service.serviceType().name());
     out.writeString(service.serviceName());
@@ -169,15 +181,15 @@ public final class Compactor {
     return !replica.recovery.lost && replica.service.stopped == null;
   }
 
-  /** Runs on the thread for snapshots. */
+  /** Writes the captured state to a draft file. Runs on the snapshot thread. */
   private void write(Runnable state, SnapshotWriter out, CompletableFuture<Void> done) {
     long begin = System.nanoTime();
     state.run();
     out.buffer().writeInt(0, out.buffer().position() - Integer.BYTES);
     out.close();
-    if (!writer.isShutdown()) { // else the directory may be another process's by now
+    if (!writer.isShutdown()) { // after a shutdown, another process may own the directory
       Snapshot draft = out.snapshot().persist();
-      pauseEndNanos = System.nanoTime() + PAUSE * (System.nanoTime() - begin);
+      pauseEndNanos = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - begin);
       replica.getThreadContext().execute(step(done, () -> finish(draft, done)));
     }
   }
@@ -192,29 +204,31 @@ public final class Compactor {
     } else if (!hasState()) {
       draft.delete();
     } else if (replica.getLastApplied() <= draft.index() && !replica.isClosed()) {
-      replica.getThreadContext().schedule(LOOK_AGAIN, step(done, () -> finish(draft, done)));
+      replica.getThreadContext().schedule(POLL_INTERVAL, step(done, () -> finish(draft, done)));
       return;
     } else {
       draft.complete();
-      taken = draft.index();
+      ownSnapshotIndex = draft.index();
       snapshots.increment();
       dropLog();
     }
     done.complete(null);
   }
 
-  /** Drops the log before the snapshot, except what a follower that answers has yet to get. */
+  /**
+   * Deletes the log before the snapshot, but keeps entries that a responsive follower still needs.
+   */
   private void dropLog() {
-    if (!replica.getLog().isCompactable(taken)) {
+    if (!replica.getLog().isCompactable(ownSnapshotIndex)) {
       return;
     }
-    long index = taken;
+    long index = ownSnapshotIndex;
     List<RaftLogReader> readers = new ArrayList<>(List.of(replica.getLogReader()));
     if (replica.getRole() == RaftServer.Role.LEADER) {
-      boolean patient = bytes(directory, ".log") < PATIENCE * limit();
+      boolean mayRetain = bytes(directory, ".log") < MAX_RETENTION_FACTOR * limit();
       for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
         readers.add(member.getLogReader());
-        if (patient && member.getFailureCount() < SILENT) {
+        if (mayRetain && member.getFailureCount() < MAX_MISSED_REQUESTS) {
           index =
               Longs.min(index, member.getMatchIndex(), member.getLogReader().getNextIndex() - 1);
         }
@@ -226,17 +240,18 @@ public final class Compactor {
   /**
    * Takes a last snapshot, if that saves the next start some work.
    *
-   * @return completes on the Raft thread within a few seconds; no file is touched afterwards
+   * @return a future that completes on the Raft thread within a few seconds. No file is accessed
+   *     after that
    */
   CompletableFuture<Void> close() {
     ThreadContext raft = replica.getThreadContext();
-    return taking
+    return inProgress
         .thenComposeAsync(
             earlier -> {
-              if (!writer.isShutdown() && due() >= WORTH_WAITING) {
+              if (!writer.isShutdown() && progress() >= SHUTDOWN_THRESHOLD) {
                 compactNow();
               }
-              return taking;
+              return inProgress;
             },
             raft)
         .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
@@ -244,8 +259,8 @@ public final class Compactor {
   }
 
   /**
-   * Drops the segments before the one that contains the index. The engine leaves a reader that has
-   * reached the end of a segment in that segment; {@code hasNext} moves it on.
+   * Deletes the segments before the one that contains the index. A reader at the end of a segment
+   * still uses that segment, so this first calls {@code hasNext} to move each reader on.
    */
   public static void compact(RaftLog log, long index, List<RaftLogReader> readers) {
     for (RaftLogReader reader : readers) {

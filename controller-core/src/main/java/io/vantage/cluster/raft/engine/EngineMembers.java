@@ -22,12 +22,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The members as the engine sees them: whom it sends entries to, and whose answers it counts. Its
- * own way to change them is unsafe (docs/workarounds.md) and unused. All methods run on the Raft
- * thread, or before the start.
+ * Configures the engine's members: which replicas receive entries, and whose responses count
+ * towards a majority. The engine's own membership changes are unsafe (see docs/workarounds.md), so
+ * they are not used. All methods run on the Raft thread, or before the start.
  */
 public final class EngineMembers {
-  /** The engine stores and acts on a configuration when its index is committed; these never are. */
+  /**
+   * An index that is never committed. The engine stores a configuration and acts on it only when
+   * its index is committed.
+   */
   private static final long BEYOND_THE_LOG = 1L << 62;
 
   private final RaftReplica replica;
@@ -55,8 +58,12 @@ public final class EngineMembers {
   }
 
   /**
-   * @param members also get entries, but do not count
-   * @param announce whether a leader must tell its followers even if nothing changes for the engine
+   * Passes new voters and members to the engine.
+   *
+   * @param members all members. Those that are not voters receive entries, but do not count towards
+   *     a majority
+   * @param announce whether a leader must notify its followers even if the engine's configuration
+   *     stays the same
    */
   void update(List<ReplicaId> voters, List<ReplicaId> members, boolean announce) {
     Map<ReplicaId, Type> next = types(voters, members);
@@ -67,7 +74,7 @@ public final class EngineMembers {
     List<RaftMemberContext> before = List.copyOf(engine.getRemoteMemberStates());
     for (RaftMemberContext state : before) {
       Type type = next.get(replicaOf(state.getMember().memberId()));
-      if (type != null) { // else the engine forgets the appends in flight, and miscounts them
+      if (type != null) { // update in place, or the engine miscounts appends in flight
         state.getMember().update(type, Instant.now());
       } else if (state.getLogReader() instanceof ReopeningLogReader reader) {
         reader.close();
@@ -78,11 +85,14 @@ public final class EngineMembers {
     if (replica.getRole() == RaftServer.Role.LEADER) {
       engine.getRemoteMemberStates().stream()
           .filter(state -> !before.contains(state))
-          .forEach(replica.maintenance::serve);
+          .forEach(replica.maintenance::prepareFollower);
     }
   }
 
-  /** This replica always is a follower to the engine; {@link RaftReplica#mayLead} knows better. */
+  /**
+   * Returns the engine's type for each member. The local replica is always active, because {@link
+   * RaftReplica#mayLead} decides whether it may lead.
+   */
   private Map<ReplicaId, Type> types(List<ReplicaId> voters, List<ReplicaId> members) {
     Map<ReplicaId, Type> all = new TreeMap<>();
     members.forEach(id -> all.put(id, Type.PROMOTABLE));
@@ -98,8 +108,11 @@ public final class EngineMembers {
     return new Configuration(index, 0, now.toEpochMilli(), members);
   }
 
-  /** A service that the engine demands, but only asks for the name of this replica. */
-  record Alone(ReplicaId local) implements ClusterMembershipService {
+  /**
+   * A stub of the membership service that the engine requires. The engine only asks it for the
+   * local replica's name.
+   */
+  record LocalMembershipService(ReplicaId local) implements ClusterMembershipService {
     @Override
     public Member getLocalMember() {
       return Member.builder(idOf(local)).withAddress(Address.from("127.0.0.1", 1)).build();

@@ -32,18 +32,19 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * The engine's encoding of its messages, with a decoder that does not trust them. It allocates no
- * more than the bytes can hold, and refuses cycles, absurd terms and requests that no replica
- * sends. Thread-safe.
+ * Encodes the engine's messages, and decodes them without trusting the sender. The decoder never
+ * allocates more than the input can hold. It rejects cyclic objects, implausible terms, and kinds
+ * of requests that no replica sends. Thread-safe.
  */
 final class EngineMessages implements Serializer {
   /**
-   * Largest step from this replica's term to that of a message. Terms never fall, and after the
-   * largest one no leader could be elected. A replica that starts learns any term from the others.
+   * The maximum amount by which a message's term may exceed this replica's term. Terms never
+   * decrease, so a forged term near the largest number would prevent all later elections. A
+   * starting replica can still learn any term, through {@link NonVotingRejoin}.
    */
   static final long TERM_STEP = 1 << 20;
 
-  private static final int DEPTH = 16;
+  private static final int MAX_DEPTH = 16;
   private static final int TYPE_IDS = 1000;
   private static final KryoPool DECODERS = new KryoPool.Builder(EngineMessages::decoder).build();
 
@@ -59,10 +60,13 @@ final class EngineMessages implements Serializer {
   @SuppressWarnings("unchecked") // the engine knows what it expects
   public <T> T decode(byte[] bytes) {
     Object message = DECODERS.run(kryo -> kryo.readClassAndObject(new BoundedInput(bytes)));
-    long theirs = termOf(message);
-    long own = term.getAsLong();
+    long messageTerm = termOf(message);
+    long localTerm = term.getAsLong();
     checkArgument(
-        theirs >= 0 && theirs - own <= TERM_STEP, "absurd term %s; this one is %s", theirs, own);
+        messageTerm >= 0 && messageTerm - localTerm <= TERM_STEP,
+        "implausible term %s, the local term is %s",
+        messageTerm,
+        localTerm);
     checkArgument(isUsed(message), "no replica sends this %s", message.getClass().getSimpleName());
     return (T) message;
   }
@@ -86,7 +90,10 @@ final class EngineMessages implements Serializer {
     return message instanceof ConfigureRequest configure ? configure.term() : 0;
   }
 
-  /** The others would enter the log, and could delete the service or make a second one. */
+  /**
+   * Returns whether replicas ever send such a message. Other requests would enter the log, and
+   * could delete the service or create a second one.
+   */
   private static boolean isUsed(Object message) {
     if (message instanceof OpenSessionRequest open) {
       return ServiceType.NAME.equals(open.serviceName())
@@ -102,15 +109,17 @@ final class EngineMessages implements Serializer {
 
   private static Kryo decoder() {
     Kryo kryo = RaftNamespaces.RAFT_PROTOCOL.create();
-    kryo.setMaxDepth(DEPTH);
+    kryo.setMaxDepth(MAX_DEPTH);
     kryo.setReferenceResolver(new SmallReferences(kryo));
     for (int id = 0; id < TYPE_IDS; id++) {
       Registration type = kryo.getRegistration(id);
       if (type != null && type.getSerializer() instanceof FieldSerializer<?> fields) {
         fields.setUseAsm(true); // instead of Unsafe, which stores any object in any field
       }
-      if (type != null && !(type.getSerializer() instanceof Sized) && hasLength(type)) {
-        type.setSerializer(new Sized(type));
+      if (type != null
+          && !(type.getSerializer() instanceof LengthCheckingSerializer)
+          && hasLength(type)) {
+        type.setSerializer(new LengthCheckingSerializer(type));
       }
     }
     return kryo;
@@ -120,22 +129,26 @@ final class EngineMessages implements Serializer {
     return type.getType().isArray()
         || type.getSerializer() instanceof CollectionSerializer
         || type.getSerializer() instanceof MapSerializer
-        || Sized.hasFixedLength(type);
+        || LengthCheckingSerializer.hasFixedLength(type);
   }
 
-  /** Checks the length with which an array or a collection begins. */
-  private static final class Sized extends com.esotericsoftware.kryo.Serializer<Object> {
+  /** Checks the declared length of an array or a collection before it is read. */
+  private static final class LengthCheckingSerializer
+      extends com.esotericsoftware.kryo.Serializer<Object> {
     private final com.esotericsoftware.kryo.Serializer<Object> plain;
     private final boolean fixed;
 
     @SuppressWarnings("unchecked")
-    Sized(Registration type) {
+    LengthCheckingSerializer(Registration type) {
       plain = type.getSerializer();
       fixed = hasFixedLength(type);
       setAcceptsNull(plain.getAcceptsNull());
     }
 
-    /** The engine's own serializers write a length of four bytes. */
+    /**
+     * Returns whether the type uses one of the engine's own serializers, which write a four-byte
+     * length.
+     */
     static boolean hasFixedLength(Registration type) {
       return type.getSerializer().getClass().getPackage()
           == ImmutableListSerializer.class.getPackage();
@@ -144,7 +157,7 @@ final class EngineMessages implements Serializer {
     @Override
     public Object read(Kryo kryo, Input in, Class<Object> type) {
       int start = in.position();
-      requireRoom(in, (fixed ? in.readInt() : in.readVarInt(true)) & 0xffff_ffffL);
+      checkLength(in, (fixed ? in.readInt() : in.readVarInt(true)) & 0xffff_ffffL);
       in.setPosition(start);
       return plain.read(kryo, in, type);
     }
@@ -156,16 +169,16 @@ final class EngineMessages implements Serializer {
   }
 
   /**
-   * Lets a message refer only to earlier objects that are complete and small. Hashing or printing a
-   * cycle would never end, and references to references can double the work at each step.
+   * Allows references only to earlier objects that are complete and small. Hashing or printing a
+   * cycle would never end, and nested references can double the work at each level.
    */
   private static final class SmallReferences extends MapReferenceResolver {
-    private static final int MOST_OBJECTS = 256;
+    private static final int MAX_OBJECTS = 256;
 
-    /** By depth, the IDs of the objects that are being read. */
-    private final int[] open = new int[DEPTH + 1];
+    /** The ID of the object that is being read at each depth. */
+    private final int[] open = new int[MAX_DEPTH + 1];
 
-    /** By ID, the number of objects in an object, including those that it refers to. */
+    /** For each ID, the number of objects that the object contains or refers to. */
     private final IntArray sizes = new IntArray();
 
     SmallReferences(Kryo kryo) {
@@ -185,7 +198,7 @@ final class EngineMessages implements Serializer {
     @Override
     @SuppressWarnings("rawtypes")
     public Object getReadObject(Class type, int id) {
-      checkArgument(sizes.get(id) <= MOST_OBJECTS, "a reference to %s objects", sizes.get(id));
+      checkArgument(sizes.get(id) <= MAX_OBJECTS, "a reference to %s objects", sizes.get(id));
       addToOuter(id);
       return super.getReadObject(type, id);
     }
@@ -210,22 +223,29 @@ final class EngineMessages implements Serializer {
       super(bytes);
     }
 
-    /** The first byte has a flag for "has a length", one for "continues", and six bits of it. */
+    /**
+     * Reads a string. Its first byte has one flag for "has a length", one for "the length
+     * continues", and six bits of the length.
+     */
     @Override
     public String readString() {
       int start = position();
       int first = readByte();
       if ((first & 0xc0) == 0xc0) {
-        requireRoom(this, (readVarInt(true) & 0xffff_ffffL) << 6);
+        checkLength(this, (readVarInt(true) & 0xffff_ffffL) << 6);
       }
       setPosition(start);
       return super.readString();
     }
   }
 
-  /** Some lengths are written plus one, so that zero can stand for null. */
-  private static void requireRoom(Input in, long length) {
+  /**
+   * Checks that the input can hold this length. Some lengths are stored plus one, so that zero can
+   * mean null.
+   */
+  private static void checkLength(Input in, long length) {
     int left = in.limit() - in.position();
-    checkArgument(length - 1 <= left, "a length of %s is declared; %s bytes follow", length, left);
+    checkArgument(
+        length - 1 <= left, "a length of %s is declared, but only %s bytes follow", length, left);
   }
 }

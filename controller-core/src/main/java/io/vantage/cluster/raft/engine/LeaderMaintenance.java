@@ -15,24 +15,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The duties that the engine neglects while a replica leads and when it stops leading. All methods
- * run on the Raft thread unless noted.
+ * Performs the housekeeping that the engine omits while a replica leads and when it stops leading.
+ * All methods run on the Raft thread unless noted.
  */
 public final class LeaderMaintenance {
   private static final EngineField READER = EngineField.of(RaftMemberContext.class, "reader");
-  private static final Duration SOON = Duration.ofMillis(5);
+  private static final Duration CHECK_DELAY = Duration.ofMillis(5);
 
   private final RaftReplica replica;
 
-  /** How often a parked command had to be resubmitted. */
+  /** The number of parked commands that had to be resubmitted. */
   public final LongAdder resubmittedCommands = new LongAdder();
 
-  private final AtomicBoolean soon = new AtomicBoolean();
-  private Runnable duty = () -> {};
+  private final AtomicBoolean checkScheduled = new AtomicBoolean();
+  private Runnable heartbeatTask = () -> {};
   private Scheduled timer;
   private long clockAheadMillis;
-  private long openIndex;
-  private long openSince;
+  private long uncommittedIndex;
+  private long uncommittedSinceNanos;
 
   LeaderMaintenance(RaftReplica replica) {
     this.replica = replica;
@@ -40,7 +40,7 @@ public final class LeaderMaintenance {
 
   public void begin() {
     clockAheadMillis = clockAhead();
-    replica.getCluster().getRemoteMemberStates().forEach(this::serve);
+    replica.getCluster().getRemoteMemberStates().forEach(this::prepareFollower);
     Duration pause = replica.getHeartbeatInterval();
     timer =
         replica
@@ -49,31 +49,31 @@ public final class LeaderMaintenance {
                 pause,
                 pause,
                 () -> {
-                  look();
-                  duty.run();
+                  checkLeader();
+                  heartbeatTask.run();
                 });
   }
 
   /** Prepares for sending entries to a follower. */
-  void serve(RaftMemberContext member) {
+  void prepareFollower(RaftMemberContext member) {
     RaftLogReader opened = member.getLogReader();
     READER.set(member, new ReopeningLogReader(replica.getLog(), replica.disk, opened));
   }
 
-  /** Sets a further duty, done once per heartbeat. Must be called before the start. */
-  void onHeartbeat(Runnable newDuty) {
-    duty = newDuty;
+  /** Sets an extra task to run once per heartbeat. Must be called before the start. */
+  void onHeartbeat(Runnable task) {
+    heartbeatTask = task;
   }
 
   /** Schedules a check soon, since a new command may get stuck on this leader. Thread-safe. */
-  void commandCame() {
-    if (replica.getRole() == RaftServer.Role.LEADER && soon.compareAndSet(false, true)) {
+  void onCommand() {
+    if (replica.getRole() == RaftServer.Role.LEADER && checkScheduled.compareAndSet(false, true)) {
       Runnable check =
           () -> {
-            soon.set(false);
-            look();
+            checkScheduled.set(false);
+            checkLeader();
           };
-      replica.getThreadContext().schedule(SOON, check);
+      replica.getThreadContext().schedule(CHECK_DELAY, check);
     }
   }
 
@@ -89,16 +89,17 @@ public final class LeaderMaintenance {
     }
   }
 
-  private void look() {
+  private void checkLeader() {
     if (replica.getRole() == RaftServer.Role.LEADER && !resignIfClockWasSetBack()) {
-      unstick();
-      nudge();
+      resubmitParkedCommands();
+      forceStalledCommit();
     }
   }
 
   /**
-   * The engine compares wall-clock times to notice that a leader is cut off. If the clock is set
-   * back, it would lead on for as long; in a new term, the times begin anew.
+   * Steps down if the wall clock was set back, and returns whether it did. The engine uses the wall
+   * clock to notice that a leader is cut off. If the clock goes back by an hour, an isolated leader
+   * would keep leading for an hour. A new term resets the engine's timestamps.
    */
   private boolean resignIfClockWasSetBack() {
     long ahead = clockAhead();
@@ -112,7 +113,7 @@ public final class LeaderMaintenance {
     return true;
   }
 
-  /** Returns how far the wall clock is ahead of the monotonic one, which nobody sets. */
+  /** Returns how far the wall clock is ahead of the monotonic clock, in milliseconds. */
   private static long clockAhead() {
     return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
@@ -123,16 +124,16 @@ public final class LeaderMaintenance {
    * commit waits for the next entry, which never comes while requests wait for the first commit of
    * a term.
    */
-  private void nudge() {
+  private void forceStalledCommit() {
     long last = replica.getLogWriter().getLastIndex();
     long commit = replica.getCommitIndex();
-    if (commit >= last || commit + 1 != openIndex) {
-      openIndex = commit + 1;
-      openSince = System.nanoTime();
+    if (commit >= last || commit + 1 != uncommittedIndex) {
+      uncommittedIndex = commit + 1;
+      uncommittedSinceNanos = System.nanoTime();
       return;
     }
-    if (System.nanoTime() - openSince > replica.getElectionTimeout().toNanos() / 2) {
-      openSince = System.nanoTime();
+    if (System.nanoTime() - uncommittedSinceNanos > replica.getElectionTimeout().toNanos() / 2) {
+      uncommittedSinceNanos = System.nanoTime();
       appendEmpty(replica);
     }
   }
@@ -143,10 +144,11 @@ public final class LeaderMaintenance {
   }
 
   /**
-   * Resubmits parked commands whose turn has come. Two threads of the engine set a session's
-   * request sequence; if the older value wins, the next command is parked behind a gap.
+   * Resubmits commands that the engine has parked although they are next in sequence. Two threads
+   * of the engine set a session's sequence number. If the older value wins, the next command waits
+   * forever for a predecessor that has already arrived.
    */
-  private void unstick() {
+  private void resubmitParkedCommands() {
     for (RaftSession session : replica.getSessions().getSessions()) {
       if (!session.getCommands().isEmpty()) {
         PendingCommand command = session.getCommand(session.nextRequestSequence());

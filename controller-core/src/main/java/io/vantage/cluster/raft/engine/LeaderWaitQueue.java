@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * A bounded queue for requests that need a settled leader. While there is none, the engine would
- * reject them; here they wait until {@link #release()}, for a limited time. Thread-safe.
+ * Holds requests while there is no settled leader, because the engine would reject them. They wait
+ * until {@link #release()}. Both the waiting time and the number of requests are limited.
+ * Thread-safe.
  */
 public final class LeaderWaitQueue {
   private static final int CAPACITY = 1024;
@@ -26,46 +27,52 @@ public final class LeaderWaitQueue {
   private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>(CAPACITY);
   private final AtomicBoolean ticking = new AtomicBoolean();
 
-  /** Requests that failed with "no leader" despite retries. */
+  /** The number of requests that failed with "no leader" despite retries. */
   public final LongAdder rejected = new LongAdder();
 
   private volatile boolean held;
-  private volatile AtomicInteger inside = new AtomicInteger();
+  private volatile AtomicInteger inFlight = new AtomicInteger();
 
   LeaderWaitQueue(RaftReplica replica) {
     this.replica = replica;
     this.limitNanos = replica.settings.timing().election().multipliedBy(3).toNanos();
   }
 
-  /** Runs the action once the queue is open; retries it within the limit if it finds no leader. */
+  /**
+   * Runs the action once there is a settled leader. If the action finds no leader, it is retried
+   * until the time limit.
+   */
   <R extends RaftResponse> CompletableFuture<R> pass(Supplier<CompletableFuture<R>> action) {
     return new Request<>(action, true).attempt();
   }
 
-  /** Runs the action once the queue is open, without retries: its response may have been lost. */
+  /**
+   * Runs the action once there is a settled leader. It is never retried, because it may have
+   * succeeded and only its response been lost.
+   */
   <R extends RaftResponse> CompletableFuture<R> passOnce(Supplier<CompletableFuture<R>> action) {
     return new Request<>(action, false).attempt();
   }
 
   private final class Request<R extends RaftResponse> {
     private final Supplier<CompletableFuture<R>> action;
-    private final boolean repeat;
-    private final CompletableFuture<R> answer = new CompletableFuture<>();
+    private final boolean retry;
+    private final CompletableFuture<R> result = new CompletableFuture<>();
     private final long deadline = System.nanoTime() + limitNanos;
 
-    Request(Supplier<CompletableFuture<R>> action, boolean repeat) {
+    Request(Supplier<CompletableFuture<R>> action, boolean retry) {
       this.action = action;
-      this.repeat = repeat;
+      this.retry = retry;
     }
 
     CompletableFuture<R> attempt() {
-      // Count first, then check, so that whoever closes the queue sees every request that slipped
-      // through.
-      AtomicInteger counted = inside;
+      // Count first and check second, so that a transfer that starts to hold requests sees every
+      // request that has just passed.
+      AtomicInteger counted = inFlight;
       counted.incrementAndGet();
       if (holds() && park()) {
         counted.decrementAndGet();
-        return answer;
+        return result;
       }
       action
           .get()
@@ -73,18 +80,18 @@ public final class LeaderWaitQueue {
               (response, error) -> {
                 counted.decrementAndGet();
                 if (error != null) {
-                  answer.completeExceptionally(error);
-                } else if (!repeat || !foundNoLeader(response)) {
-                  answer.complete(response);
+                  result.completeExceptionally(error);
+                } else if (!retry || !foundNoLeader(response)) {
+                  result.complete(response);
                 } else if (!park()) {
                   rejected.increment();
-                  answer.complete(response);
+                  result.complete(response);
                 }
               });
-      return answer;
+      return result;
     }
 
-    /** Lets the request wait, if it still may and there is room. */
+    /** Queues the request, unless its deadline has passed or the queue is full. */
     private boolean park() {
       boolean waits = System.nanoTime() - deadline < 0 && waiting.offer(this::attempt);
       if (waits) {
@@ -121,7 +128,7 @@ public final class LeaderWaitQueue {
     return held || replica.getLeader() == null || (replica.isLeader() && !replica.isSettled());
   }
 
-  /** Holds all requests during a leadership transfer, or no longer. */
+  /** Starts or stops holding all requests, for a leadership transfer. */
   public void hold(boolean on) {
     held = on;
     if (!on) {
@@ -140,13 +147,18 @@ public final class LeaderWaitQueue {
     taken.forEach(Runnable::run);
   }
 
-  /** Restarts the count: the engine never answers some requests when its role changes. */
-  void forgetInside() {
-    inside = new AtomicInteger();
+  /**
+   * Resets the count of requests in flight, because the engine never answers some of them when its
+   * role changes.
+   */
+  void resetInFlight() {
+    inFlight = new AtomicInteger();
   }
 
-  /** Returns the number of requests that left the queue in this role and have no response yet. */
-  public int inside() {
-    return inside.get();
+  /**
+   * Returns the number of unanswered requests that passed the queue since the last change of role.
+   */
+  public int inFlight() {
+    return inFlight.get();
   }
 }

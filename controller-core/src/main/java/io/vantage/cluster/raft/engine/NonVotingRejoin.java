@@ -24,19 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rejoin procedure of a replica whose disk may have lost its votes and acknowledged entries. If
- * it voted at once, the new leader could lack committed entries that this replica once
- * acknowledged. So it asks the others first:
+ * Decides when a starting replica may vote. Its disk may have lost votes and acknowledged entries.
+ * If it voted at once, it could help to elect a leader that lacks committed entries. So it first
+ * asks the other replicas, and then one of three cases applies:
  *
  * <ul>
- *   <li>Its disk is not empty, and no other replica knows that it held more: it votes. Replicas
- *       keep asking each other, so that they notice a disk that was rolled back to an older state.
- *   <li>No replica has entries in its log (after a while, the answers of a majority suffice): the
- *       cluster is new, and it votes.
- *   <li>Otherwise it waits until enough replicas have told it their term: every majority it may
- *       have been part of must include one of them. It follows no leader of an earlier term, and
- *       votes once it has everything that its leader has committed, including an entry of the
- *       leader's own term.
+ *   <li>Its disk is not empty, and no other replica knows of entries that it has lost. It then
+ *       votes. Replicas keep asking each other, so that they can detect a disk that was rolled
+ *       back.
+ *   <li>No replica has any log entries, so the cluster is new. It then votes. After a timeout,
+ *       responses from a majority are enough for this.
+ *   <li>Otherwise its disk was lost or rolled back. It waits until enough replicas have reported
+ *       their term that every earlier majority includes one of them. It does not follow a leader of
+ *       an earlier term. It votes once it has everything that its leader has committed, including
+ *       an entry of the leader's own term.
  * </ul>
  *
  * <pre>{@code
@@ -52,27 +53,29 @@ import org.slf4j.LoggerFactory;
 public final class NonVotingRejoin {
   private static final Logger LOG = LoggerFactory.getLogger(NonVotingRejoin.class);
   private static final String SUBJECT = "past";
-  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * What a replica reports about its own past and that of the replica that asks.
+   * What a replica reports about its own log, and about the log of the requester.
    *
-   * @param committed index up to which it has committed entries on its disk
-   * @param yours the same index of the replica that asks, as far as known
+   * @param committed the last committed index on the responder's disk
+   * @param requesterCommitted the last committed index that the responder knows to have been on the
+   *     requester's disk
    */
-  private record Past(boolean admitted, long term, long lastIndex, long committed, long yours) {}
+  private record LogStatus(
+      boolean admitted, long term, long lastIndex, long committed, long requesterCommitted) {}
 
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Past.class);
+  private static final RecordCodec CODEC = RecordCodec.forMessages(LogStatus.class);
 
   private final RaftReplica replica;
   private final VoteGuard guard;
   private final ClusterSettings settings;
   private final Voters voters;
   private final Peers peers;
-  private final Map<ReplicaId, Past> pasts = new HashMap<>();
+  private final Map<ReplicaId, LogStatus> statuses = new HashMap<>();
 
-  /** Index up to which each other replica is known to have had committed entries on its disk. */
-  private final Map<ReplicaId, Long> held = new ConcurrentHashMap<>();
+  /** For each other replica, the last committed index that is known to have been on its disk. */
+  private final Map<ReplicaId, Long> knownCommitted = new ConcurrentHashMap<>();
 
   /** Completes when this replica may vote. Thread-safe. */
   public final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -80,10 +83,10 @@ public final class NonVotingRejoin {
   /** Whether this process took part in forming a new cluster. Thread-safe. */
   public volatile boolean founded;
 
-  private long firstAnswerNanos;
+  private long firstResponseNanos;
   private volatile boolean knowsTerm;
   private boolean diskLost;
-  private boolean told;
+  private boolean warned;
 
   NonVotingRejoin(RaftReplica replica, VoteGuard guard) {
     this.replica = replica;
@@ -91,42 +94,47 @@ public final class NonVotingRejoin {
     this.settings = replica.settings;
     this.voters = replica.voters;
     this.peers = replica.messaging.peers;
-    this.diskLost = !guard.remembers();
+    this.diskLost = !guard.hasRecord();
     if (peers.addresses().size() == 1) {
       admitIfAlone();
     }
-    replica.answer(SUBJECT, (from, payload) -> tell(from));
+    replica.handle(SUBJECT, (from, payload) -> reportStatus(from));
   }
 
-  private byte[] tell(ReplicaId newcomer) {
+  private byte[] reportStatus(ReplicaId requester) {
     checkState(!replica.isClosed(), "%s is closed", settings.local());
-    replica.resetBackOff(newcomer);
+    replica.resetBackOff(requester);
     long last = lastIndex();
     return CODEC.encode(
-        new Past(
+        new LogStatus(
             done.isDone(),
             replica.getTerm(),
             last,
             Math.min(last, replica.getCommitIndex()),
-            held.getOrDefault(newcomer, 0L)));
+            knownCommitted.getOrDefault(requester, 0L)));
   }
 
-  /** Returns the last index on the disk, which may have a snapshot and no entries after a crash. */
+  /**
+   * Returns the last index on the disk. After a crash, the disk may have a snapshot but no entries.
+   */
   private long lastIndex() {
     RaftLogWriter log = replica.getLogWriter();
     long snapshot = replica.snapshotIndex();
     return log.getLastEntry() == null && snapshot > 0 ? snapshot : log.getLastIndex();
   }
 
-  /** Returns whether the disk was empty or rolled back at the start. Thread-safe once done. */
+  /**
+   * Returns whether the disk was empty or rolled back at the start. Any thread may call this after
+   * {@link #done} has completed.
+   */
   public boolean wasLost() {
     return diskLost;
   }
 
   /** Starts asking the others. Thread-safe. */
   public void begin() {
-    replica.getThreadContext().execute(this::ask);
-    if (isAlone()) { // its disk may be from before the others were added; they would say so
+    replica.getThreadContext().execute(this::pollOthers);
+    if (isAlone()) { // wait in case its disk predates other members, who would then contact it
       replica.getThreadContext().schedule(settings.timing().election(), this::admitIfAlone);
     }
   }
@@ -135,7 +143,10 @@ public final class NonVotingRejoin {
     return voters.ids().equals(List.of(settings.local()));
   }
 
-  /** A single voter casts no votes, but must not pass for an empty disk once others have joined. */
+  /**
+   * Lets the only voter start. It needs no votes, but it writes its vote file, so that its disk
+   * does not look empty after other replicas have joined.
+   */
   private void admitIfAlone() {
     if (isAlone() && !done.isDone() && !replica.isClosed()) {
       founded = lastIndex() == 0;
@@ -144,25 +155,25 @@ public final class NonVotingRejoin {
   }
 
   /**
-   * Records what a follower's response to this leader reveals about its disk: nothing if the
-   * request named no entry.
+   * Records what a follower's response proves about its disk. It proves nothing if the append
+   * referred to no entry.
    */
-  void note(ReplicaId follower, AppendRequest request, AppendResponse response) {
+  void onAppendResponse(ReplicaId follower, AppendRequest request, AppendResponse response) {
     boolean namesEntry = request.prevLogTerm() != 0 || !request.entries().isEmpty();
     if (namesEntry && response.status() == RaftResponse.Status.OK && response.succeeded()) {
       long committed = Math.min(response.lastLogIndex(), replica.getCommitIndex());
-      held.merge(follower, committed, Math::max);
+      knownCommitted.merge(follower, committed, Math::max);
     }
   }
 
-  private void ask() {
+  private void pollOthers() {
     if (replica.isClosed()) {
       return;
     }
     boolean waits = !done.isDone() && !knowsTerm;
-    Duration soon =
+    Duration retryDelay =
         peers.exclusion().isEmpty() ? settings.timing().heartbeat() : settings.timing().election();
-    replica.getThreadContext().schedule(waits ? soon : PAUSE, this::ask);
+    replica.getThreadContext().schedule(waits ? retryDelay : POLL_INTERVAL, this::pollOthers);
     // The stored members may all have been replaced while this replica was away.
     for (Replica each : waits ? peers.addresses() : peers.members()) {
       ReplicaId other = each.id();
@@ -171,28 +182,30 @@ public final class NonVotingRejoin {
       }
       voters
           .exchange(other)
-          .thenCombine(replica.ask(other, SUBJECT, new byte[0]), (exchanged, answer) -> answer)
+          .thenCombine(
+              replica.request(other, SUBJECT, new byte[0]), (exchanged, response) -> response)
           .thenAcceptAsync(
-              answer -> heard(other, CODEC.decode(answer, Past.class)), replica.getThreadContext());
+              response -> onStatus(other, CODEC.decode(response, LogStatus.class)),
+              replica.getThreadContext());
     }
   }
 
-  private void heard(ReplicaId other, Past past) {
-    held.merge(other, past.committed, Math::max);
+  private void onStatus(ReplicaId other, LogStatus status) {
+    knownCommitted.merge(other, status.committed, Math::max);
     if (done.isDone() || knowsTerm || replica.isClosed() || isAlone()) {
       return;
     }
-    if (pasts.isEmpty()) {
-      firstAnswerNanos = System.nanoTime();
+    if (statuses.isEmpty()) {
+      firstResponseNanos = System.nanoTime();
     }
-    pasts.put(other, past);
-    replica.setTerm(past.term); // what the leader of an earlier term has committed is not all
-    if (!diskLost && past.yours > lastIndex()) {
+    statuses.put(other, status);
+    replica.setTerm(status.term); // a leader of an earlier term may lack later commits
+    if (!diskLost && status.requesterCommitted > lastIndex()) {
       diskLost = true;
       guard.forget();
     }
     if (!diskLost) {
-      if (haveAnswered(settings.timing().peer())) {
+      if (haveResponded(settings.timing().peer())) {
         done.complete(null);
       }
       return;
@@ -200,68 +213,75 @@ public final class NonVotingRejoin {
     boolean isVoter = voters.ids().contains(settings.local());
     boolean isNew =
         isVoter
-            && !voters.now().hasChanged()
+            && !voters.current().hasChanged()
             && lastIndex() == 0
-            && pasts.values().stream().allMatch(each -> each.lastIndex == 0);
-    // A replica with data may answer last; until then, do not take the cluster for a new one.
-    // Some members may never have had an added partition, so that only all together can tell.
-    boolean mayTell =
+            && statuses.values().stream().allMatch(each -> each.lastIndex == 0);
+    // The only replica with data may respond last, so wait before treating the cluster as new. For
+    // an added partition, all voters must respond, because some of them may never have had it.
+    boolean canDecide =
         replica.partition.isSystem()
-            || peers.firstPartitions.contains(replica.partition)
-            || answersOfVoters().count() == voters.others().size();
-    if (isNew && mayTell && haveAnswered(settings.timing().election().multipliedBy(3))) {
+            || peers.initialPartitions.contains(replica.partition)
+            || statusesOfVoters().count() == voters.others().size();
+    if (isNew && canDecide && haveResponded(settings.timing().election().multipliedBy(3))) {
       founded = true;
       admit(0);
       return;
     }
     int members = voters.ids().size();
-    long admitted = answersOfVoters().filter(Past::admitted).count();
-    // If voters change, only a majority of the last known ones is sure to know of later ones.
-    boolean changed = peers.system().hasChanged() || voters.now().hasChanged();
+    long admitted = statusesOfVoters().filter(LogStatus::admitted).count();
+    // If the voters have ever changed, only a majority of the last known voters is sure to know of
+    // newer ones.
+    boolean changed = peers.system().hasChanged() || voters.current().hasChanged();
     int enough = changed ? members / 2 + 1 : (members + 1) / 2;
     int needed = Math.min(voters.others().size(), enough);
-    if (!isNew && !told) {
-      told = true;
+    if (!isNew && !warned) {
+      warned = true;
       LOG.info(
-          "{}: the disk of {} is new or was set back to an older state: it has no vote until {}"
-              + " others have answered and it has caught up",
+          "{}: the disk of {} is new or was rolled back. It will not vote until {}"
+              + " other replicas have responded and it has caught up",
           replica.partition,
           settings.local(),
           needed);
     }
     boolean isPair = isVoter && members == 2;
-    // One of a pair may have given the joining replica a vote without the other's knowledge.
-    Optional<ReplicaId> joining = peers.roster().change().joining().map(Replica::id);
-    boolean heardAll =
+    // With two voters, one may have made the joining replica a voter before the other knew of it.
+    Optional<ReplicaId> joining = peers.membership().change().joining().map(Replica::id);
+    boolean joinerResponded =
         !isPair
             || joining.stream()
-                .allMatch(id -> id.equals(settings.local()) || pasts.containsKey(id));
-    if (admitted >= Math.max(needed, 1) && heardAll) {
+                .allMatch(id -> id.equals(settings.local()) || statuses.containsKey(id));
+    if (admitted >= Math.max(needed, 1) && joinerResponded) {
       knowsTerm = true;
       if (isPair) {
-        // The other one has all that was ever committed, and cannot lead without this vote.
+        // The other voter has every committed entry, and it cannot lead without this replica's
+        // vote.
         admit(replica.getTerm());
       }
     }
   }
 
-  /** Returns whether all others have answered or, after a while, enough for a majority. */
-  private boolean haveAnswered(Duration patience) {
-    boolean late = System.nanoTime() - firstAnswerNanos > patience.toNanos();
-    long answers = answersOfVoters().count();
+  /** Returns whether all other voters have responded. After the timeout, a majority is enough. */
+  private boolean haveResponded(Duration timeout) {
+    boolean late = System.nanoTime() - firstResponseNanos > timeout.toNanos();
+    long responses = statusesOfVoters().count();
     int own = voters.ids().contains(settings.local()) ? 1 : 0;
-    return answers == voters.others().size() || (late && own + answers > voters.ids().size() / 2);
+    return responses == voters.others().size()
+        || (late && own + responses > voters.ids().size() / 2);
   }
 
-  private Stream<Past> answersOfVoters() {
-    return voters.others().stream().filter(pasts::containsKey).map(pasts::get);
+  private Stream<LogStatus> statusesOfVoters() {
+    return voters.others().stream().filter(statuses::containsKey).map(statuses::get);
   }
 
-  /** Handles an append; fails it while this replica cannot tell whether its leader is outdated. */
+  /**
+   * Handles an append, but fails it while this replica cannot tell whether the sender is an
+   * outdated leader.
+   */
   CompletableFuture<AppendResponse> follow(
       AppendRequest request, Supplier<CompletableFuture<AppendResponse>> handling) {
     ReplicaId leader = EngineMembers.replicaOf(request.leader());
-    if (!voters.hasMet(leader)) { // it may have told the members to an earlier process only
+    if (!voters.hasExchangedWith(
+        leader)) { // the leader may have sent its voters only to our previous process
       return voters
           .exchange(leader)
           .thenCompose(
@@ -270,13 +290,14 @@ public final class NonVotingRejoin {
                       new IllegalStateException(
                           settings.local() + " had to ask for the members first")));
     }
-    held.merge(leader, request.commitIndex(), Math::max);
+    knownCommitted.merge(leader, request.commitIndex(), Math::max);
     if (done.isDone()) {
       return handling.get();
     }
     if (!knowsTerm) {
       return CompletableFuture.failedFuture(
-          new IllegalStateException(settings.local() + " asks the others for its past"));
+          new IllegalStateException(
+              settings.local() + " is still checking whether its disk has lost entries"));
     }
     return handling
         .get()
@@ -291,8 +312,9 @@ public final class NonVotingRejoin {
   }
 
   /**
-   * Returns whether the log holds everything that the leader had committed when it sent this. A
-   * leader knows earlier commits once an entry of its own term is committed (Raft, section 5.4.2).
+   * Returns whether the log holds everything that the leader had committed when it sent this
+   * append. A leader knows all earlier commits once an entry of its own term is committed (Raft,
+   * section 5.4.2).
    */
   private boolean hasAllOf(AppendRequest request) {
     long committed = replica.getCommitIndex();

@@ -33,9 +33,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * The engine's messages of one partition, with the safeguards that the engine lacks. What arrives
- * passes through these safeguards, the {@link AppendHandler} or, if it needs a leader, the {@link
- * LeaderWaitQueue}. Handlers run on network threads and hand over to the Raft thread.
+ * Sends and receives the engine's messages for one partition, and adds the safety checks that the
+ * engine lacks. Incoming appends pass through {@link AppendHandler}, and requests that need a
+ * leader pass through {@link LeaderWaitQueue}. Handlers run on network threads, and hand their work
+ * to the Raft thread.
  */
 public final class PartitionProtocol extends RaftServerCommunicator {
   private final AtomicLong installTerm = new AtomicLong();
@@ -51,7 +52,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>> keepAlives;
 
   /** When this replica last heard from a leader that is not outdated. */
-  private volatile long heardNanos;
+  private volatile long lastLeaderContactNanos;
 
   PartitionProtocol(PartitionId partition, ReplicaMessaging messaging) {
     this(partition, messaging, new EngineMessages());
@@ -74,9 +75,12 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     sender = new SnapshotSender(newReplica, super::install);
   }
 
-  // ---- requests that need a leader; those of local queues take the same way
+  // ---- requests that need a leader, both local and remote
 
-  /** Thread-safe. Another leader is asked directly: the engine would pass its answer on late. */
+  /**
+   * Sends a command to the leader. A remote leader is called directly, because the engine would
+   * forward its response late. Thread-safe.
+   */
   public CompletableFuture<CommandResponse> submit(CommandRequest request) {
     return replica.waitQueue.pass(
         () -> {
@@ -107,7 +111,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
       Function<CommandRequest, CompletableFuture<CommandResponse>> handler) {
     commands =
         request -> {
-          replica.maintenance.commandCame();
+          replica.maintenance.onCommand();
           return handler.apply(request);
         };
     Function<CommandRequest, CompletableFuture<CommandResponse>> log =
@@ -122,7 +126,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   @Override
   public void registerOpenSessionHandler(
       Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> handler) {
-    // No retries: a session whose response was lost stays open for a long time.
+    // Never retry, because a session whose response was lost stays open for a long time.
     opens = request -> replica.waitQueue.passOnce(() -> handler.apply(request));
     super.registerOpenSessionHandler(opens);
   }
@@ -141,7 +145,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     return replica.mayLead() && claim(request)
         ? super.vote(to, request)
         : CompletableFuture.failedFuture(
-            new IllegalStateException("has no vote for itself in term " + request.term()));
+            new IllegalStateException("cannot vote for itself in term " + request.term()));
   }
 
   /** Sends a pre-vote request, unless this replica may not lead. */
@@ -151,9 +155,12 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   }
 
   /**
-   * Refuses a pre-vote if the vote would be refused, or while this replica hears from a leader: the
-   * candidate would depose it for nothing. Resets the back-off towards the candidate: it has no
-   * leader, perhaps because ours has given up on it and would not contact it for up to a minute.
+   * Registers the pre-vote handler. It refuses a pre-vote if it would refuse the real vote. It also
+   * refuses while this replica hears from a leader, because the candidate would needlessly depose
+   * that leader.
+   *
+   * <p>A pre-vote also resets the back-off towards the candidate. The leader may have given up on
+   * the candidate, and would otherwise not contact it for up to a minute.
    */
   @Override
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
@@ -161,7 +168,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         request -> {
           ReplicaId candidate = EngineMembers.replicaOf(request.candidate());
           replica.getThreadContext().execute(() -> replica.resetBackOff(candidate));
-          if (!replica.rejoin.done.isDone() || hearsLeader()) {
+          if (!replica.rejoin.done.isDone() || hasRecentLeaderContact()) {
             return completedFuture(refusal(request));
           }
           return handler
@@ -175,7 +182,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         });
   }
 
-  /** Refuses a vote where the engine would agree too readily. */
+  /** Registers the vote handler. It refuses votes that the engine would wrongly grant. */
   @Override
   public void registerVoteHandler(Function<VoteRequest, CompletableFuture<VoteResponse>> handler) {
     super.registerVoteHandler(
@@ -193,33 +200,33 @@ public final class PartitionProtocol extends RaftServerCommunicator {
                         replica.getThreadContext()));
   }
 
-  /** Casts this replica's only vote of a term; see {@link VoteGuard#claim}. */
+  /** Casts this replica's only vote in a term, using {@link VoteGuard#claim}. */
   private boolean claim(VoteRequest request) {
     return guard.claim(request.term(), request.candidate().id());
   }
 
   /**
-   * Notes a sign of life from a leader, unless it is outdated.
+   * Records a message from a leader, unless that leader is outdated.
    *
-   * @param due index that a follower which keeps up has applied by now
+   * @param due the index that a follower must have applied in order not to count as lagging
    */
-  private void heardLeader(long term, long due) {
+  private void recordLeaderContact(long term, long due) {
     if (term >= replica.getTerm()) {
-      heardNanos = System.nanoTime();
-      replica.dueIndex = due;
+      lastLeaderContactNanos = System.nanoTime();
+      replica.expectedIndex = due;
     }
   }
 
   /** Returns whether a leader was heard from within the shortest election timeout. */
-  private boolean hearsLeader() {
+  private boolean hasRecentLeaderContact() {
     return replica.getLeader() != null
-        && System.nanoTime() - heardNanos < replica.getElectionTimeout().toNanos();
+        && System.nanoTime() - lastLeaderContactNanos < replica.getElectionTimeout().toNanos();
   }
 
   /**
-   * Returns whether the candidate lacks entries that this replica's snapshot covers. While the log
-   * is empty, as after a snapshot from the leader, the engine votes for every candidate, though
-   * those entries may depend on this vote. Must be called on the Raft thread.
+   * Returns whether the candidate lacks entries that this replica's snapshot covers. The log is
+   * empty just after a snapshot from the leader, and the engine then votes for any candidate. That
+   * could lose committed entries. Must be called on the Raft thread.
    *
    * @param lastIndex last index of the candidate's log
    */
@@ -238,8 +245,10 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   // ---- members
 
   /**
-   * Called by the engine before it sends a follower anything else, in each term and after each
-   * change of members. The follower learns them from {@link Voters}; its engine ignores index 0.
+   * Exchanges voter lists with a follower. The engine calls this before it sends the follower
+   * anything else, in each term and after each membership change. The follower learns the members
+   * from {@link Voters}. The engine's own request is sent with index 0, so that the follower's
+   * engine ignores it.
    */
   @Override
   public CompletableFuture<ConfigureResponse> configure(MemberId to, ConfigureRequest request) {
@@ -254,30 +263,36 @@ public final class PartitionProtocol extends RaftServerCommunicator {
 
   // ---- entries
 
-  /** Called on the Raft thread when this leader's commit index has grown. */
+  /**
+   * Notifies the followers that this leader's commit index has advanced. Runs on the Raft thread.
+   */
   void committed() {
     notices.committed();
   }
 
-  /** Called by the engine on the Raft thread, where the response completes too. */
+  /**
+   * Sends an append to a follower. The engine calls this on the Raft thread, and the future
+   * completes there too.
+   */
   @Override
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
     if (replica.getCluster().getMemberState(to) == null) {
-      return new CompletableFuture<>(); // it was removed, but the engine would serve it for ever
+      return new CompletableFuture<>(); // the engine keeps sending to removed members
     } else if (sender.holdsBack(to, request)) {
       return new CompletableFuture<>();
     }
-    AppendRequest told = replica.knowsCommitted() ? request : AppendHandler.withoutCommit(request);
-    if (!told.entries().isEmpty()) {
+    AppendRequest outgoing =
+        replica.knowsCommitted() ? request : AppendHandler.withoutCommit(request);
+    if (!outgoing.entries().isEmpty()) {
       replica.flushSoon();
     }
-    notices.sent(to, told);
+    notices.sent(to, outgoing);
     return window
-        .send(to, told, () -> super.append(to, told))
+        .send(to, outgoing, () -> super.append(to, outgoing))
         .thenApply(
             response -> {
-              replica.rejoin.note(EngineMembers.replicaOf(to), told, response);
-              sender.note(to, response);
+              replica.rejoin.onAppendResponse(EngineMembers.replicaOf(to), outgoing, response);
+              sender.onAppendResponse(to, response);
               return response;
             });
   }
@@ -290,7 +305,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
             replica.rejoin.follow(
                 request,
                 () -> {
-                  heardLeader(request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
+                  recordLeaderContact(request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
                   return appends.handle(request, handler);
                 }));
   }
@@ -298,8 +313,9 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   // ---- snapshots
 
   /**
-   * Sends a snapshot. A follower may refuse it because of a later term but does not say so, and the
-   * engine would send it forever. The response to an append contains the term.
+   * Sends a snapshot. A follower in a later term refuses the snapshot without reporting its term,
+   * so the engine would resend it forever. After a refusal, this method sends an empty append,
+   * whose response contains the term.
    */
   @Override
   public CompletableFuture<InstallResponse> install(MemberId to, InstallRequest request) {
@@ -321,34 +337,40 @@ public final class PartitionProtocol extends RaftServerCommunicator {
             new AppendRequest(
                 refused.term(), leader, refused.snapshotIndex(), 0, new ArrayList<>(), 0))
         .thenAcceptAsync(
-            answer -> {
-              if (answer.status() == Status.OK && answer.term() > replica.getTerm()) {
-                replica.setTerm(answer.term()); // makes a leader step down
+            response -> {
+              if (response.status() == Status.OK && response.term() > replica.getTerm()) {
+                replica.setTerm(response.term()); // makes a leader step down
               }
             },
             replica.getThreadContext());
   }
 
   /**
-   * Drops a partial snapshot from an earlier leader, by a request for the next index. The engine
-   * would continue it if the index is the same, though two replicas may write it differently.
+   * Registers the snapshot handler. When a new leader starts sending, the handler first discards
+   * any partial snapshot from an earlier leader. The engine would append to that snapshot if the
+   * index is the same, although two replicas may write different bytes for the same index.
    */
   @Override
   public void registerInstallHandler(
       Function<InstallRequest, CompletableFuture<InstallResponse>> handler) {
     super.registerInstallHandler(
         request -> {
-          // The engine sends no heartbeats meanwhile.
-          heardLeader(request.term(), request.snapshotIndex());
+          // The engine sends no heartbeats while it sends a snapshot.
+          recordLeaderContact(request.term(), request.snapshotIndex());
           long before = installTerm.getAndAccumulate(request.term(), Math::max);
           return request.term() > before
-              ? handler.apply(restOfTheNext(request)).thenCompose(dropped -> handler.apply(request))
+              ? handler
+                  .apply(discardRequest(request))
+                  .thenCompose(dropped -> handler.apply(request))
               : handler.apply(request);
         });
   }
 
-  /** Returns a request that will be refused, because it continues a snapshot that has not begun. */
-  private static InstallRequest restOfTheNext(InstallRequest request) {
+  /**
+   * Returns a request that makes the engine discard its partial snapshot. The request continues a
+   * snapshot with another index that was never started, so the engine refuses it.
+   */
+  private static InstallRequest discardRequest(InstallRequest request) {
     return new InstallRequest(
         request.term(),
         request.leader(),

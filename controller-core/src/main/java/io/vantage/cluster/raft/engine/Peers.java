@@ -1,11 +1,11 @@
 package io.vantage.cluster.raft.engine;
 
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,53 +18,59 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * What a replica knows of the others: the roster, which the system partition keeps, their
- * addresses, and the voters of each partition. Thread-safe.
+ * Holds what this replica knows about the others: the membership that the system partition stores,
+ * their addresses, and the voters of each partition. Thread-safe.
  */
 public final class Peers {
   private final ClusterSettings settings;
-  private final Map<PartitionId, VoterList> memberships = new ConcurrentHashMap<>();
+  private final Map<PartitionId, VoterList> voterLists = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-  /** Those whose data is of another cluster. */
+  /** The replicas whose data belongs to another cluster. */
   final Set<ReplicaId> foreign = new ConcurrentSkipListSet<>();
 
-  /** What this replica needs for a vote in the system partition, besides its log. */
+  /**
+   * The extra condition that this replica must meet before it becomes a voter of the system
+   * partition.
+   */
   public volatile BooleanSupplier mayJoin = () -> true;
 
   private volatile Optional<Replica> candidate = Optional.empty();
   private volatile List<Replica> members;
 
-  /** The data partitions that the cluster began with; none until that is known. */
-  public volatile List<PartitionId> firstPartitions = List.of();
+  /**
+   * The data partitions that the cluster was created with. The list is empty until they are known.
+   */
+  public volatile List<PartitionId> initialPartitions = List.of();
 
   Peers(ClusterSettings settings) {
     this.settings = settings;
     this.members = settings.members();
-    memberships.put(
+    voterLists.put(
         PartitionId.SYSTEM,
         VoterList.configured(
-                settings.joins() ? List.of() : settings.ids(), Roster.of(settings.members()))
+                settings.joins() ? List.of() : settings.ids(),
+                ClusterMembership.of(settings.members()))
             .with(PartitionCount.of(settings.dataPartitions())));
   }
 
   VoterList system() {
-    return memberships.get(PartitionId.SYSTEM);
+    return voterLists.get(PartitionId.SYSTEM);
   }
 
-  public Roster roster() {
-    return system().roster();
+  public ClusterMembership membership() {
+    return system().membership();
   }
 
   /**
-   * Returns the members, and this replica even if it is none. An address in the settings goes
-   * before the stored one: it may have changed, or differ from site to site.
+   * Returns the members, plus this replica if it is not a member. An address in the settings
+   * overrides the stored one, because addresses may change or differ between sites.
    */
   public List<Replica> members() {
     return members;
   }
 
-  /** Returns everyone that this replica may call. */
+  /** Returns all replicas that this replica may call. */
   List<Replica> addresses() {
     Map<ReplicaId, Replica> all = new LinkedHashMap<>();
     Stream.of(members, candidate.stream().toList(), settings.members())
@@ -73,7 +79,7 @@ public final class Peers {
     return List.copyOf(all.values());
   }
 
-  /** Returns whether requests of a replica are served. */
+  /** Returns whether this replica accepts requests from the given one. */
   boolean admits(ReplicaId id) {
     return !foreign.contains(id) && members.stream().anyMatch(member -> member.id().equals(id));
   }
@@ -81,36 +87,36 @@ public final class Peers {
   /** Returns whether these are the agreed voters of every data partition. */
   boolean dataPartitionsHave(List<ReplicaId> voters) {
     return system().partitions().ids().stream()
-        .map(memberships::get)
+        .map(voterLists::get)
         .allMatch(each -> each != null && each.agreed() && each.hasVoters(voters));
   }
 
-  /** Returns the number of data partitions, unless a majority may not know it yet. */
+  /** Returns the number of data partitions, or empty while a majority may not know it yet. */
   public Optional<PartitionCount> agreedPartitions() {
     return Optional.of(system()).filter(VoterList::agreed).map(VoterList::partitions);
   }
 
-  /** Returns an added partition that has never had a leader, as far as is known here. */
+  /** Returns an added partition that has not had a leader yet, as far as this replica knows. */
   Optional<PartitionId> partitionBeingAdded() {
     PartitionCount count = system().partitions();
     return count.ids().stream()
-        .skip(count.first())
-        .filter(id -> !memberships.containsKey(id) || memberships.get(id).version() == 0)
+        .skip(count.initial())
+        .filter(id -> !voterLists.containsKey(id) || voterLists.get(id).version() == 0)
         .findFirst();
   }
 
-  /** Returns why this replica takes no part in the cluster, if that is so. */
+  /** Returns why this replica is excluded from the cluster, or empty if it is not. */
   public Optional<String> exclusion() {
     VoterList now = system();
     ReplicaId local = settings.local();
-    if (now.roster().removed().contains(local)) {
-      return Optional.of(local + " was removed from the cluster; stop it and delete its data");
+    if (now.membership().removed().contains(local)) {
+      return Optional.of(local + " was removed from the cluster. Stop it and delete its data");
     }
-    if (now.voters().isEmpty() || now.roster().find(local).isEmpty()) {
-      return Optional.of(local + " is not a member yet; it waits for \"vantage member add\"");
+    if (now.voters().isEmpty() || now.membership().find(local).isEmpty()) {
+      return Optional.of(local + " is not a member yet. It is waiting for \"vantage member add\"");
     }
     if (2 * now.voters().stream().filter(foreign::contains).count() > now.voters().size()) {
-      return Optional.of("its data is of another cluster than that of " + foreign);
+      return Optional.of("its data belongs to another cluster than the data of " + foreign);
     }
     return Optional.empty();
   }
@@ -120,20 +126,20 @@ public final class Peers {
     listeners.add(listener);
   }
 
-  /** Makes a replica reachable that is about to be added. */
+  /** Adds the address of a replica that is about to join, so that it can be called. */
   void expect(Replica replica) {
     candidate = Optional.of(replica);
     listeners.forEach(Runnable::run);
   }
 
-  /** Called on the Raft thread of the partition. */
-  void update(PartitionId partition, VoterList membership) {
-    memberships.put(partition, membership);
+  /** Records the new voter list of a partition. Runs on the Raft thread of that partition. */
+  void update(PartitionId partition, VoterList voterList) {
+    voterLists.put(partition, voterList);
     if (partition.isSystem()) {
-      Roster configured = Roster.of(settings.members());
+      ClusterMembership configured = ClusterMembership.of(settings.members());
       members =
           Stream.concat(
-                  membership.roster().members().stream()
+                  voterList.membership().members().stream()
                       .map(member -> configured.find(member.id()).orElse(member)),
                   configured.find(settings.local()).stream())
               .distinct()

@@ -36,21 +36,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 
 /**
- * The engine's replica of one partition, with workarounds for the engine's defects. All methods run
- * on the Raft thread unless noted.
+ * This replica's Raft instance for one partition. It extends the engine's context with workarounds
+ * for the engine's defects. All methods run on the Raft thread unless noted.
  */
 public final class RaftReplica extends RaftContext {
-  /** An observer of events on the Raft or apply thread; must not block. */
+  /** Receives events on the Raft thread or the apply thread. It must not block. */
   public interface Observer {
     void leadershipChanged();
 
     void applied(long index);
   }
 
-  private static final long MUCH = 256;
-  private static final Duration WATCH = Duration.ofMillis(500);
+  private static final long LARGE_BACKLOG = 256;
+  private static final Duration FILE_CHECK_INTERVAL = Duration.ofMillis(500);
 
-  /** What this replica consists of and uses; thread-safe where their types say so. */
+  /**
+   * The partition that this instance belongs to. The fields below are its parts. Each of their
+   * classes documents which threads may use it.
+   */
   public final PartitionId partition;
 
   public final ClusterSettings settings;
@@ -72,16 +75,16 @@ public final class RaftReplica extends RaftContext {
   private final WipingLogWriter writer;
   private final RaftLogReader reader;
   private final SnapshotStore snapshots;
-  private final RaftSessionRegistry sessions = new Sessions();
+  private final RaftSessionRegistry sessions = new SessionRegistry();
   private final AtomicLong committedAtJoin = new AtomicLong(-1);
-  volatile long dueIndex;
+  volatile long expectedIndex;
   private volatile Leadership leadership;
   private volatile long settleIndex = Long.MAX_VALUE;
   private volatile boolean closed;
   private volatile boolean retired;
   private Indexed<RaftLogEntry> flushed;
 
-  /** Opens the files. The observer hears nothing before {@link #start}. */
+  /** Opens the partition's files. The observer is not called before {@link #start}. */
   public RaftReplica(
       PartitionId partition,
       ReplicaResources shared,
@@ -90,7 +93,7 @@ public final class RaftReplica extends RaftContext {
     super(
         partition.name(),
         EngineMembers.idOf(shared.settings().local()),
-        new EngineMembers.Alone(shared.settings().local()),
+        new EngineMembers.LocalMembershipService(shared.settings().local()),
         new PartitionProtocol(partition, shared.messaging()),
         shared.open(partition),
         new DefaultPrimitiveTypeRegistry(List.of(new ServiceType(service))),
@@ -109,7 +112,8 @@ public final class RaftReplica extends RaftContext {
     setSessionTimeout(timing.session());
     EngineThread.guard(this, disk);
     ThreadContext applyThread = new EngineThread(super.getServiceManager().executor(), disk);
-    // With a threshold of -1, load is always high, and the engine leaves compaction to ours.
+    // With a threshold of -1, the load always seems high. The engine then never compacts, and
+    // leaves that to our Compactor.
     load = new LoadMonitor(1, -1, applyThread);
     writer = new WipingLogWriter(getLog(), disk);
     reader = new ReopeningLogReader(getLog(), disk);
@@ -121,16 +125,16 @@ public final class RaftReplica extends RaftContext {
     voters = new Voters(this);
     checkState(
         !voters.wasSoleVoter() || getLogWriter().getLastIndex() > 0 || snapshotIndex() > 0,
-        "the log of partition %s is gone, and no other replica has it; start with an empty directory, and restore a backup",
+        "the log of partition %s is gone, and no other replica has it. Start with an empty directory, and restore a backup",
         partition);
     rejoin = new NonVotingRejoin(this, guard);
     compactor = new Compactor(this);
     recovery = new Recovery(this);
     comparison = new StateComparison(this);
     leadership = new Leadership(partition, getTerm(), Optional.empty());
-    // The engine refuses requests until it has caught up; those that wait are retried then.
+    // The engine refuses requests until it has caught up. Retry the waiting requests when it has.
     addStateChangeListener(state -> observer.leadershipChanged());
-    addRoleChangeListener(role -> waitQueue.forgetInside());
+    addRoleChangeListener(role -> waitQueue.resetInFlight());
     protocol().bind(this, guard);
   }
 
@@ -140,7 +144,8 @@ public final class RaftReplica extends RaftContext {
     rejoin.begin();
     recovery.start();
     comparison.start();
-    getThreadContext().schedule(WATCH, WATCH, () -> disk.watch(writer::requireFiles));
+    getThreadContext()
+        .schedule(FILE_CHECK_INTERVAL, FILE_CHECK_INTERVAL, () -> disk.watch(writer::requireFiles));
     compactor.start();
   }
 
@@ -150,14 +155,14 @@ public final class RaftReplica extends RaftContext {
 
   // ---- messages between the replicas of this partition, thread-safe
 
-  /** Sends a request; fails after a short while. */
-  CompletableFuture<byte[]> ask(ReplicaId other, String subject, byte[] payload) {
+  /** Sends a request to the same partition on another replica. It fails after the peer timeout. */
+  CompletableFuture<byte[]> request(ReplicaId other, String subject, byte[] payload) {
     return messaging.requestInternal(
         other, subject + "/" + partition, payload, settings.timing().peer());
   }
 
   /** Registers a handler of requests, which runs on the Raft thread. */
-  void answer(String subject, BiFunction<ReplicaId, byte[], byte[]> handler) {
+  void handle(String subject, BiFunction<ReplicaId, byte[], byte[]> handler) {
     messaging.handleInternal(
         subject + "/" + partition,
         (from, payload) ->
@@ -192,24 +197,24 @@ public final class RaftReplica extends RaftContext {
 
   /** Returns whether the state is far behind what the leader has last announced. Thread-safe. */
   public boolean lags() {
-    return !isSettled() && visibleIndex() < dueIndex;
+    return !isSettled() && visibleIndex() < expectedIndex;
   }
 
   /**
    * Records the commit index of the first leader heard from. Thread-safe.
    *
-   * @param index 0 from a leader that does not know it yet
+   * @param index the commit index, or 0 if the leader does not know it yet
    */
-  void heardOfCommit(long index) {
+  void recordLeaderCommit(long index) {
     if (index > 0) {
       committedAtJoin.compareAndSet(-1, index);
     }
   }
 
   /**
-   * Returns whether this leader knows everything committed before its term, which is so once an
-   * entry of its own term is committed (Raft, section 5.4.2). If it announced an older index, a
-   * replica that has just started would consider itself up to date.
+   * Returns whether this leader knows everything that was committed before its term. It does once
+   * an entry of its own term is committed (Raft, section 5.4.2). Until then it must not announce
+   * its commit index, or a replica that has just started would wrongly consider itself up to date.
    */
   boolean knowsCommitted() {
     return getCommitIndex() >= settleIndex;
@@ -220,15 +225,18 @@ public final class RaftReplica extends RaftContext {
     return getCommitIndex() - visibleIndex();
   }
 
-  /** Returns whether this replica could not serve at once if it were elected. */
-  public boolean hasMuchToApply() {
-    return backlog() >= MUCH;
+  /**
+   * Returns whether this replica has so many entries left to apply that it could not serve requests
+   * at once as leader.
+   */
+  public boolean hasLargeBacklog() {
+    return backlog() >= LARGE_BACKLOG;
   }
 
   /**
-   * Returns the index up to which the state can be read. The engine also counts entries as applied
-   * that are in a snapshot it has not restored yet after a start, or that the state machine failed
-   * to take.
+   * Returns the index up to which the state can be read. This can be lower than the engine's
+   * applied index. The engine also counts entries in a snapshot that it has not restored yet, and
+   * entries that the state machine failed to apply.
    */
   public long visibleIndex() {
     long applied = getLastApplied();
@@ -238,7 +246,7 @@ public final class RaftReplica extends RaftContext {
     return applied > snapshotIndex() ? applied : Math.max(service.stateIndex, 0);
   }
 
-  /** Returns the last index that the newest snapshot covers; 0 if there is none. */
+  /** Returns the last index that the newest snapshot covers, or 0 if there is no snapshot. */
   long snapshotIndex() {
     Snapshot newest = snapshots.getCurrentSnapshot();
     return newest == null ? 0 : newest.index();
@@ -261,7 +269,7 @@ public final class RaftReplica extends RaftContext {
         });
   }
 
-  /** Resets a leader's back-off towards a replica that has just shown signs of life. */
+  /** Resets this leader's back-off towards a replica from which it has just received a message. */
   void resetBackOff(ReplicaId other) {
     RaftMemberContext member = getCluster().getMemberState(EngineMembers.idOf(other));
     if (member != null) {
@@ -283,10 +291,13 @@ public final class RaftReplica extends RaftContext {
     publish();
   }
 
-  /** The engine calls this whenever it learns of a later term. */
+  /**
+   * Sets the term, and steps down if this replica led an earlier one. The engine calls this
+   * whenever it learns of a later term.
+   */
   @Override
   public void setTerm(long term) {
-    checkThread(); // on another thread, a leader would keep leading in a term that is not its own
+    checkThread(); // on another thread, a leader could keep leading in the new term
     boolean deposed = term > getTerm() && getRole() == RaftServer.Role.LEADER;
     disk.watch(() -> super.setTerm(term));
     publish();
@@ -306,14 +317,17 @@ public final class RaftReplica extends RaftContext {
     }
   }
 
-  /** Ignored after retirement, even if a new leader's configuration gives this replica a role. */
+  /**
+   * Changes the role. After {@link #retire}, the role stays inactive, even if a new leader's
+   * configuration assigns another one.
+   */
   @Override
   public void transition(RaftServer.Role role) {
     if (retired && role != RaftServer.Role.INACTIVE) {
       return;
     }
     if (role == RaftServer.Role.CANDIDATE && !voters.ids().contains(settings.local())) {
-      return; // the engine takes a replica that knows no other voter for the only one
+      return; // the engine would elect a replica that knows no other voter
     }
     boolean led = getRole() == RaftServer.Role.LEADER;
     boolean changes = getRole() != role;
@@ -321,12 +335,13 @@ public final class RaftReplica extends RaftContext {
       settleIndex = Long.MAX_VALUE;
     }
     if (changes && role == RaftServer.Role.LEADER) {
-      voters.lead();
+      voters.onElected();
     }
     try {
       disk.watch(() -> super.transition(role));
     } catch (RuntimeException | Error e) {
-      // The engine often calls this where nobody sees a failure, and the role would have no timer.
+      // The engine often swallows failures of this call, which would leave the new role without a
+      // timer. Fall back to being a follower.
       if (role == RaftServer.Role.LEADER || role == RaftServer.Role.CANDIDATE) {
         super.transition(RaftServer.Role.FOLLOWER);
         maintenance.end();
@@ -364,16 +379,22 @@ public final class RaftReplica extends RaftContext {
     return snapshots;
   }
 
-  /** Called by the engine after it has appended entries and before it answers the leader. */
+  /**
+   * Flushes new entries on a follower. The engine calls this after it has appended entries and
+   * before it responds to the leader.
+   */
   @Override
   public void setFirstCommitIndex(long index) {
     flushNew();
-    manager.skipWhatTheSnapshotHolds();
-    heardOfCommit(index);
+    manager.skipEntriesInSnapshot();
+    recordLeaderCommit(index);
     super.setFirstCommitIndex(index);
   }
 
-  /** Called only by the engine's followers, to decide whether they may stand for election. */
+  /**
+   * Returns 0, so that a follower may start an election before it has caught up. The engine's
+   * followers use this value only for that decision.
+   */
   @Override
   public long getFirstCommitIndex() {
     return 0;
@@ -390,8 +411,8 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
-   * Flushes a leader's entries once they are on their way to all followers, while those write
-   * theirs. This only saves time: {@link #setCommitIndex} flushes whatever is left.
+   * Flushes a leader's new entries right after they were sent, in parallel with the followers'
+   * writes. This only saves time, because {@link #setCommitIndex} flushes whatever is left.
    */
   void flushSoon() {
     getThreadContext()
@@ -403,7 +424,10 @@ public final class RaftReplica extends RaftContext {
             });
   }
 
-  /** Flushes new entries before this replica acknowledges them: power loss loses none. */
+  /**
+   * Flushes new entries before this replica acknowledges them, so that they survive a power
+   * failure.
+   */
   private void flushNew() {
     Indexed<RaftLogEntry> last = writer.getLastEntry();
     if (last != null && last != flushed) {
@@ -437,7 +461,9 @@ public final class RaftReplica extends RaftContext {
     return load;
   }
 
-  /** Leaves the partition permanently; files stay open until {@link #shutdown()}. Thread-safe. */
+  /**
+   * Leaves the partition permanently. The files stay open until {@link #shutdown()}. Thread-safe.
+   */
   public void retire() {
     retired = true;
     getThreadContext().execute(() -> transition(RaftServer.Role.INACTIVE));
@@ -448,8 +474,8 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
-   * Leaves the partition and closes all files. Does so on the Raft thread, since the log is mapped
-   * memory that must not be accessed afterwards. Thread-safe.
+   * Leaves the partition and closes all files. The files are closed on the Raft thread, because the
+   * log is mapped memory that must not be accessed afterwards. Thread-safe.
    */
   public CompletableFuture<Void> shutdown() {
     return CompletableFuture.supplyAsync(

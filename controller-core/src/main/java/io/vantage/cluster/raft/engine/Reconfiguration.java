@@ -1,13 +1,13 @@
 package io.vantage.cluster.raft.engine;
 
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,24 +15,26 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A leader's steps towards the voters that the roster asks for. Any later leader continues them.
+ * Changes a partition's voters step by step until they match the cluster's membership. It runs on
+ * the leader, and any later leader continues the change.
  *
  * <pre>{@code
- * system:  roster names the change ...................... adds, drops a voter -> roster ends it
+ * system:  change is recorded ........................... adds, drops a voter -> change ends
  *                  |                                       ^
  * data:            +-> adds a voter -> drops a voter ------+
  * }</pre>
  *
- * <p>A step adds or drops one voter, so that old and new majorities overlap. It is taken only after
- * an entry of this term, appended after the step before, is committed (Ongaro's dissertation,
- * chapter 4, with the correction of 2015). All methods run on the Raft thread unless noted.
+ * <p>Each step adds or removes one voter, so that the old and the new majority overlap. Before the
+ * next step, the leader must commit an entry of its own term that was appended after the previous
+ * step (Ongaro's dissertation, chapter 4, with the correction of 2015). All methods run on the Raft
+ * thread unless noted.
  */
 public final class Reconfiguration {
-  /** A member that lacks more entries would delay commits if it had a vote. */
-  private static final long LARGEST_LAG = 256;
+  /** The maximum number of entries that a new voter may lack. With more, it would delay commits. */
+  private static final long MAX_LAG = 256;
 
-  /** How long a leaving member still serves the requests that it has taken. */
-  private static final long FAREWELL_NANOS = 1_000_000_000;
+  /** The time that a leaving member gets to finish the requests that it has accepted. */
+  private static final long LEAVE_GRACE_NANOS = 1_000_000_000;
 
   private final RaftReplica replica;
   private final Voters voters;
@@ -46,7 +48,9 @@ public final class Reconfiguration {
   private long stepNanos = System.nanoTime();
 
   /**
-   * @param transfer moves the leadership
+   * Starts checking for membership changes whenever this replica leads.
+   *
+   * @param transfer transfers leadership to the given replica
    */
   public Reconfiguration(RaftReplica replica, Function<ReplicaId, CompletableFuture<?>> transfer) {
     this.replica = replica;
@@ -54,33 +58,33 @@ public final class Reconfiguration {
     this.peers = replica.messaging.peers;
     this.local = replica.settings.local();
     this.transfer = transfer;
-    replica.maintenance.onHeartbeat(this::look);
+    replica.maintenance.onHeartbeat(this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     if (!isLastStepCommitted()) {
       return;
     }
-    voters.nameCluster();
-    VoterList now = voters.now();
-    Roster roster = peers.roster();
-    if (!now.agreed()) {
-      voters.store(now.asAgreed());
-      voters.tellAll(roster.ids());
+    voters.assignClusterId();
+    VoterList current = voters.current();
+    ClusterMembership membership = peers.membership();
+    if (!current.agreed()) {
+      voters.store(current.asAgreed());
+      voters.exchangeWithAll(membership.ids());
     } else if (!peers.system().agreed() || !peers.system().hasChanged()) {
       return;
-    } else if (!now.hasVoters(roster.staying())) {
-      voters.tellAll(roster.ids()); // to learn who is ready
-      if (!replica.partition.isSystem() || peers.dataPartitionsHave(roster.staying())) {
-        approach(now, roster);
+    } else if (!current.hasVoters(membership.staying())) {
+      voters.exchangeWithAll(membership.ids()); // to learn who is ready
+      if (!replica.partition.isSystem() || peers.dataPartitionsHave(membership.staying())) {
+        stepTowardsTarget(current, membership);
       }
     } else if (replica.partition.isSystem()
-        && roster.isChanging()
-        && peers.dataPartitionsHave(roster.staying())
-        && (roster.change().leaving().isEmpty()
-            || System.nanoTime() - stepNanos > FAREWELL_NANOS)) {
-      step(now.voters(), roster.finish());
-      voters.tellAll(roster.ids());
+        && membership.isChanging()
+        && peers.dataPartitionsHave(membership.staying())
+        && (membership.change().leaving().isEmpty()
+            || System.nanoTime() - stepNanos > LEAVE_GRACE_NANOS)) {
+      step(current.voters(), membership.finish());
+      voters.exchangeWithAll(membership.ids());
     }
   }
 
@@ -89,25 +93,29 @@ public final class Reconfiguration {
         && (stepTerm != replica.getTerm() || replica.getCommitIndex() > stepIndex);
   }
 
-  /** Drops only those that the roster names: one that lacks a voter may just be out of date. */
-  private void approach(VoterList now, Roster roster) {
-    List<ReplicaId> ids = now.voters();
+  /**
+   * Takes the next step towards the target voters. It removes only voters that the membership lists
+   * as leaving or removed, because this replica's copy of the membership may be too old to list a
+   * new voter.
+   */
+  private void stepTowardsTarget(VoterList current, ClusterMembership membership) {
+    List<ReplicaId> ids = current.voters();
     Optional<ReplicaId> missing =
-        roster.staying().stream().filter(id -> !ids.contains(id)).findFirst();
+        membership.staying().stream().filter(id -> !ids.contains(id)).findFirst();
     Optional<ReplicaId> surplus =
         ids.stream()
-            .filter(id -> roster.change().removes(id) || roster.removed().contains(id))
+            .filter(id -> membership.change().removes(id) || membership.removed().contains(id))
             .findFirst();
-    if (!now.hasChanged()) {
-      step(ids, now.roster()); // see Voters.lead
-    } else if (missing.isPresent() && isFit(missing.get())) {
-      stepIfMajorityIsFit(Stream.concat(ids.stream(), missing.stream()).toList());
-    } else if (surplus.isEmpty() || missing.filter(roster.change()::adds).isPresent()) {
+    if (!current.hasChanged()) {
+      step(ids, current.membership()); // see Voters.onElected
+    } else if (missing.isPresent() && isHealthy(missing.get())) {
+      stepIfMajorityIsHealthy(Stream.concat(ids.stream(), missing.stream()).toList());
+    } else if (surplus.isEmpty() || missing.filter(membership.change()::adds).isPresent()) {
       return;
     } else if (surplus.get().equals(local)) {
-      handOver(voters.others().stream().filter(this::isFit).toList());
+      handOver(voters.others().stream().filter(this::isHealthy).toList());
     } else {
-      stepIfMajorityIsFit(ids.stream().filter(id -> !id.equals(surplus.get())).toList());
+      stepIfMajorityIsHealthy(ids.stream().filter(id -> !id.equals(surplus.get())).toList());
     }
   }
 
@@ -118,14 +126,14 @@ public final class Reconfiguration {
     }
   }
 
-  private void stepIfMajorityIsFit(List<ReplicaId> next) {
-    if (2 * next.stream().filter(this::isFit).count() > next.size()) {
-      step(next, voters.now().roster());
+  private void stepIfMajorityIsHealthy(List<ReplicaId> next) {
+    if (2 * next.stream().filter(this::isHealthy).count() > next.size()) {
+      step(next, voters.current().membership());
     }
   }
 
-  private void step(List<ReplicaId> ids, Roster roster) {
-    step(voters.now().next(replica.getTerm(), ids, roster));
+  private void step(List<ReplicaId> ids, ClusterMembership membership) {
+    step(voters.current().next(replica.getTerm(), ids, membership));
   }
 
   private void step(VoterList next) {
@@ -136,117 +144,126 @@ public final class Reconfiguration {
     LeaderMaintenance.appendEmpty(replica);
   }
 
-  /** Returns whether a member answers, may vote, and has nearly all entries. */
-  private boolean isFit(ReplicaId id) {
+  /** Returns whether a member responds, may vote, and has nearly all entries. */
+  private boolean isHealthy(ReplicaId id) {
     RaftMemberContext state = replica.getCluster().getMemberState(EngineMembers.idOf(id));
     return id.equals(local)
         || (state != null
             && voters.isReady(id)
             && state.getFailureCount() == 0
-            && state.getMatchIndex() >= Math.max(1, replica.getCommitIndex() - LARGEST_LAG));
+            && state.getMatchIndex() >= Math.max(1, replica.getCommitIndex() - MAX_LAG));
   }
 
   // ---- in the system partition
 
-  /** Completes if a replica answers, and is not of another cluster. Thread-safe. */
+  /** Checks that a joining replica responds and does not belong to another cluster. Thread-safe. */
   public CompletableFuture<Void> probe(Replica candidate) {
     peers.expect(candidate);
     return voters.exchange(candidate.id());
   }
 
   /**
-   * Writes a change into the roster, if this replica leads and the last step is agreed.
+   * Records a change in the membership, if this replica leads and the previous step is agreed.
    *
-   * @return whether the roster has the change now, and a majority has that roster
+   * @return whether a majority has stored the change. If not, call this method again later
    * @throws MemberChangeException if it is refused
    */
   public boolean begin(MemberChange change) {
-    VoterList now = voters.now();
-    Roster roster = now.roster();
+    VoterList current = voters.current();
+    ClusterMembership membership = current.membership();
     if (!mayDecide()) {
       return false;
     }
     if (change.equals(MemberChange.NONE)) {
-      return cancel(now);
+      return cancel(current);
     }
-    if (roster.reflects(change)) {
+    if (membership.reflects(change)) {
       return true;
     }
-    Roster begun = roster.begin(change);
+    ClusterMembership begun = membership.begin(change);
     Optional<PartitionId> added = peers.partitionBeingAdded();
     if (added.isPresent()) {
       throw new MemberChangeException(
-          "one change at a time: partition " + added.get() + " is being added; wait for that");
+          "another change is in progress: partition "
+              + added.get()
+              + " is being added. Wait for it");
     }
-    List<ReplicaId> unfit =
-        begun.staying().stream().filter(id -> !change.adds(id) && !isFit(id)).toList();
-    if (2 * unfit.size() >= begun.staying().size()) {
-      voters.tellAll(unfit);
+    List<ReplicaId> unhealthy =
+        begun.staying().stream().filter(id -> !change.adds(id) && !isHealthy(id)).toList();
+    if (2 * unhealthy.size() >= begun.staying().size()) {
+      voters.exchangeWithAll(unhealthy);
       throw new MemberChangeException(
           "%s would have no majority without %s, which must be up to date first"
-              .formatted(begun.staying(), unfit));
+              .formatted(begun.staying(), unhealthy));
     }
-    if (peers.dataPartitionsHave(roster.staying())) {
-      step(now.voters(), begun);
+    if (peers.dataPartitionsHave(membership.staying())) {
+      step(current.voters(), begun);
     }
     return false;
   }
 
   /**
-   * Counts one more partition, if this replica leads and the last step is agreed. Its first voters
-   * are those of the system partition, which cannot change before the new one has changed its own.
+   * Adds a partition to the count, if this replica leads and the previous step is agreed. The new
+   * partition starts with the voters of the system partition. Those cannot change until the new
+   * partition has changed its own voters.
    *
-   * @return whether the partition is counted now, and a majority knows that
+   * @return whether a majority has stored the new count. If not, call this method again later
    * @throws MemberChangeException if it is refused
    */
   public boolean addPartition(PartitionId id) {
-    VoterList now = voters.now();
-    PartitionCount count = now.partitions();
+    VoterList current = voters.current();
+    PartitionCount count = current.partitions();
     if (!mayDecide()) {
       return false;
     } else if (count.ids().contains(id)) {
       return true;
-    } else if (count.now() >= PartitionCount.MAX) {
-      throw new MemberChangeException("there are " + count.now() + " data partitions, the most");
+    } else if (count.current() >= PartitionCount.MAX) {
+      throw new MemberChangeException(
+          "the cluster already has the maximum of " + count.current() + " data partitions");
     } else if (!id.equals(count.next())) {
       throw new MemberChangeException("the next partition is " + count.next() + ", not " + id);
-    } else if (now.roster().isChanging()) {
+    } else if (current.membership().isChanging()) {
       throw new MemberChangeException(
-          "one change at a time: " + now.roster().change() + "; wait for that, or cancel it");
+          "another change is in progress ("
+              + current.membership().change()
+              + "). Wait for it, or cancel it");
     }
     step(
-        now.next(replica.getTerm(), now.voters(), now.roster())
-            .with(new PartitionCount(count.first(), count.now() + 1)));
+        current
+            .next(replica.getTerm(), current.voters(), current.membership())
+            .with(new PartitionCount(count.initial(), count.current() + 1)));
     return false;
   }
 
   /**
-   * Returns whether a refusal would be final. The founders' list supersedes nothing (see {@link
-   * Voters#lead}), so a change that an earlier leader has begun could still come back: a step that
-   * changes nothing goes first.
+   * Returns whether this leader can accept or refuse a request for good. The initial voter list
+   * does not override other lists (see {@link Voters#onElected}), so an unfinished change of an
+   * earlier leader could still reappear. To rule that out, this method first takes a step that
+   * changes nothing.
    */
   private boolean mayDecide() {
-    VoterList now = voters.now();
-    if (!isLastStepCommitted() || !now.agreed()) {
+    VoterList current = voters.current();
+    if (!isLastStepCommitted() || !current.agreed()) {
       return false;
     }
-    if (!now.hasChanged()) {
-      step(now.voters(), now.roster());
+    if (!current.hasChanged()) {
+      step(current.voters(), current.membership());
     }
-    return now.hasChanged();
+    return current.hasChanged();
   }
 
-  private boolean cancel(VoterList now) {
-    Roster roster = now.roster();
-    MemberChange change = roster.change();
-    if (change.joining().filter(added -> now.voters().contains(added.id())).isPresent()) {
+  private boolean cancel(VoterList current) {
+    ClusterMembership membership = current.membership();
+    MemberChange change = membership.change();
+    if (change.joining().filter(added -> current.voters().contains(added.id())).isPresent()) {
       throw new MemberChangeException("too late to cancel: " + change + ", and is nearly done");
     }
-    // A member that has no vote here either never had one, or has lost it everywhere.
-    if (change.joining().isEmpty() && change.leaving().filter(now.voters()::contains).isEmpty()) {
+    // A member that is not a voter of the system partition is not a voter of any other partition.
+    if (change.joining().isEmpty()
+        && change.leaving().filter(current.voters()::contains).isEmpty()) {
       return true;
     }
-    step(now.voters(), roster.cancel());
+    step(current.voters(), membership.cancel());
     return false;
   }
 }

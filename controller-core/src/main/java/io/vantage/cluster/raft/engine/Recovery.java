@@ -12,10 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recovery of a state that can no longer follow its log: a snapshot is missing or damaged, the
- * state machine failed halfway, or nothing has been applied for long although entries are
- * committed. The replica keeps storing entries and voting, which needs no state, but does not lead.
- * It asks the leader for a snapshot newer than everything it had, and continues from there.
+ * Recovers a state that can no longer follow its log. This happens when a snapshot is missing or
+ * damaged, when the state machine failed halfway through an update, or when committed entries have
+ * not been applied for a long time.
+ *
+ * <p>During recovery the replica does not lead. It keeps storing entries and voting, because
+ * neither needs the state. It asks the leader for a snapshot that is newer than everything it has
+ * applied, and continues from there.
  *
  * <pre>{@code
  * follows the log --- state lost ---> asks the leader --- newer snapshot ---> restores it
@@ -28,31 +31,37 @@ import org.slf4j.LoggerFactory;
 public final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
   private static final String SUBJECT = "state";
-  private static final Duration WATCH = Duration.ofSeconds(1);
-  private static final Duration GLANCE = Duration.ofMillis(100);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RECOVERY_CHECK_INTERVAL = Duration.ofMillis(100);
 
-  /** Pause before asking the same leader again; doubles up to {@link #LONGEST_PAUSE}. */
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
+  /** The first pause before asking the same leader again. It doubles up to {@link #MAX_BACKOFF}. */
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
 
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
-  /** Counted rather than timed, since the whole process may have been suspended. */
-  private static final int STALLED_WATCHES = 10;
+  /**
+   * The number of checks without progress after which the state counts as lost. Checks are counted
+   * instead of time, because the whole process may have been suspended.
+   */
+  private static final int MAX_STALLED_CHECKS = 10;
 
-  /** How many times longer the apply thread may take for one step, such as a large snapshot. */
-  private static final int PATIENCE = 12;
+  /**
+   * A busy apply thread gets this many times longer, because one step may be slow, such as
+   * restoring a large snapshot.
+   */
+  private static final int BUSY_FACTOR = 12;
 
   private final RaftReplica replica;
 
-  /** Whether the state does not follow the log; this replica must not lead or apply entries. */
+  /** Whether the state is lost. If so, this replica must not lead or apply entries. */
   volatile boolean lost;
 
   private volatile String fault;
-  private Duration pause = FIRST_PAUSE;
-  private long askAgain;
-  private long askedTerm;
+  private Duration backoff = MIN_BACKOFF;
+  private long nextRequestNanos;
+  private long requestTerm;
   private long lastApplied;
-  private int watches;
+  private int stalledChecks;
   private long lostSnapshotIndex;
   private long restored;
   private boolean resuming;
@@ -60,40 +69,44 @@ public final class Recovery {
 
   Recovery(RaftReplica replica) {
     this.replica = replica;
-    replica.answer(SUBJECT, (from, payload) -> give(from, ByteBuffer.wrap(payload).getLong()));
+    replica.handle(
+        SUBJECT, (from, payload) -> sendSnapshot(from, ByteBuffer.wrap(payload).getLong()));
   }
 
-  /** Returns whether there may be a leader that can help. */
+  /** Returns whether there is another voter that could send a snapshot. */
   public boolean isPossible() {
     return !replica.voters.others().isEmpty();
   }
 
   /**
-   * Starts watching the state. Thread-safe. A state that is already lost is noticed before an
-   * election: as leader, this replica would make followers begin their logs where its own begins.
+   * Starts watching the state. The first check runs before any election, because a leader without
+   * its snapshot would make its followers drop the start of their logs too. Thread-safe.
    */
   public void start() {
 
     replica.getThreadContext().execute(this::checkBeginning);
-    replica.getThreadContext().schedule(WATCH, this::look);
+    replica.getThreadContext().schedule(CHECK_INTERVAL, this::check);
   }
 
   private void checkBeginning() {
     long first = replica.getLogReader().getFirstIndex();
     if (isPossible() && replica.snapshotIndex() < first - 1) {
-      begin(new IllegalStateException("no snapshot holds what was before entry " + first));
+      begin(new IllegalStateException("no snapshot covers the log before entry " + first));
     }
   }
 
-  /** Returns why the state does not follow its log, if that is so. Thread-safe. */
+  /** Returns why the state does not follow its log, or empty if it does. Thread-safe. */
   public Optional<String> fault() {
     return Optional.ofNullable(fault);
   }
 
   /** Starts the recovery of a state that cannot continue. Thread-safe. */
   public void begin(Throwable cause) {
-    LOG.error("{}: the state is lost here, asks the leader for its own", replica.partition, cause);
-    fault = "its state is lost here and comes anew from the leader: " + cause.getMessage();
+    LOG.error(
+        "{}: the local state is lost, requesting a snapshot from the leader",
+        replica.partition,
+        cause);
+    fault = "its state is lost and is being restored from the leader: " + cause.getMessage();
     lost = true;
     replica.getThreadContext().execute(this::stepDown);
   }
@@ -112,39 +125,41 @@ public final class Recovery {
     }
   }
 
-  private void look() {
+  private void check() {
     if (replica.isClosed()) {
       return;
     }
-    replica.getThreadContext().schedule(fault == null ? WATCH : GLANCE, this::look);
+    replica
+        .getThreadContext()
+        .schedule(fault == null ? CHECK_INTERVAL : RECOVERY_CHECK_INTERVAL, this::check);
     if (replica.getRole() == RaftServer.Role.INACTIVE) {
-      watches = 0;
+      stalledChecks = 0;
     } else if (lost) {
       if (wasOnlySlow()) {
         regainState();
       } else if (applyThreadFree) {
-        seek();
+        fetchSnapshot();
       }
     } else if (fault != null && replica.getLastApplied() > restored) {
-      LOG.info("{}: the state follows its log again", replica.partition);
+      LOG.info("{}: the state has been recovered", replica.partition);
       fault = null;
     } else if (isPossible()) {
-      watch();
+      checkProgress();
     }
   }
 
-  private void watch() {
-    int weight = applyThreadFree ? PATIENCE : 1;
+  private void checkProgress() {
+    int weight = applyThreadFree ? BUSY_FACTOR : 1;
     if (applyThreadFree) {
       applyThreadFree = false;
       replica.onApplyThread(() -> applyThreadFree = true);
     }
     long applied = replica.getLastApplied();
     long committed = Math.min(replica.getCommitIndex(), replica.getLogWriter().getLastIndex());
-    watches = applied == lastApplied && applied < committed ? watches + weight : 0;
+    stalledChecks = applied == lastApplied && applied < committed ? stalledChecks + weight : 0;
     lastApplied = applied;
-    if (watches >= STALLED_WATCHES * PATIENCE) {
-      watches = 0;
+    if (stalledChecks >= MAX_STALLED_CHECKS * BUSY_FACTOR) {
+      stalledChecks = 0;
       begin(
           new IllegalStateException(
               "nothing was applied after entry %d, though %d is committed"
@@ -153,8 +168,8 @@ public final class Recovery {
   }
 
   /**
-   * Returns whether the state has followed its log since it counted as lost. If one step takes
-   * minutes, it may do so on every replica, which leaves no leader to ask.
+   * Returns whether entries have been applied since the state was declared lost. A step that takes
+   * minutes may be slow on every replica, and then there is no leader to ask.
    */
   private boolean wasOnlySlow() {
     return fault != null
@@ -163,8 +178,9 @@ public final class Recovery {
         && replica.getLastApplied() > lastApplied;
   }
 
-  private void seek() {
-    // Whatever may have reached the state, or counts as if it had, must be in the snapshot.
+  private void fetchSnapshot() {
+    // The snapshot must cover every entry that was handed to the state machine or counted as
+    // applied.
     long needed =
         Longs.max(lostSnapshotIndex + 1, replica.getLastApplied(), replica.manager.handedOver());
     long snapshot = replica.snapshotIndex();
@@ -173,21 +189,24 @@ public final class Recovery {
       return;
     }
     Leadership now = replica.leadership();
-    if (now.term() != askedTerm) {
-      pause = FIRST_PAUSE;
-      askAgain = System.nanoTime();
+    if (now.term() != requestTerm) {
+      backoff = MIN_BACKOFF;
+      nextRequestNanos = System.nanoTime();
     }
-    if (now.leader().isPresent() && System.nanoTime() - askAgain >= 0) {
-      askedTerm = now.term();
-      askAgain = System.nanoTime() + pause.toNanos();
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+    if (now.leader().isPresent() && System.nanoTime() - nextRequestNanos >= 0) {
+      requestTerm = now.term();
+      nextRequestNanos = System.nanoTime() + backoff.toNanos();
+      Duration longer = backoff.multipliedBy(2);
+      backoff = longer.compareTo(MAX_BACKOFF) < 0 ? longer : MAX_BACKOFF;
       byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(needed).array();
-      replica.ask(now.leader().get(), SUBJECT, payload);
+      replica.request(now.leader().get(), SUBJECT, payload);
     }
   }
 
-  /** Continues after the apply thread's current work; the entry after the snapshot restores it. */
+  /**
+   * Resumes applying entries once the apply thread is free. The engine restores the snapshot when
+   * it applies the next entry.
+   */
   private void resume(long snapshot) {
     if (resuming) {
       return;
@@ -207,8 +226,11 @@ public final class Recovery {
         });
   }
 
-  /** Sends this leader's snapshot to a replica that needs it, or takes one that is new enough. */
-  private byte[] give(ReplicaId to, long needed) {
+  /**
+   * Sends this leader's snapshot to a replica that asked for it. If the snapshot is too old, this
+   * takes a new one first.
+   */
+  private byte[] sendSnapshot(ReplicaId to, long needed) {
     RaftMemberContext member = replica.getCluster().getMemberState(EngineMembers.idOf(to));
     if (!replica.isSettled() || member == null) {
       return new byte[0];
@@ -218,8 +240,8 @@ public final class Recovery {
       replica.compactor.compactNow();
     } else if (member.getSnapshotIndex() > 0
         || member.getLogReader().getNextIndex() != snapshot + 1) {
-      // The engine sends it to a member that does not have it and whose reader is right after it.
-      // The response to an append in flight can move that reader on.
+      // The engine sends a snapshot to a member that lacks it and whose reader is just after it.
+      // The response to an append in flight can move that reader, so check it on every request.
       member.setSnapshotIndex(0);
       member.getLogReader().reset(snapshot + 1);
     }

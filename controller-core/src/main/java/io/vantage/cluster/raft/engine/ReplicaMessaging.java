@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The messaging of both users of a {@link Transport.Endpoint}: the engine, as a {@link
- * ClusterCommunicationService}, and the rest of Vantage, as {@link ClusterMessaging}. Their
- * subjects cannot collide. Thread-safe.
+ * Shares one {@link Transport.Endpoint} between the engine, which uses it as a {@link
+ * ClusterCommunicationService}, and the rest of Vantage, which uses it as {@link ClusterMessaging}.
+ * Their subjects have different prefixes, so they cannot collide. Thread-safe.
  */
 public final class ReplicaMessaging
     implements ClusterCommunicationService, ClusterMessaging, Transport.Receiver {
@@ -57,7 +57,10 @@ public final class ReplicaMessaging
     }
   }
 
-  /** Keeps requests from a partition while it is being opened. One at a time. */
+  /**
+   * Opens a partition, and rejects requests for it until that is done. Only one partition may be
+   * opened at a time.
+   */
   public void withhold(PartitionId partition, Runnable opening) {
     withheld = Optional.of(partition);
     opening.run();
@@ -79,7 +82,8 @@ public final class ReplicaMessaging
 
   @Override
   public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
-    // Strangers may learn who the members are: that is how one finds out that it was removed.
+    // Non-members may ask for the voter list, because that is how a replica learns that it was
+    // removed.
     if (!peers.admits(from) && !subject.startsWith(Voters.SUBJECT + "/")) {
       return CompletableFuture.failedFuture(new IllegalStateException(from + " is not a member"));
     }
@@ -117,7 +121,10 @@ public final class ReplicaMessaging
     handlers.put(USER + subject, handler);
   }
 
-  /** Registers a handler of our own protocol, whose subjects are separate from those of users. */
+  /**
+   * Registers a handler for the Raft layer's own requests. Their subjects are separate from those
+   * of {@link #handle}.
+   */
   public void handleInternal(String subject, Handler handler) {
     handlers.put(subject, handler);
   }
@@ -148,13 +155,16 @@ public final class ReplicaMessaging
         .thenApply(decoder);
   }
 
-  /** Raft repeats its own requests soon; those that wait for a commit get more time. */
+  /**
+   * Returns the timeout for an engine request. It is short for Raft's own requests, which are soon
+   * retried, and longer for requests that wait for a commit.
+   */
   private Duration deadlineOf(String subject) {
     return switch (subject.substring(subject.lastIndexOf('-') + 1)) {
       case "append", "configure" -> settings.timing().peer();
       case "vote", "poll" -> settings.timing().election();
       case "install" -> settings.timing().election().multipliedBy(4);
-      default -> settings.timing().longestAnswer();
+      default -> settings.timing().maxResponseWait();
     };
   }
 
@@ -175,7 +185,10 @@ public final class ReplicaMessaging
     handlers.remove(ENGINE + subject);
   }
 
-  /** Listens for requests to repeat events, which our services do not send. */
+  /**
+   * Ignores the subscription. The engine uses it to resend session events, and our service sends
+   * none.
+   */
   @Override
   public <M> CompletableFuture<Void> subscribe(
       String subject, Function<byte[], M> decoder, Consumer<M> handler, Executor executor) {

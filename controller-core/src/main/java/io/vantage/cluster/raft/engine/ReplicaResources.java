@@ -15,7 +15,7 @@ import io.vantage.cluster.raft.storage.VoteGuard;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the partitions of a replica share. */
+/** The resources that all partitions of a replica share. */
 public record ReplicaResources(
     ClusterSettings settings,
     ReplicaMessaging messaging,
@@ -27,22 +27,23 @@ public record ReplicaResources(
     return settings.directory().resolve(partition.name());
   }
 
-  /** Records that this replica has never voted in a partition, so that it may at once. */
+  /** Records that this replica has never voted in a partition, so that it may vote at once. */
   public void markUnused(PartitionId partition) {
     try (VoteGuard votes = new VoteGuard(directory(partition), disk)) {
-      if (!votes.remembers()) {
+      if (!votes.hasRecord()) {
         votes.renounce(0);
       }
     }
   }
 
   /**
-   * Checks a disk that once had all partitions, before any is opened. A single replica would begin
-   * a missing one anew, as if nothing had been lost.
+   * Checks that no partition's directory has disappeared. Call this before any partition is opened.
+   * Without the check, a single replica would silently recreate the partition empty.
    *
-   * @throws IllegalStateException if one is missing and no other replica can fill it
+   * @throws IllegalStateException if a partition is missing and there is no other replica to copy
+   *     it from
    */
-  public void requireNothingLost() {
+  public void requireAllPartitions() {
     List<ReplicaId> voters =
         new VoterFile(directory(PartitionId.SYSTEM).resolve(Voters.SUBJECT))
             .read()
@@ -52,13 +53,13 @@ public record ReplicaResources(
       String[] files = directory(partition).toFile().list();
       checkState(
           (files != null && files.length > 0) || !voters.equals(List.of(settings.local())),
-          "%s is missing or empty, and no other replica has its data; put it back, or begin with an"
+          "%s is missing or empty, and no other replica has its data. Put it back, or start with an"
               + " empty data directory and restore a backup",
           directory(partition));
     }
   }
 
-  /** Returns the files of a partition, repaired if the last process ended while it wrote them. */
+  /** Opens a partition's storage, and repairs files that a crash left half-written. */
   RaftStorage open(PartitionId partition) {
     LogFiles.clean(directory(partition), partition.name());
     RaftStorage storage =
@@ -66,7 +67,7 @@ public record ReplicaResources(
             .withPrefix(partition.name())
             .withDirectory(directory(partition).toFile())
             .withStorageLevel(StorageLevel.MAPPED)
-            .withFlushOnCommit(false) // RaftReplica does so earlier
+            .withFlushOnCommit(false) // RaftReplica flushes earlier
             .withMaxSegmentSize(settings.limits().segmentBytes())
             .withMaxEntrySize(settings.limits().entryBytes())
             .withDynamicCompaction(true)

@@ -33,24 +33,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The layer between the engine and a {@link StateMachine}. It unpacks batches, skips those applied
- * before, and stops when the state machine cannot continue, so that this copy of the state does not
- * diverge from the others. All methods run on the apply thread unless noted.
+ * Connects the engine to a {@link StateMachine}. It unpacks batches and skips duplicates. If the
+ * state machine cannot continue, it stops, so that this replica's state does not diverge from the
+ * others. All methods run on the apply thread unless noted.
  *
- * <p>For each queue, it remembers only the last batch and its response, because a queue has one
- * batch in flight at a time. The table therefore never has more than one row per queue of a
- * replica.
+ * <p>To detect duplicates, it remembers the last batch of each proposal queue and the response to
+ * it. That is enough, because a queue has only one batch in flight at a time.
  */
 public class ReplicatedService implements PrimitiveService {
   public static final OperationId BATCH = OperationId.command("batch");
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedService.class);
 
-  /** An update that raises the level is this, followed by the level in one byte. */
-  private static final byte[] RAISE = "\0level".getBytes(StandardCharsets.US_ASCII);
+  /** The prefix of an update that raises the level. One byte with the new level follows it. */
+  private static final byte[] RAISE_PREFIX = "\0level".getBytes(StandardCharsets.US_ASCII);
 
   /** The last batch of a queue and the response to it. */
-  private record LastBatch(long incarnation, long sequence, byte[] answer) {}
+  private record LastBatch(long incarnation, long sequence, byte[] response) {}
 
   final StateMachine machine;
 
@@ -63,21 +62,23 @@ public class ReplicatedService implements PrimitiveService {
   /** The level of the state. Thread-safe. */
   public volatile Level level = Level.FIRST;
 
-  /** The last update that was skipped; null if none was. Thread-safe. */
+  /** The alarm for the last skipped update, or null if none was skipped. Thread-safe. */
   public volatile PartitionAlarm skipped;
 
   private long stateTerm;
   private long timeMillis;
   private long term;
 
-  /** Why this copy had to stop; null if it did not. */
+  /** The reason why this service stopped, or null if it is running. */
   volatile Throwable stopped;
 
   private boolean restored;
   private Executor backups = Runnable::run;
 
   /**
-   * @param onStop called once, on the apply thread, with the reason why this copy had to stop
+   * Creates the service for an empty state machine.
+   *
+   * @param onStop called once, on the apply thread, with the reason why this service had to stop
    */
   public ReplicatedService(StateMachine machine, Consumer<Throwable> onStop) {
     this.machine = machine;
@@ -87,19 +88,22 @@ public class ReplicatedService implements PrimitiveService {
 
   /** Returns the update that raises the level. */
   public static byte[] raise(Level level) {
-    return Bytes.concat(RAISE, new byte[] {(byte) level.number()});
+    return Bytes.concat(RAISE_PREFIX, new byte[] {(byte) level.number()});
   }
 
   private static boolean isRaise(byte[] update) {
-    return update.length == RAISE.length + 1
-        && Arrays.equals(update, 0, RAISE.length, RAISE, 0, RAISE.length);
+    return update.length == RAISE_PREFIX.length + 1
+        && Arrays.equals(update, 0, RAISE_PREFIX.length, RAISE_PREFIX, 0, RAISE_PREFIX.length);
   }
 
-  /** Returns why an update must not enter the log, if that is so. Thread-safe. */
-  public Optional<String> objection(byte[] update) {
+  /**
+   * Validates an update. Returns why it must not enter the log, or empty if it is valid.
+   * Thread-safe.
+   */
+  public Optional<String> validate(byte[] update) {
     try {
       if (isRaise(update)) {
-        new Level(update[RAISE.length]).requireSupported();
+        new Level(update[RAISE_PREFIX.length]).requireSupported();
       } else {
         machine.check(update);
       }
@@ -126,10 +130,10 @@ public class ReplicatedService implements PrimitiveService {
     }
     timeMillis = Math.max(timeMillis, commit.wallClockTime().unixTimestamp());
     try {
-      byte[] answer = apply(commit.index(), read(commit));
+      byte[] response = apply(commit.index(), read(commit));
       stateTerm = term;
       stateIndex = commit.index();
-      return answer;
+      return response;
     } catch (IncompatibleUpdateException | Error e) {
       stop(e);
       throw e;
@@ -147,64 +151,64 @@ public class ReplicatedService implements PrimitiveService {
   }
 
   private void skip(long index, Throwable cause) {
-    String what = "skipped an update in entry " + index + ": " + cause.getMessage();
-    LOG.warn("{}", what, cause);
-    skipped = new PartitionAlarm(UPDATE_SKIPPED, Instant.ofEpochMilli(timeMillis), what);
+    String message = "skipped an update in entry " + index + ": " + cause.getMessage();
+    LOG.warn("{}", message, cause);
+    skipped = new PartitionAlarm(UPDATE_SKIPPED, Instant.ofEpochMilli(timeMillis), message);
   }
 
   private byte[] apply(long index, Batch batch) {
-    LastBatch row = queues.get(batch.queue());
-    if (row != null && batch.incarnation() < row.incarnation()) {
-      return Batch.Answer.encode(new Batch.Answer.Stale(row.incarnation()));
+    LastBatch last = queues.get(batch.queue());
+    if (last != null && batch.incarnation() < last.incarnation()) {
+      return Batch.Response.encode(new Batch.Response.Stale(last.incarnation()));
     }
-    if (row != null && batch.incarnation() == row.incarnation()) {
-      if (batch.sequence() == row.sequence()) {
-        return row.answer();
+    if (last != null && batch.incarnation() == last.incarnation()) {
+      if (batch.sequence() == last.sequence()) {
+        return last.response();
       }
-      if (batch.sequence() < row.sequence()) {
-        return Batch.Answer.encode(new Batch.Answer.Outdated());
+      if (batch.sequence() < last.sequence()) {
+        return Batch.Response.encode(new Batch.Response.Outdated());
       }
     }
-    List<Batch.Answer.Result> results = new ArrayList<>(batch.updates().size());
+    List<Batch.Response.Result> results = new ArrayList<>(batch.updates().size());
     for (byte[] update : batch.updates()) {
       results.add(applyOne(index, update));
     }
-    byte[] answer = Batch.Answer.encode(new Batch.Answer.Applied(index, results));
-    queues.put(batch.queue(), new LastBatch(batch.incarnation(), batch.sequence(), answer));
-    return answer;
+    byte[] response = Batch.Response.encode(new Batch.Response.Applied(index, results));
+    queues.put(batch.queue(), new LastBatch(batch.incarnation(), batch.sequence(), response));
+    return response;
   }
 
-  private Batch.Answer.Result applyOne(long index, byte[] update) {
+  private Batch.Response.Result applyOne(long index, byte[] update) {
     try {
       if (isRaise(update)) {
-        enter(Comparators.max(level, new Level(update[RAISE.length]).requireSupported()));
-        return new Batch.Answer.Result(true, new byte[0]);
+        enter(Comparators.max(level, new Level(update[RAISE_PREFIX.length]).requireSupported()));
+        return new Batch.Response.Result(true, new byte[0]);
       }
-      return new Batch.Answer.Result(true, machine.apply(index, term, timeMillis, update));
+      return new Batch.Response.Result(true, machine.apply(index, term, timeMillis, update));
     } catch (IncompatibleUpdateException e) {
       throw e;
     } catch (RuntimeException | AssertionError e) {
-      // Every replica throws the same exception: tell the proposer, but do not stop.
+      // Every replica throws the same exception, so report it to the proposer and continue.
       skip(index, e);
-      return new Batch.Answer.Result(false, e.toString().getBytes(StandardCharsets.UTF_8));
+      return new Batch.Response.Result(false, e.toString().getBytes(StandardCharsets.UTF_8));
     }
   }
 
-  /** Returns whether a snapshot was handed to this copy since the last call. */
+  /** Returns whether the engine has restored a snapshot since the last call. */
   boolean takeRestored() {
     boolean was = restored;
     restored = false;
     return was;
   }
 
-  /** Resets this copy before a snapshot is restored. */
+  /** Resets this service before a snapshot is restored. */
   public void forget() {
     stopped = null;
     stateIndex = 0;
     stateTerm = 0;
   }
 
-  /** Stops this copy; it accepts no more batches or snapshots. */
+  /** Stops this service. It then accepts no more batches or snapshots. */
   public void stop(Throwable cause) {
     if (stopped == null) {
       stopped = cause;
@@ -219,20 +223,20 @@ public class ReplicatedService implements PrimitiveService {
     }
     Level atLevel = level;
     long[] position = {stateIndex, stateTerm, timeMillis};
-    SortedMap<String, LastBatch> rows = new TreeMap<>(queues);
+    SortedMap<String, LastBatch> lastBatches = new TreeMap<>(queues);
     StateMachine.Image image = machine.capture();
     SnapshotFormat.Writer content =
         out -> {
           for (long number : position) {
             out.writeLong(number);
           }
-          out.writeInt(rows.size());
-          for (var queue : rows.entrySet()) {
+          out.writeInt(lastBatches.size());
+          for (var queue : lastBatches.entrySet()) {
             out.writeUTF(queue.getKey());
             out.writeLong(queue.getValue().incarnation());
             out.writeLong(queue.getValue().sequence());
-            out.writeInt(queue.getValue().answer().length);
-            out.write(queue.getValue().answer());
+            out.writeInt(queue.getValue().response().length);
+            out.write(queue.getValue().response());
           }
           out.flush();
           image.writeTo(out);
@@ -241,9 +245,10 @@ public class ReplicatedService implements PrimitiveService {
   }
 
   /**
-   * Runs a task in which the engine calls {@link #backup} last, which then only captures the state.
+   * Runs a task whose last step is the engine's call of {@link #backup}. That call then only
+   * captures the state, and does not write it.
    *
-   * @return writes that state, on any thread
+   * @return a task that writes the captured state, and may run on any thread
    */
   Runnable deferBackup(Runnable task) {
     List<Runnable> deferred = new ArrayList<>();
@@ -274,7 +279,7 @@ public class ReplicatedService implements PrimitiveService {
     long index = in.readLong();
     long indexTerm = in.readLong();
     if (index > 0 && index == stateIndex && indexTerm == stateTerm) {
-      // This is our own snapshot, and the state is already here.
+      // This is our own snapshot, and the state machine already has this state.
       return;
     }
     enter(snapshotLevel);
@@ -285,8 +290,8 @@ public class ReplicatedService implements PrimitiveService {
       String queue = in.readUTF();
       long incarnation = in.readLong();
       long sequence = in.readLong();
-      byte[] answer = in.readNBytes(in.readInt());
-      queues.put(queue, new LastBatch(incarnation, sequence, answer));
+      byte[] response = in.readNBytes(in.readInt());
+      queues.put(queue, new LastBatch(incarnation, sequence, response));
     }
     machine.restore(index, in);
     stateTerm = indexTerm;

@@ -10,7 +10,7 @@ import io.atomix.utils.serializer.Namespace;
 import io.atomix.utils.serializer.Namespaces;
 import io.atomix.utils.serializer.Serializer;
 
-/** The type through which the engine gets a partition's only service. Immutable. */
+/** The primitive type through which the engine obtains a partition's only service. */
 @SuppressWarnings("rawtypes") // declared so by the engine
 public record ServiceType(PrimitiveService service) implements PrimitiveType {
   public static final String NAME = "vantage";

@@ -16,15 +16,15 @@ import java.util.Enumeration;
 import java.util.zip.CRC32;
 
 /**
- * The format of a snapshot in the engine's buffers. The checksum of the chunks reveals a truncated
- * snapshot. The {@link Level} is added to the mark. Sizes are in bytes.
+ * Writes and reads a snapshot in the engine's buffers. A checksum over the chunks detects a
+ * truncated snapshot. The first field is a magic number plus the {@link Level}. Sizes are in bytes.
  *
  * <pre>{@code
  * mark 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
  * }</pre>
  */
 final class SnapshotFormat {
-  private static final int MARK = 0x56534E31;
+  private static final int MAGIC = 0x56534E31;
   private static final int CHUNK = 32 << 10;
 
   /** Writes the content. */
@@ -32,7 +32,7 @@ final class SnapshotFormat {
     void write(DataOutputStream out) throws IOException;
   }
 
-  /** Reads the content; may stop before its end. */
+  /** Reads the content. It may stop before the end. */
   interface Reader {
     void read(Level level, DataInputStream in) throws IOException;
   }
@@ -40,7 +40,7 @@ final class SnapshotFormat {
   private SnapshotFormat() {}
 
   static void write(BackupOutput output, Level level, Writer writer) {
-    output.writeInt(MARK + level.number());
+    output.writeInt(MAGIC + level.number());
     try (DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(new ChunkOutput(output), CHUNK))) {
       writer.write(out);
@@ -50,17 +50,18 @@ final class SnapshotFormat {
   }
 
   static void read(BackupInput input, Reader reader) {
-    int mark = input.readInt();
-    if (mark >>> Byte.SIZE != MARK >>> Byte.SIZE) {
+    int magic = input.readInt();
+    if (magic >>> Byte.SIZE != MAGIC >>> Byte.SIZE) {
       throw new IllegalStateException(
-          "damaged snapshot: it begins with " + Integer.toHexString(mark));
+          "damaged snapshot: it starts with " + Integer.toHexString(magic));
     }
-    Level level = new Level(mark - MARK).requireSupported();
+    Level level = new Level(magic - MAGIC).requireSupported();
     try (DataInputStream in = new DataInputStream(new SequenceInputStream(new Chunks(input)))) {
       try {
         reader.read(level, in);
       } finally {
-        // Read on to the checksum: if it is wrong, the result of the reader does not matter.
+        // Always read up to the checksum. A wrong checksum overrides the reader's result or
+        // exception.
         in.transferTo(OutputStream.nullOutputStream());
       }
     } catch (IOException e) {
@@ -86,9 +87,9 @@ final class SnapshotFormat {
     public void write(byte[] bytes, int offset, int length) {
       crc.update(bytes, offset, length);
       for (int done = 0; done < length; done += CHUNK) {
-        int some = Math.min(CHUNK, length - done);
-        output.writeInt(some);
-        output.write(bytes, offset + done, some);
+        int size = Math.min(CHUNK, length - done);
+        output.writeInt(size);
+        output.write(bytes, offset + done, size);
       }
     }
 
@@ -99,7 +100,7 @@ final class SnapshotFormat {
     }
   }
 
-  /** The chunks, up to the end or a failure. */
+  /** Enumerates the chunks, and verifies the checksum after the last one. */
   private static final class Chunks implements Enumeration<InputStream> {
     private final BackupInput input;
     private final CRC32 crc = new CRC32();
@@ -110,7 +111,7 @@ final class SnapshotFormat {
       this.input = input;
     }
 
-    /** Called once per chunk. */
+    /** Reads the next chunk's length, so it must be called exactly once per chunk. */
     @Override
     public boolean hasMoreElements() {
       if (ended) {

@@ -16,23 +16,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Sends a leader's snapshot to the followers that its log cannot serve. The engine would send each
- * new snapshot to every follower that lags at all, one piece per round trip, and start over after a
- * lost piece and with the next snapshot. The messages are the engine's. All methods run on the Raft
- * thread.
+ * Sends the leader's snapshot to followers that need entries from before the start of its log. It
+ * uses the engine's messages, but replaces the engine's logic. The engine would send every new
+ * snapshot to every follower that lags at all, one chunk per round trip. It would also start over
+ * after each lost chunk and each new snapshot. All methods run on the Raft thread.
  */
 final class SnapshotSender {
-  private static final int PIECE_BYTES = 32 << 10;
-  private static final int MOST_UNDER_WAY = 32;
+  private static final int CHUNK_BYTES = 32 << 10;
+  private static final int MAX_WINDOW = 32;
 
-  /** The snapshot that the engine takes a follower to have; 0 makes it send one. */
+  /**
+   * The snapshot index that makes the engine believe that a follower needs no snapshot. Setting the
+   * index to 0 makes it send one.
+   */
   private static final long NEEDS_NONE = Long.MAX_VALUE;
 
   private final RaftReplica replica;
   private final BiFunction<MemberId, InstallRequest, CompletableFuture<InstallResponse>> install;
   private final Map<MemberId, Transfer> transfers = new HashMap<>();
 
-  /** The index of the snapshot that each follower has got in this term. */
+  /** The index of the snapshot that each follower has received in this term. */
   private final Map<MemberId, Long> delivered = new HashMap<>();
 
   SnapshotSender(
@@ -42,7 +45,7 @@ final class SnapshotSender {
     this.install = install;
   }
 
-  /** Begins a leadership. */
+  /** Resets all state when this replica becomes the leader. */
   void begin() {
     end();
     replica.getCluster().getRemoteMemberStates().forEach(each -> each.setSnapshotIndex(NEEDS_NONE));
@@ -53,8 +56,11 @@ final class SnapshotSender {
     delivered.clear();
   }
 
-  /** Notes the response to an append: a log that ends before ours begins needs the snapshot. */
-  void note(MemberId from, AppendResponse response) {
+  /**
+   * Checks the response to an append. A follower whose log ends before ours starts needs the
+   * snapshot.
+   */
+  void onAppendResponse(MemberId from, AppendResponse response) {
     boolean refused = response.status() == Status.OK && !response.succeeded();
     if (refused && member(from) != null && response.lastLogIndex() < firstIndex()) {
       delivered.remove(from);
@@ -63,8 +69,9 @@ final class SnapshotSender {
   }
 
   /**
-   * Returns whether this append must not be sent, and takes it back if so. Having no preceding
-   * entry, it restarts the follower's log, which needs a snapshot of all before it.
+   * Returns whether the follower needs the snapshot before this append, and cancels the append if
+   * so. An append without a previous entry resets the follower's log, so the follower must have a
+   * snapshot of all earlier entries.
    */
   boolean holdsBack(MemberId to, AppendRequest append) {
     long before = append.prevLogIndex();
@@ -81,9 +88,10 @@ final class SnapshotSender {
   }
 
   /**
-   * Sends a whole snapshot, or the rest of one that broke off if the log still follows it.
+   * Sends a snapshot. An interrupted transfer is resumed if the log still has the entries after its
+   * snapshot.
    *
-   * @return the response to the last piece, or the first failure; for the engine
+   * @return for the engine, the response to the last chunk or the first failure
    */
   CompletableFuture<InstallResponse> send(MemberId to) {
     Transfer transfer = transfers.get(to);
@@ -97,7 +105,7 @@ final class SnapshotSender {
       transfers.put(to, transfer);
     }
     Attempt attempt = new Attempt(to, transfer);
-    attempt.fill();
+    attempt.fillWindow();
     return attempt.outcome;
   }
 
@@ -105,16 +113,19 @@ final class SnapshotSender {
     return replica.getLogReader().getFirstIndex();
   }
 
-  /** Returns null for a replica that is no member any more. */
+  /** Returns the engine's state of a follower, or null if it is no longer a member. */
   private RaftMemberContext member(MemberId id) {
     return replica.getCluster().getMemberState(id);
   }
 
-  /** A snapshot on its way; in memory, since the next one deletes its file. */
+  /**
+   * A snapshot that is being sent. It is kept in memory, because the next snapshot deletes its
+   * file.
+   */
   private static final class Transfer {
     private final Snapshot snapshot;
     private final byte[] content;
-    private final int pieces;
+    private final int chunks;
     private int confirmed;
 
     Transfer(Snapshot snapshot) {
@@ -123,13 +134,14 @@ final class SnapshotSender {
         content = new byte[reader.remaining()];
         reader.read(content);
       }
-      pieces = Math.max(1, (content.length + PIECE_BYTES - 1) / PIECE_BYTES);
+      chunks = Math.max(1, (content.length + CHUNK_BYTES - 1) / CHUNK_BYTES);
     }
   }
 
   /**
-   * Sends pieces until one fails. The first goes alone. More are under way with each answer, but
-   * fewer when they queue up on the link, where heartbeats would wait behind them.
+   * Sends chunks until one fails. The window of chunks in flight starts at one and grows with each
+   * response. It shrinks when chunks queue up on the link, because heartbeats would wait behind
+   * them.
    */
   private final class Attempt {
     private final CompletableFuture<InstallResponse> outcome = new CompletableFuture<>();
@@ -137,7 +149,7 @@ final class SnapshotSender {
     private final Transfer transfer;
     private final int first;
     private int next;
-    private int underWay;
+    private int inFlight;
     private int window = 1;
     private long fastestNanos = Long.MAX_VALUE;
 
@@ -148,22 +160,22 @@ final class SnapshotSender {
       next = first;
     }
 
-    void fill() {
-      for (; underWay < window && next < transfer.pieces; underWay++) {
+    void fillWindow() {
+      for (; inFlight < window && next < transfer.chunks; inFlight++) {
         int number = next++;
         long sentNanos = System.nanoTime();
         var unused =
             install
-                .apply(to, piece(number))
+                .apply(to, chunk(number))
                 .whenCompleteAsync(
-                    (response, error) -> answered(number, sentNanos, response, error),
+                    (response, error) -> onResponse(number, sentNanos, response, error),
                     replica.getThreadContext());
       }
     }
 
-    private InstallRequest piece(int number) {
-      int from = number * PIECE_BYTES;
-      int end = Math.min(from + PIECE_BYTES, transfer.content.length);
+    private InstallRequest chunk(int number) {
+      int from = number * CHUNK_BYTES;
+      int end = Math.min(from + CHUNK_BYTES, transfer.content.length);
       return new InstallRequest(
           replica.getTerm(),
           replica.localMemberId(),
@@ -172,22 +184,22 @@ final class SnapshotSender {
           transfer.snapshot.version(),
           number,
           Arrays.copyOfRange(transfer.content, from, end),
-          number == transfer.pieces - 1);
+          number == transfer.chunks - 1);
     }
 
-    private void answered(int number, long sentNanos, InstallResponse response, Throwable error) {
+    private void onResponse(int number, long sentNanos, InstallResponse response, Throwable error) {
       RaftMemberContext member = member(to);
       if (outcome.isDone() || transfers.get(to) != transfer || member == null) {
-        return; // the engine starts anew in each term that it leads in
+        return; // the engine starts over in each term
       }
       if (error != null) {
         outcome.completeExceptionally(error);
       } else if (response.status() != Status.OK) {
-        if (number == first) { // the follower has lost what came before
+        if (number == first) { // the follower has lost the earlier chunks
           transfer.confirmed = 0;
         }
         outcome.complete(response);
-      } else if (number == transfer.pieces - 1) {
+      } else if (number == transfer.chunks - 1) {
         transfers.remove(to);
         delivered.put(to, transfer.snapshot.index());
         member.setSnapshotIndex(NEEDS_NONE);
@@ -195,20 +207,20 @@ final class SnapshotSender {
         outcome.complete(response);
       } else {
         transfer.confirmed = Math.max(transfer.confirmed, number + 1);
-        // The engine sends no heartbeats meanwhile, and would take itself for cut off.
+        // The engine sends no heartbeats during a transfer, and would conclude that it is cut off.
         member.setHeartbeatTime(System.currentTimeMillis());
         member.setResponseTime(System.currentTimeMillis());
         member.resetFailureCount();
-        pace(System.nanoTime() - sentNanos);
-        fill();
+        adjustWindow(System.nanoTime() - sentNanos);
+        fillWindow();
       }
     }
 
-    private void pace(long roundTripNanos) {
-      underWay--;
+    private void adjustWindow(long roundTripNanos) {
+      inFlight--;
       fastestNanos = Math.min(fastestNanos, roundTripNanos);
       boolean queued = roundTripNanos - fastestNanos > replica.getHeartbeatInterval().toNanos() / 2;
-      window = Math.max(1, Math.min(MOST_UNDER_WAY, window + (queued ? -1 : 1)));
+      window = Math.max(1, Math.min(MAX_WINDOW, window + (queued ? -1 : 1)));
     }
   }
 }

@@ -36,12 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The comparison of the replicas' states. A marker in the log makes each replica hash its state at
- * that index and ask the others for their hashes. One that differs from a majority discards its
- * state and gets the leader's ({@link Recovery}); all raise an alarm.
+ * Checks that all replicas have the same state. A marker in the log makes each replica hash its
+ * state at that index and ask the others for their hashes. If the hashes differ, every replica
+ * raises an alarm. A replica that differs from the majority discards its state and gets the
+ * leader's (see {@link Recovery}).
  *
- * <p>The marker is a keep-alive for a session that cannot exist, so it means nothing to a release
- * that does not know it. All methods run on the Raft thread unless noted.
+ * <p>The marker is a keep-alive entry for a session that cannot exist, so it does not change the
+ * state. All methods run on the Raft thread unless noted.
  */
 public final class StateComparison {
   private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
@@ -49,33 +50,39 @@ public final class StateComparison {
   private static final long[] MARKER = {-1};
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
-  /** A replica that has replayed its log, perhaps with new code, is compared this soon. */
+  /**
+   * The delay of the first comparison. It is short, because the replica has just replayed its log,
+   * perhaps with new code.
+   */
   private static final Duration AFTER_START = Duration.ofSeconds(10);
 
   private static final Duration DEADLINE = Duration.ofMinutes(1);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(6);
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(6);
 
-  /** Hashes that are kept for the others, and images that may wait to be hashed. */
-  private static final int KEPT = 16;
+  /**
+   * The maximum number of hashes that are kept for other replicas, including those still being
+   * computed.
+   */
+  private static final int MAX_HASHES = 16;
 
   private final RaftReplica replica;
   private final ConcurrentNavigableMap<Long, CompletableFuture<String>> hashes =
       new ConcurrentSkipListMap<>();
   private final Map<Long, CompletableFuture<StateHashes>> requests = new ConcurrentHashMap<>();
-  private final AtomicLong tickets = new AtomicLong(System.nanoTime());
+  private final AtomicLong requestIds = new AtomicLong(System.nanoTime());
 
   private long discardedAt;
 
-  /** The last difference that was found; null if none was. Thread-safe. */
+  /** The alarm for the last difference, or null if none was found. Thread-safe. */
   public volatile PartitionAlarm alarm;
 
   StateComparison(RaftReplica replica) {
     this.replica = replica;
-    replica.answer(SUBJECT, (from, index) -> hashAt(Longs.fromByteArray(index)).getBytes(US_ASCII));
+    replica.handle(SUBJECT, (from, index) -> hashAt(Longs.fromByteArray(index)).getBytes(US_ASCII));
   }
 
-  /** Compares soon, and from time to time while this replica leads. Thread-safe. */
+  /** Schedules one comparison soon, and periodic ones while this replica leads. Thread-safe. */
   void start() {
     replica.getThreadContext().schedule(AFTER_START, this::afterStart);
     replica
@@ -98,28 +105,32 @@ public final class StateComparison {
     }
   }
 
-  /** Appends a marker, and returns what is found at it. Thread-safe. */
+  /** Appends a marker, and returns the replicas' hashes at its index. Thread-safe. */
   public CompletableFuture<StateHashes> request() {
-    long ticket = tickets.incrementAndGet();
+    long requestId = requestIds.incrementAndGet();
     CompletableFuture<StateHashes> result = new CompletableFuture<>();
-    requests.put(ticket, result);
-    submit(ticket, replica.settings.timing().longestAnswer());
+    requests.put(requestId, result);
+    submit(requestId, replica.settings.timing().maxResponseWait());
     return result
         .orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS)
-        .whenComplete((found, error) -> requests.remove(ticket));
+        .whenComplete((found, error) -> requests.remove(requestId));
   }
 
-  /** Appends the marker again until this replica has taken part; a snapshot may cover it. */
-  private void submit(long ticket, Duration pause) {
-    if (requests.containsKey(ticket) && !replica.isClosed()) {
+  /**
+   * Appends the marker repeatedly until this replica has applied one. It misses a marker that
+   * reaches it inside a snapshot.
+   */
+  private void submit(long requestId, Duration pause) {
+    if (requests.containsKey(requestId) && !replica.isClosed()) {
       var unused =
-          replica.protocol().submit(new KeepAliveRequest(MARKER, new long[] {ticket}, MARKER));
-      replica.getThreadContext().schedule(pause, () -> submit(ticket, pause.multipliedBy(2)));
+          replica.protocol().submit(new KeepAliveRequest(MARKER, new long[] {requestId}, MARKER));
+      replica.getThreadContext().schedule(pause, () -> submit(requestId, pause.multipliedBy(2)));
     }
   }
 
   /**
-   * Called after an entry was handed to the apply thread. Ignores markers from before the start.
+   * Starts a comparison if this entry is a marker. Called after the entry was handed to the apply
+   * thread. Markers from before this replica's start are ignored.
    */
   void handedOver(Indexed<? extends RaftLogEntry> entry) {
     if (entry.entry() instanceof KeepAliveEntry marker
@@ -129,16 +140,16 @@ public final class StateComparison {
     }
   }
 
-  /** Runs on the apply thread; the hash is computed on another. */
-  private void capture(long index, long ticket) {
+  /** Captures the state on the apply thread, and hashes it on another thread. */
+  private void capture(long index, long requestId) {
     boolean follows =
         !replica.recovery.lost
             && replica.service.stopped == null
             && replica.snapshotIndex() < index;
-    if (!follows || (hashes.size() == KEPT && !hashes.firstEntry().getValue().isDone())) {
+    if (!follows || (hashes.size() == MAX_HASHES && !hashes.firstEntry().getValue().isDone())) {
       return;
     }
-    if (hashes.size() == KEPT) {
+    if (hashes.size() == MAX_HASHES) {
       hashes.pollFirstEntry();
     }
     StateMachine.Image image = replica.service.machine.capture();
@@ -146,7 +157,7 @@ public final class StateComparison {
         CompletableFuture.supplyAsync(
             () -> hash(image), task -> Async.daemon("state-hash", task).start());
     hashes.put(index, hash);
-    CompletableFuture<StateHashes> result = requests.remove(ticket);
+    CompletableFuture<StateHashes> result = requests.remove(requestId);
     hash.thenComposeAsync(own -> compare(index, own), replica.getThreadContext())
         .thenAccept(found -> Optional.ofNullable(result).ifPresent(it -> it.complete(found)));
   }
@@ -161,7 +172,7 @@ public final class StateComparison {
     return hasher.hash().toString().substring(0, 16);
   }
 
-  /** Returns this replica's hash at an index; empty if it has none, or not yet. */
+  /** Returns this replica's hash at an index, or an empty string if it has none yet. */
   private String hashAt(long index) {
     CompletableFuture<String> hash = hashes.get(index);
     return hash == null ? "" : hash.getNow("");
@@ -169,64 +180,72 @@ public final class StateComparison {
 
   private CompletableFuture<StateHashes> compare(long index, String own) {
     Map<ReplicaId, String> found = new ConcurrentHashMap<>(Map.of(replica.settings.local(), own));
-    List<ReplicaId> members = replica.messaging.peers.roster().ids();
+    List<ReplicaId> members = replica.messaging.peers.membership().ids();
     return Async.allOf(
             members.stream()
                 .filter(id -> !found.containsKey(id))
-                .map(id -> ask(id, index, FIRST_PAUSE).thenAccept(hash -> found.put(id, hash)))
+                .map(id -> pollHash(id, index, MIN_BACKOFF).thenAccept(hash -> found.put(id, hash)))
                 .toList())
         .thenApply(
             all -> {
               found.values().removeIf(String::isEmpty);
               StateHashes result = new StateHashes(index, found);
               if (!result.areEqual()) {
-                differ(result, own, members.size());
+                handleMismatch(result, own, members.size());
               }
               return result;
             });
   }
 
-  /** Asks until the other replica has its hash; gives up if that takes long, or it is silent. */
-  private CompletableFuture<String> ask(ReplicaId other, long index, Duration pause) {
+  /**
+   * Polls another replica for its hash. Returns an empty string if that takes too long or the
+   * replica does not respond.
+   */
+  private CompletableFuture<String> pollHash(ReplicaId other, long index, Duration pause) {
     return new CompletableFuture<Void>()
         .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(later -> replica.ask(other, SUBJECT, Longs.toByteArray(index)))
+        .thenCompose(later -> replica.request(other, SUBJECT, Longs.toByteArray(index)))
         .thenCompose(
             hash ->
-                hash.length > 0 || pause.compareTo(LONGEST_PAUSE) > 0
+                hash.length > 0 || pause.compareTo(MAX_BACKOFF) > 0
                     ? CompletableFuture.completedFuture(new String(hash, US_ASCII))
-                    : ask(other, index, pause.multipliedBy(2)))
+                    : pollHash(other, index, pause.multipliedBy(2)))
         .exceptionally(error -> "");
   }
 
-  /** Thread-safe. */
-  private void differ(StateHashes found, String own, int members) {
+  /**
+   * Raises the alarm for differing hashes, and discards this replica's state if it differs from the
+   * majority. Thread-safe.
+   */
+  private void handleMismatch(StateHashes found, String own, int members) {
     Collection<String> all = found.byReplica().values();
     Optional<String> majority =
         all.stream().filter(hash -> 2 * Collections.frequency(all, hash) > members).findFirst();
-    String odd =
+    String outliers =
         found.byReplica().entrySet().stream()
             .filter(each -> !Optional.of(each.getValue()).equals(majority))
             .map(each -> each.getKey().name())
             .sorted()
             .collect(Collectors.joining(", "));
-    String what =
+    String message =
         (majority.isPresent()
                 ? "the state of %s differed from the majority's at entry %d, and is replaced"
                 : "the states of %s differ at entry %d, and no majority agrees on one")
-            .formatted(odd, found.index());
-    LOG.error("{}: {}: {}", replica.partition, what, found.byReplica());
-    alarm = new PartitionAlarm(PartitionAlarm.Kind.STATE_DIFFERS, Instant.now(), what);
+            .formatted(outliers, found.index());
+    LOG.error("{}: {}: {}", replica.partition, message, found.byReplica());
+    alarm = new PartitionAlarm(PartitionAlarm.Kind.STATE_DIFFERS, Instant.now(), message);
     if (majority.isPresent() && !majority.get().equals(own)) {
-      replica.onApplyThread(() -> discard(found.index(), what));
+      replica.onApplyThread(() -> discard(found.index(), message));
     }
   }
 
-  /** Discards the state, unless that was done since the index. Runs on the apply thread. */
-  private void discard(long index, String why) {
+  /**
+   * Discards the state, unless it was already replaced after this index. Runs on the apply thread.
+   */
+  private void discard(long index, String reason) {
     if (index > discardedAt) {
       discardedAt = replica.getLastApplied();
-      replica.service.stop(new IllegalStateException(why));
+      replica.service.stop(new IllegalStateException(reason));
     }
   }
 }

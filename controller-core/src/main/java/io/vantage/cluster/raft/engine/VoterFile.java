@@ -14,12 +14,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link VoterList} on disk, after its checksum. A crash leaves the old one or the new one. */
+/**
+ * Stores a {@link VoterList} in a file, with a checksum. The file is replaced atomically, so a
+ * crash leaves either the old list or the new one.
+ */
 record VoterFile(Path file) {
   private static final RecordCodec CODEC =
       new RecordCodec(1, List.of(new RecordCodec.Type(10, VoterList.class)));
 
   /**
+   * Reads the list, or returns empty if there is no file.
+   *
    * @throws IllegalStateException if the file is damaged
    */
   Optional<VoterList> read() {
@@ -31,7 +36,7 @@ record VoterFile(Path file) {
       byte[] content = Arrays.copyOfRange(all, Math.min(all.length, Integer.BYTES), all.length);
       checkState(
           content.length > 0 && ByteBuffer.wrap(all).getInt() == checksum(content),
-          "%s is damaged; with an empty data directory, the others fill this replica again",
+          "%s is damaged. Start with an empty data directory, and the other replicas will fill it",
           file);
       return Optional.of(CODEC.decode(content, VoterList.class));
     } catch (IOException e) {
@@ -39,8 +44,8 @@ record VoterFile(Path file) {
     }
   }
 
-  void write(VoterList membership) {
-    byte[] content = CODEC.encode(membership);
+  void write(VoterList voters) {
+    byte[] content = CODEC.encode(voters);
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + content.length);
     try {
       LogFiles.replace(bytes.putInt(checksum(content)).put(content).flip(), file);

@@ -1,21 +1,22 @@
 package io.vantage.cluster.raft.engine;
 
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import java.util.List;
 import java.util.Set;
 
 /**
- * One version of a partition's voters. It is not part of the log, so it is neither truncated nor
- * compacted; of two versions, that of the later term wins (ADR 39).
+ * One version of a partition's voters. It is stored beside the log, so it is never truncated or
+ * compacted. Of two versions, the one with the later term wins (ADR 39).
  *
- * @param cluster tells this log from those of other clusters; 0 while it is unknown
- * @param term of the leader that wrote it
- * @param version 0 if it comes from the settings, 1 from the first leader, then counting
- * @param agreed whether a majority of the voters has it, so that every later leader does
- * @param roster counts only in the system partition
- * @param partitions likewise
+ * @param cluster the ID that distinguishes this cluster from others, or 0 while it is unknown
+ * @param term the term of the leader that wrote this version
+ * @param version 0 for a list from the settings, 1 for the first leader's list, and one more for
+ *     each change
+ * @param agreed whether a majority of the voters has stored it, so that every later leader has it
+ * @param membership the cluster's membership. It is used only in the system partition
+ * @param partitions the number of data partitions. It is used only in the system partition
  */
 record VoterList(
     long cluster,
@@ -23,17 +24,17 @@ record VoterList(
     long version,
     boolean agreed,
     List<ReplicaId> voters,
-    Roster roster,
+    ClusterMembership membership,
     PartitionCount partitions) {
   VoterList {
     voters = List.copyOf(voters);
   }
 
-  static VoterList configured(List<ReplicaId> voters, Roster roster) {
-    return new VoterList(0, 0, 0, true, voters, roster, PartitionCount.of(0));
+  static VoterList configured(List<ReplicaId> voters, ClusterMembership membership) {
+    return new VoterList(0, 0, 0, true, voters, membership, PartitionCount.of(0));
   }
 
-  /** Returns whether a change of members or partitions has ever been begun. */
+  /** Returns whether a change of members or partitions has ever been started. */
   boolean hasChanged() {
     return version > 1;
   }
@@ -42,33 +43,37 @@ record VoterList(
     return term != other.term ? term > other.term : version > other.version;
   }
 
-  boolean isOfAnotherCluster(VoterList other) {
+  boolean belongsToAnotherCluster(VoterList other) {
     return cluster != 0 && other.cluster != 0 && cluster != other.cluster;
   }
 
-  boolean hasVoters(List<ReplicaId> these) {
-    return Set.copyOf(voters).equals(Set.copyOf(these));
+  boolean hasVoters(List<ReplicaId> expected) {
+    return Set.copyOf(voters).equals(Set.copyOf(expected));
   }
 
   VoterList inCluster(long id) {
-    return new VoterList(id, term, version, agreed, voters, roster, partitions);
+    return new VoterList(id, term, version, agreed, voters, membership, partitions);
   }
 
-  /** Returns this version as that of a new leader, which supersedes what others left unfinished. */
+  /**
+   * Returns this version with a new leader's term, so that it overrides unfinished changes of
+   * earlier leaders.
+   */
   VoterList inTerm(long newTerm) {
     return new VoterList(
-        cluster, newTerm, Math.max(version, 1), agreed, voters, roster, partitions);
+        cluster, newTerm, Math.max(version, 1), agreed, voters, membership, partitions);
   }
 
-  VoterList next(long newTerm, List<ReplicaId> newVoters, Roster newRoster) {
-    return new VoterList(cluster, newTerm, version + 1, false, newVoters, newRoster, partitions);
+  VoterList next(long newTerm, List<ReplicaId> newVoters, ClusterMembership newMembership) {
+    return new VoterList(
+        cluster, newTerm, version + 1, false, newVoters, newMembership, partitions);
   }
 
   VoterList with(PartitionCount count) {
-    return new VoterList(cluster, term, version, agreed, voters, roster, count);
+    return new VoterList(cluster, term, version, agreed, voters, membership, count);
   }
 
   VoterList asAgreed() {
-    return new VoterList(cluster, term, version + 1, true, voters, roster, partitions);
+    return new VoterList(cluster, term, version + 1, true, voters, membership, partitions);
   }
 }

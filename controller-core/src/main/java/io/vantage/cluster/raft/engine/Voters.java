@@ -5,8 +5,8 @@ import static com.google.common.base.Preconditions.checkState;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import io.vantage.cluster.codec.RecordCodec;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This replica's {@link VoterList} of one partition. Replicas exchange theirs from time to time and
- * keep the newer one. A leader does so with each follower before it sends entries, in every term
- * and after every change: whoever holds an entry knows the voters of its time, or later ones. That
- * is all that Raft's proof needs of a configuration in the log (ADR 39).
+ * Maintains this replica's {@link VoterList} for one partition. Replicas exchange their lists
+ * periodically and keep the newer one.
+ *
+ * <p>A leader exchanges lists with each follower before it sends entries, in every term and after
+ * every change. So a replica that holds an entry also knows the voters at the time of that entry,
+ * or later ones. Raft's proof needs nothing more from a configuration in the log (ADR 39).
  *
  * <p>All methods run on the Raft thread unless noted.
  */
@@ -28,11 +30,13 @@ public final class Voters {
   static final String SUBJECT = "members";
 
   /**
+   * The message in which two replicas exchange their lists.
+   *
    * @param ready whether the sender may vote and has caught up
    */
-  private record Greeting(VoterList membership, boolean ready) {}
+  private record Exchange(VoterList voterList, boolean ready) {}
 
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Greeting.class);
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Exchange.class);
 
   private final RaftReplica replica;
   private final Peers peers;
@@ -40,10 +44,10 @@ public final class Voters {
   private final VoterFile file;
   private final EngineMembers engine;
 
-  /** Those that this process has exchanged memberships with, and whether they were ready. */
-  private final Map<ReplicaId, Boolean> met = new ConcurrentHashMap<>();
+  /** The replicas that this process has exchanged lists with, and whether each was ready. */
+  private final Map<ReplicaId, Boolean> contacted = new ConcurrentHashMap<>();
 
-  private volatile VoterList now;
+  private volatile VoterList current;
   private boolean started;
 
   Voters(RaftReplica replica) {
@@ -52,79 +56,86 @@ public final class Voters {
     this.local = replica.settings.local();
     this.file = new VoterFile(replica.shared.directory(replica.partition).resolve(SUBJECT));
     this.engine = new EngineMembers(replica);
-    now = file.read().orElseGet(this::configured);
-    peers.update(replica.partition, now);
-    explainDifference();
-    replica.answer(
+    current = file.read().orElseGet(this::configured);
+    peers.update(replica.partition, current);
+    warnIfSettingsDiffer();
+    replica.handle(
         SUBJECT,
-        (from, greeting) -> {
-          heard(from, greeting);
-          return greeting();
+        (from, request) -> {
+          onExchange(from, request);
+          return exchangeMessage();
         });
   }
 
   private VoterList configured() {
-    Roster roster = replica.partition.isSystem() ? peers.roster() : Roster.of(List.of());
+    ClusterMembership membership =
+        replica.partition.isSystem() ? peers.membership() : ClusterMembership.of(List.of());
     // A replica stores its voter list before its first log entry.
     checkState(
         replica.getLogWriter().getLastEntry() == null,
         "%s is missing. Start with an empty data directory, and the other replicas will fill it",
         file.file());
-    return VoterList.configured(peers.system().voters(), roster).with(peers.system().partitions());
+    return VoterList.configured(peers.system().voters(), membership)
+        .with(peers.system().partitions());
   }
 
-  private void explainDifference() {
-    Roster stored = now.roster();
-    List<ReplicaId> asked = replica.settings.ids();
+  private void warnIfSettingsDiffer() {
+    ClusterMembership stored = current.membership();
+    List<ReplicaId> configured = replica.settings.ids();
     if (replica.partition.isSystem()
-        && !(asked.containsAll(stored.ids()) && stored.ids().containsAll(asked))) {
+        && !(configured.containsAll(stored.ids()) && stored.ids().containsAll(configured))) {
       LOG.warn(
-          "the setting \"members\" lists {}, but the cluster has {}, and that counts. Members change"
-              + " with \"vantage member\"; the setting tells where to find them with an empty disk",
-          asked,
+          "the setting \"members\" lists {}, but the cluster has {}. Change members"
+              + " with \"vantage member\". The setting only gives their addresses",
+          configured,
           stored.ids());
     }
   }
 
-  /** Starts following the leader. Thread-safe, before any request arrives. */
+  /** Starts as a follower. Any thread may call this, but only before the first request arrives. */
   void start() {
-    engine.start(now.voters(), peers.roster().ids());
-    peers.onChange(() -> replica.getThreadContext().execute(this::followRoster));
+    engine.start(current.voters(), peers.membership().ids());
+    peers.onChange(() -> replica.getThreadContext().execute(this::followMembership));
     replica
         .getThreadContext()
         .execute(
             () -> {
               started = true;
-              followRoster();
+              followMembership();
               replica.transition(RaftServer.Role.FOLLOWER);
             });
   }
 
-  private void followRoster() {
+  private void followMembership() {
     if (replica.isClosed() || !started) {
       return;
     }
-    if (now.version() == 0 && !replica.partition.isSystem() && peers.system().version() > 0) {
-      now = VoterList.configured(peers.system().voters(), now.roster());
-      peers.update(replica.partition, now);
+    if (current.version() == 0 && !replica.partition.isSystem() && peers.system().version() > 0) {
+      current = VoterList.configured(peers.system().voters(), current.membership());
+      peers.update(replica.partition, current);
     }
-    engine.update(now.voters(), peers.roster().ids(), false);
+    engine.update(current.voters(), peers.membership().ids(), false);
   }
 
   // ---- queries, thread-safe
 
-  VoterList now() {
-    return now;
+  VoterList current() {
+    return current;
   }
 
-  /** Returns the replicas whose majority decides. */
+  /** Returns the voters. */
   public List<ReplicaId> ids() {
-    return now.voters();
+    return current.voters();
+  }
+
+  /** Returns whether this replica has learned the ID of its cluster. */
+  public boolean hasClusterId() {
+    return current.cluster() != 0;
   }
 
   /** Returns whether this replica is the only voter of a log that has had a committed entry. */
   boolean wasSoleVoter() {
-    return now.cluster() != 0 && ids().equals(List.of(local));
+    return hasClusterId() && ids().equals(List.of(local));
   }
 
   /** Returns the voters except this replica. */
@@ -132,65 +143,71 @@ public final class Voters {
     return ids().stream().filter(id -> !id.equals(local)).toList();
   }
 
-  /** Returns whether leadership may be moved to a replica: it votes, and does not leave. */
+  /**
+   * Returns whether leadership may be moved to a replica. It must be a voter that is not leaving.
+   */
   public boolean mayTakeOver(ReplicaId id) {
-    return ids().contains(id) && !peers.roster().change().removes(id);
+    return ids().contains(id) && !peers.membership().change().removes(id);
   }
 
-  /** Returns whether memberships were exchanged since the start, which entries must wait for. */
-  boolean hasMet(ReplicaId other) {
-    return met.containsKey(other);
+  /**
+   * Returns whether this process has exchanged lists with a replica. Until then, it must not accept
+   * entries from that replica.
+   */
+  boolean hasExchangedWith(ReplicaId other) {
+    return contacted.containsKey(other);
   }
 
   boolean isReady(ReplicaId other) {
-    return met.getOrDefault(other, false);
+    return contacted.getOrDefault(other, false);
   }
 
   // ---- exchanges
 
   /**
-   * Exchanges memberships; fails if the other replica is silent or of another cluster. Thread-safe.
+   * Exchanges lists with another replica. Fails if that replica does not respond or belongs to
+   * another cluster. Thread-safe.
    */
   CompletableFuture<Void> exchange(ReplicaId other) {
     return replica
-        .ask(other, SUBJECT, greeting())
+        .request(other, SUBJECT, exchangeMessage())
         .handleAsync(
-            (answer, error) -> {
+            (response, error) -> {
               if (error != null) {
                 throw new IllegalStateException(other + " does not answer", error);
               }
-              checkState(heard(other, answer), "%s has the data of another cluster", other);
+              checkState(onExchange(other, response), "%s has the data of another cluster", other);
               return null;
             },
             replica.getThreadContext());
   }
 
-  private byte[] greeting() {
+  private byte[] exchangeMessage() {
     boolean joins = replica.partition.isSystem() && !ids().contains(local);
     boolean ready = replica.rejoin.done.isDone() && replica.isCaughtUp();
-    return CODEC.encode(new Greeting(now, ready && (!joins || peers.mayJoin.getAsBoolean())));
+    return CODEC.encode(new Exchange(current, ready && (!joins || peers.mayJoin.getAsBoolean())));
   }
 
-  /** Returns whether the sender is of this cluster. */
-  private boolean heard(ReplicaId other, byte[] bytes) {
+  /** Handles another replica's list, and returns whether the sender belongs to this cluster. */
+  private boolean onExchange(ReplicaId other, byte[] bytes) {
     checkState(!replica.isClosed(), "%s is closed", local);
-    if (peers.roster().removed().contains(other)) {
-      return true; // its certificate is still valid, but what it says no longer counts
+    if (peers.membership().removed().contains(other)) {
+      return true; // ignore a removed replica, even though its certificate is still valid
     }
-    Greeting greeting = CODEC.decode(bytes, Greeting.class);
-    VoterList theirs = greeting.membership;
-    boolean foreign = now.isOfAnotherCluster(theirs);
+    Exchange message = CODEC.decode(bytes, Exchange.class);
+    VoterList remote = message.voterList;
+    boolean foreign = current.belongsToAnotherCluster(remote);
     if (replica.partition.isSystem()) {
       noteForeign(other, foreign);
     }
     if (foreign) {
-      met.remove(other);
+      contacted.remove(other);
       return false;
     }
-    boolean isEmpty = now.version() == 0 && !replica.rejoin.done.isDone();
-    if (isEmpty || now.cluster() == theirs.cluster() || peers.admits(other)) {
-      adopt(theirs);
-      met.put(other, greeting.ready);
+    boolean isEmpty = current.version() == 0 && !replica.rejoin.done.isDone();
+    if (isEmpty || current.cluster() == remote.cluster() || peers.admits(other)) {
+      adopt(remote);
+      contacted.put(other, message.ready);
     }
     return true;
   }
@@ -205,11 +222,11 @@ public final class Voters {
     }
   }
 
-  private void adopt(VoterList theirs) {
-    VoterList newest = theirs.isNewerThan(now) ? theirs : now;
-    if (newest != now && (newest.hasChanged() || !newest.hasVoters(now.voters()))) {
+  private void adopt(VoterList remote) {
+    VoterList newest = remote.isNewerThan(current) ? remote : current;
+    if (newest != current && (newest.hasChanged() || !newest.hasVoters(current.voters()))) {
       replica.setTerm(newest.term());
-      // An election must not be begun with some voters and won with others.
+      // Step down, so that an election cannot start with one set of voters and end with another.
       if (replica.getRole() == RaftServer.Role.LEADER) {
         replica.setLeader(null);
       }
@@ -218,23 +235,23 @@ public final class Voters {
       }
     }
     if (newest.version() > 0) {
-      store(newest.inCluster(now.cluster() != 0 ? now.cluster() : theirs.cluster()));
+      store(newest.inCluster(current.cluster() != 0 ? current.cluster() : remote.cluster()));
     }
   }
 
-  /** Makes a membership this replica's, on disk first. */
+  /** Writes a list to disk, and then starts using it. */
   void store(VoterList next) {
-    VoterList before = now;
+    VoterList before = current;
     if (next.equals(before)) {
       return;
     }
     replica.disk.watch(() -> file.write(next));
-    now = next;
+    current = next;
     peers.update(replica.partition, next);
-    engine.update(next.voters(), peers.roster().ids(), !next.agreed());
-    Roster roster = next.roster();
-    if (next.hasChanged() && !roster.equals(before.roster())) {
-      LOG.info("members: {} {}", roster.ids(), roster.change());
+    engine.update(next.voters(), peers.membership().ids(), !next.agreed());
+    ClusterMembership membership = next.membership();
+    if (next.hasChanged() && !membership.equals(before.membership())) {
+      LOG.info("members: {} {}", membership.ids(), membership.change());
       peers.exclusion().ifPresent(LOG::warn);
     }
   }
@@ -242,29 +259,32 @@ public final class Voters {
   // ---- as the leader
 
   /**
-   * Takes over the membership before the first entry of a term. That of the founders can stay, as
-   * its first change leaves the voters alone.
+   * Stamps the list with this leader's term, before the term's first entry. The initial list
+   * (version 1) needs no stamp, because its first change does not alter the voters.
    */
-  void lead() {
-    if (now.version() != 1) {
-      store(now.inTerm(replica.getTerm()));
+  void onElected() {
+    if (current.version() != 1) {
+      store(current.inTerm(replica.getTerm()));
     }
   }
 
-  /** Names a new cluster after the time of its first entry, which all agree on once committed. */
-  void nameCluster() {
-    if (now.cluster() != 0 || replica.getLogReader().getFirstIndex() != 1) {
+  /**
+   * Gives a new cluster its ID, which is the timestamp of its first log entry. All replicas agree
+   * on that entry once it is committed.
+   */
+  void assignClusterId() {
+    if (current.cluster() != 0 || replica.getLogReader().getFirstIndex() != 1) {
       return;
     }
     try (RaftLogReader reader = replica.getLog().openReader(1)) {
       if (reader.hasNext() && reader.next().entry() instanceof TimestampedEntry first) {
-        store(now.inCluster(first.timestamp()));
-        tellAll(peers.roster().ids());
+        store(current.inCluster(first.timestamp()));
+        exchangeWithAll(peers.membership().ids());
       }
     }
   }
 
-  void tellAll(List<ReplicaId> members) {
+  void exchangeWithAll(List<ReplicaId> members) {
     members.stream().filter(id -> !id.equals(local)).forEach(this::exchange);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Atomix's Raft engine as Vantage runs it: {@link io.vantage.cluster.raft.engine.RaftReplica} and
- * the workarounds for the engine's defects, which {@code docs/workarounds.md} lists with their
- * tests.
+ * Embeds Atomix's Raft engine. It contains {@link io.vantage.cluster.raft.engine.RaftReplica} and
+ * the workarounds for the engine's defects. {@code docs/workarounds.md} lists the workarounds and
+ * their tests.
  */
 package io.vantage.cluster.raft.engine;

@@ -16,21 +16,23 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A guard that ends the replica when its disk fails, is full or is gone. The last writes may or may
- * not have reached the disk, and a second flush proves nothing: the operating system marks pages as
- * written even if that failed. A replica that continued would acknowledge entries it does not have;
- * after a restart, it reads what is really there. Thread-safe.
+ * Stops the replica when its disk fails, is full or is gone. After such a failure, nobody knows
+ * whether the last writes reached the disk. A second flush does not help, because the operating
+ * system marks pages as written even if writing failed. A replica that continued could acknowledge
+ * entries that it does not have. After a restart, it reads what is really on the disk. Thread-safe.
  */
 public final class DiskGuard {
-  private final Consumer<Throwable> end;
-  private final Map<Path, Optional<Object>> held = new ConcurrentHashMap<>();
-  private final AtomicBoolean ended = new AtomicBoolean();
+  private final Consumer<Throwable> onFailure;
+  private final Map<Path, Optional<Object>> openFiles = new ConcurrentHashMap<>();
+  private final AtomicBoolean failed = new AtomicBoolean();
 
   /**
-   * @param end receives the first failure; should end the process at once
+   * Creates a guard.
+   *
+   * @param onFailure receives the first failure, and should end the process at once
    */
-  public DiskGuard(Consumer<Throwable> end) {
-    this.end = end;
+  public DiskGuard(Consumer<Throwable> onFailure) {
+    this.onFailure = onFailure;
   }
 
   /** Runs a disk operation and {@linkplain #check checks} its failure, if any. */
@@ -51,18 +53,18 @@ public final class DiskGuard {
         });
   }
 
-  /** Adds a file that stays open to those that {@link #checkFiles} looks for. */
+  /** Registers an open file for {@link #checkFiles}. */
   public void hold(Path file) throws IOException {
-    held.put(file, identity(file));
+    openFiles.put(file, identity(file));
   }
 
   /**
-   * Ends the replica if a held file was deleted or replaced. Writes to it would still succeed, but
-   * no later process would find them.
+   * Stops the replica if a registered file was deleted or replaced. Writes to such a file still
+   * succeed, but they are lost at the next restart.
    */
   public void checkFiles() {
     try {
-      for (Map.Entry<Path, Optional<Object>> file : held.entrySet()) {
+      for (Map.Entry<Path, Optional<Object>> file : openFiles.entrySet()) {
         if (!identity(file.getKey()).equals(file.getValue())) {
           throw new IOException(file.getKey() + " was replaced");
         }
@@ -79,16 +81,19 @@ public final class DiskGuard {
     return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
   }
 
-  /** Ends the replica if the disk caused this failure. */
+  /** Stops the replica if the disk caused this failure. */
   public void check(Throwable failure) {
-    if (Throwables.getCausalChain(failure).stream().anyMatch(DiskGuard::isOfDisk)
-        && ended.compareAndSet(false, true)) {
-      end.accept(failure);
+    if (Throwables.getCausalChain(failure).stream().anyMatch(DiskGuard::isDiskFailure)
+        && failed.compareAndSet(false, true)) {
+      onFailure.accept(failure);
     }
   }
 
-  /** The JVM throws an {@code InternalError} if the system cannot read or write mapped memory. */
-  private static boolean isOfDisk(Throwable cause) {
+  /**
+   * Returns whether an exception indicates a disk failure. The JVM throws an {@code InternalError}
+   * if the system cannot read or write mapped memory.
+   */
+  private static boolean isDiskFailure(Throwable cause) {
     return (cause instanceof IOException && !(cause instanceof ClosedChannelException))
         || cause instanceof StorageException.OutOfDiskSpace
         || cause instanceof InternalError;

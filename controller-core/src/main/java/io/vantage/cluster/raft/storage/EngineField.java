@@ -3,8 +3,9 @@ package io.vantage.cluster.raft.storage;
 import java.lang.reflect.Field;
 
 /**
- * A private field of the engine that a workaround needs. If the engine lacks it, the class that
- * declares this constant fails to load, instead of the workaround failing later.
+ * Gives a workaround access to a private field of the engine. Keep instances in constants. If
+ * another version of the engine lacks the field, the class then fails to load, and the problem
+ * shows at once.
  */
 public record EngineField(Field field) {
   public static EngineField of(Class<?> type, String name) {

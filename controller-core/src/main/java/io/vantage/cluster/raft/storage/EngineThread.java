@@ -14,33 +14,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine thread that ends the replica when a task fails while accessing the log's files. The
- * engine would only log the failure and continue with half a snapshot, or with a reader of memory
- * that is no longer mapped. Any other failure is logged and does not affect later tasks; a task
- * submitted after the end is dropped. Thread-safe.
+ * An engine thread that stops the replica when a task fails with a disk error. The engine would
+ * only log the failure, and continue with half a snapshot or with a reader of unmapped memory. Any
+ * other failure is logged and does not affect later tasks. Tasks that are submitted after closing
+ * are dropped. Thread-safe.
  */
 public final class EngineThread extends SingleThreadContext {
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
   private static final EngineField EXECUTOR = EngineField.of(SingleThreadContext.class, "executor");
-  private static final EngineField OF_RAFT = EngineField.of(RaftContext.class, "threadContext");
+  private static final EngineField RAFT_THREAD = EngineField.of(RaftContext.class, "threadContext");
 
   private final DiskGuard disk;
 
-  /** Starts a thread of its own. */
+  /** Starts a new thread. */
   public EngineThread(String name, DiskGuard disk) {
     super(name);
     this.disk = disk;
   }
 
   /** Replaces the engine's own context and uses its thread. */
-  public EngineThread(ThreadContext engines, DiskGuard disk) {
-    super((ScheduledExecutorService) EXECUTOR.get(engines));
+  public EngineThread(ThreadContext original, DiskGuard disk) {
+    super((ScheduledExecutorService) EXECUTOR.get(original));
     this.disk = disk;
   }
 
   /** Runs everything that a replica does on its Raft thread through an {@code EngineThread}. */
   public static void guard(RaftContext replica, DiskGuard disk) {
-    OF_RAFT.set(replica, new EngineThread(replica.getThreadContext(), disk));
+    RAFT_THREAD.set(replica, new EngineThread(replica.getThreadContext(), disk));
   }
 
   private Runnable guarded(Runnable task) {
@@ -56,7 +56,10 @@ public final class EngineThread extends SingleThreadContext {
     };
   }
 
-  /** Keeps a timer running after a failure: the engine would silently stop it, even heartbeats. */
+  /**
+   * Wraps a timer task so that a failure is logged. The engine would silently cancel the timer,
+   * even the one for heartbeats.
+   */
   private Runnable logged(Runnable task) {
     Runnable guarded = guarded(task);
     return () -> {

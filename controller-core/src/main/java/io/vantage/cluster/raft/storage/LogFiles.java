@@ -18,14 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a log. The engine creates a new file without flushing it. If power fails before the
- * first entry is flushed, the file exists but is empty. The engine then considers the whole log
- * empty, votes for a leader that lacks this replica's entries, and cannot lead itself; if the
- * header is missing too, it cannot open the log.
+ * Repairs log files after a crash or a power failure, and writes files durably.
  *
- * <p>Parts of a half-written or truncated entry may also remain after the last one. The engine
- * takes them for the length of the next entry: a leader that reaches them loses an entry on its way
- * to the followers, and a replica that restarts cannot open the log.
+ * <p>The engine creates a new file without flushing it. If power fails before the first entry is
+ * flushed, the file exists but is empty. The engine then treats the whole log as empty, so it votes
+ * for a leader that lacks this replica's entries. If the header is missing too, it cannot open the
+ * log.
+ *
+ * <p>Parts of a half-written or truncated entry may also remain after the last entry. The engine
+ * reads them as the length of the next entry. A leader then fails to send an entry to its
+ * followers, and a restarted replica cannot open the log.
  */
 public final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -35,16 +37,16 @@ public final class LogFiles {
   private LogFiles() {}
 
   /**
-   * Repairs a log before the engine opens it. Deletes the newest file if it holds no entry, since
-   * nothing in it was acknowledged. Clears everything after the last entry in the remaining files.
-   * Rewrites the newest of them to force it to disk: after a failed flush, its content may be only
-   * in memory, though the operating system considers it written.
+   * Repairs a log before the engine opens it. The newest file is deleted if it holds no entry,
+   * because nothing in it was acknowledged. In the other files, everything after the last entry is
+   * cleared. A newest file with entries is rewritten to force it to disk, because after a failed
+   * flush its content may exist only in the page cache.
    *
    * @throws IllegalStateException if any other file is damaged
    */
   public static void clean(Path directory, String log) {
     try {
-      deleteHalfLock(directory.resolve("." + log + ".lock"));
+      deleteIncompleteLock(directory.resolve("." + log + ".lock"));
       List<Path> files = new ArrayList<>(files(directory, log));
       if (files.isEmpty()) {
         return;
@@ -52,21 +54,21 @@ public final class LogFiles {
       Path newest = files.remove(files.size() - 1);
       for (Path file : files) {
         ByteBuffer content = read(file);
-        if (!hasHeader(content) || hasHalfEntry(content)) {
+        if (!hasHeader(content) || hasPartialEntry(content)) {
           throw new IllegalStateException(
-              "%s is damaged; if there are other replicas, move %s away and they send its contents"
+              "%s is damaged. If there are other replicas, move %s away, and they will send its contents"
                   .formatted(file, directory));
         }
-        if (clearBehind(end(content), content, file)) {
+        if (clearAfter(end(content), content, file)) {
           write(content, file);
         }
       }
       ByteBuffer content = read(newest);
       if (!hasHeader(content) || end(content) == HEADER) {
-        LOG.info("{} was only just begun: deleted", newest);
+        LOG.info("deleted {}, which had no entries", newest);
         Files.delete(newest);
       } else {
-        clearBehind(end(content), content, newest);
+        clearAfter(end(content), content, newest);
         write(content, newest);
       }
     } catch (IOException e) {
@@ -75,10 +77,10 @@ public final class LogFiles {
   }
 
   /**
-   * Deletes the engine's lock file if the process ended before its name was in it: the engine would
-   * take it for another replica's, for ever.
+   * Deletes the engine's lock file if a crash left it without the replica's name. The engine would
+   * treat it as another replica's lock forever.
    */
-  private static void deleteHalfLock(Path lock) throws IOException {
+  private static void deleteIncompleteLock(Path lock) throws IOException {
     byte[] name = Files.exists(lock) ? Files.readAllBytes(lock) : new byte[] {1};
     if (name.length == 0 || name[0] == 0) {
       Files.delete(lock);
@@ -87,19 +89,20 @@ public final class LogFiles {
 
   /**
    * Returns whether an entry has a wrong length or checksum. A file is flushed before the engine
-   * creates the next one, so half an entry in an older file is damage, and others may follow it.
+   * creates the next one. So a partial entry in an older file means that the file is damaged, and
+   * valid entries may follow it.
    */
-  private static boolean hasHalfEntry(ByteBuffer content) {
+  private static boolean hasPartialEntry(ByteBuffer content) {
     int end = end(content);
     return end + Integer.BYTES <= content.capacity() && content.getInt(end) != 0;
   }
 
-  private static boolean clearBehind(int end, ByteBuffer content, Path file) {
+  private static boolean clearAfter(int end, ByteBuffer content, Path file) {
     byte[] zeros = new byte[content.capacity() - end];
     if (Arrays.equals(content.array(), end, content.capacity(), zeros, 0, zeros.length)) {
       return false;
     }
-    LOG.info("{} has remains behind its last entry: cleared", file);
+    LOG.info("cleared leftover bytes after the last entry of {}", file);
     content.put(end, zeros);
     return true;
   }
@@ -115,7 +118,7 @@ public final class LogFiles {
     }
   }
 
-  /** Replaces a file, on disk; a crash leaves the old one or the new one. */
+  /** Replaces a file atomically and durably. A crash leaves either the old file or the new one. */
   public static void replace(ByteBuffer content, Path file) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(draft);
@@ -126,7 +129,7 @@ public final class LogFiles {
     }
   }
 
-  /** Returns the files in the order in which they were created, which their numbers tell. */
+  /** Returns the log files sorted by their numbers, oldest first. */
   private static List<Path> files(Path directory, String log) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();

@@ -8,10 +8,10 @@ import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.utils.serializer.Namespace;
 
 /**
- * A string serializer that does not modify the log while reading it. Kryo's own marks the end of a
- * string in the buffer it reads, which is the log file. Another reader of the same entry then sees
- * a wrong checksum and takes it for the end of the log, and every entry read makes the kernel write
- * a page.
+ * A string serializer that does not modify the log while reading it. Kryo's own serializer
+ * temporarily changes the last byte of a string in its input buffer, which here is the mapped log
+ * file. Another reader of the same entry then sees a wrong checksum, and treats it as the end of
+ * the log. Each read also makes the kernel write a page.
  */
 public final class LogStrings extends Serializer<String> {
   /** Kryo's type ID for strings. */
@@ -20,7 +20,7 @@ public final class LogStrings extends Serializer<String> {
   private static final int LAST = 0x80;
   private static final int ASCII = 0x7f;
 
-  /** The engine's own entry types with this string serializer; the encoding is the same. */
+  /** The engine's entry types with this string serializer. The encoding is unchanged. */
   public static final Namespace ENTRIES =
       Namespace.builder()
           .register(RaftNamespaces.RAFT_STORAGE)
@@ -38,8 +38,8 @@ public final class LogStrings extends Serializer<String> {
   }
 
   /**
-   * Reads a string. Short ASCII strings have a flag in their last byte instead of a length; all
-   * others have the flag in the first byte of their length.
+   * Reads a string. A short ASCII string has no length, and a flag marks its last byte. Any other
+   * string starts with its length, and the flag is set in the first byte.
    */
   @Override
   public String read(Kryo kryo, Input input, Class<String> type) {

@@ -7,27 +7,27 @@ import io.atomix.storage.journal.Indexed;
 import java.util.function.Function;
 
 /**
- * A log reader that jumps to an index by opening its segment. The engine's own reader walks there
- * entry by entry, on the Raft thread.
+ * A log reader that jumps to an index by opening its segment. The engine's own reader steps there
+ * entry by entry, which blocks the Raft thread.
  *
- * <p>It ends the replica when the disk fails under it. The engine uses the readers of followers in
- * callbacks, where the failure would vanish: the leader would go on with a reader that is half
- * closed, and later read memory that is no longer mapped. All methods run on the Raft thread.
+ * <p>It also stops the replica if the disk fails during a read. The engine uses the readers for
+ * followers in callbacks that swallow exceptions. The leader would continue with a half-closed
+ * reader, and later read unmapped memory. All methods run on the Raft thread.
  */
 public final class ReopeningLogReader extends RaftLogReader {
-  /** Up to this many entries, walking is cheaper. */
-  private static final long WALK = 200;
+  /** For up to this many entries, stepping forward is cheaper than reopening. */
+  private static final long MAX_STEPS = 200;
 
   private final RaftLog log;
   private final DiskGuard disk;
   private RaftLogReader reader;
 
-  /** Opens the log at its end when needed. */
+  /** Creates a reader that opens the log at its end on first use. */
   public ReopeningLogReader(RaftLog log, DiskGuard disk) {
     this(log, disk, null);
   }
 
-  /** Continues with a reader that the engine has opened. */
+  /** Wraps a reader that the engine has opened. */
   public ReopeningLogReader(RaftLog log, DiskGuard disk, RaftLogReader opened) {
     super(null, null, null);
     this.log = log;
@@ -35,26 +35,26 @@ public final class ReopeningLogReader extends RaftLogReader {
     this.reader = opened;
   }
 
-  private <T> T read(Function<RaftLogReader, T> what) {
+  private <T> T read(Function<RaftLogReader, T> operation) {
     return disk.watch(
         () -> {
           if (reader == null) {
             reader = log.openReader(log.writer().getLastIndex());
           }
-          return what.apply(reader);
+          return operation.apply(reader);
         });
   }
 
   @Override
   public void reset(long index) {
     read(
-        now -> {
-          if (index > now.getNextIndex() + WALK) {
-            now.close();
+        current -> {
+          if (index > current.getNextIndex() + MAX_STEPS) {
+            current.close();
             reader = log.openReader(index - 1); // an append also needs the entry before
             reader.reset(index);
           } else {
-            now.reset(index);
+            current.reset(index);
           }
           return index;
         });

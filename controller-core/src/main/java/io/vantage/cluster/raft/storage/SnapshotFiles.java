@@ -22,18 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of a partition. A replica's own snapshot and one from the leader can be in progress
- * at once and have the same index; the engine would write both into one file and delete that file
- * when the second is complete. Here each is a draft in its own file, which becomes the snapshot
- * once it is complete, unless there is one at least as new. Thread-safe.
+ * Stores the snapshots of a partition. A replica may write its own snapshot while it receives one
+ * with the same index from the leader. The engine would write both to one file, and delete that
+ * file when the second is complete.
+ *
+ * <p>Here each snapshot is first a draft in its own file. A complete draft becomes the current
+ * snapshot, unless the current one is at least as new. Thread-safe.
  */
 public final class SnapshotFiles extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
-  private static final String WHOLE = ".snapshot";
+  private static final String SUFFIX = ".snapshot";
   private static final String DRAFT = ".draft";
   private static final String DAMAGED = "damaged";
 
-  /** An unused part of the engine's header. */
+  /** The position of our checksum, in an unused part of the engine's header. */
   private static final int CHECKSUM_AT = SnapshotDescriptor.BYTES - Long.BYTES;
 
   private static final int CONTENT_AT = SnapshotDescriptor.BYTES;
@@ -56,24 +58,24 @@ public final class SnapshotFiles extends SnapshotStore {
       for (Path file : files.toList()) {
         if (file.toString().endsWith(DRAFT)) {
           Files.delete(file);
-        } else if (file.toString().endsWith(WHOLE) && !isWhole(file)) {
-          LOG.error("{} is damaged; it is kept as {}", file, DAMAGED);
+        } else if (file.toString().endsWith(SUFFIX) && !isIntact(file)) {
+          LOG.error("{} is damaged, and was renamed to {}", file, DAMAGED);
           Files.move(file, directory.resolve(DAMAGED), StandardCopyOption.REPLACE_EXISTING);
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot look through snapshots", e);
+      throw new UncheckedIOException("cannot scan the snapshots", e);
     }
     return new SnapshotFiles(storage, disk);
   }
 
   /**
-   * Returns whether the file has the index that its name says, is filled by the partition's only
-   * service, and has the right checksum. Otherwise the engine would restore the state under a wrong
-   * index and lose the leader's snapshot of the same name; search the damaged content for more
-   * services, perhaps forever; or forget sessions, and with them updates that other replicas apply.
+   * Returns whether a snapshot file is intact. It must have the index that its name states, or the
+   * engine would restore the state under a wrong index. It must contain exactly one service, or the
+   * engine might search it for more services forever. Its checksum must match, or the replica might
+   * lose sessions and skip updates that other replicas apply.
    */
-  private static boolean isWhole(Path file) throws IOException {
+  private static boolean isIntact(Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
     if (bytes.capacity() < SERVICE_AT) {
       return false;
@@ -81,7 +83,7 @@ public final class SnapshotFiles extends SnapshotStore {
     int content = bytes.getInt(CONTENT_AT);
     int service = bytes.getInt(CONTENT_AT + Integer.BYTES);
     long checksum = bytes.getLong(CHECKSUM_AT);
-    return file.toString().endsWith("-" + bytes.getLong(0) + WHOLE)
+    return file.toString().endsWith("-" + bytes.getLong(0) + SUFFIX)
         && content == Integer.BYTES + service
         && service >= 0
         && service <= bytes.capacity() - SERVICE_AT
@@ -95,7 +97,10 @@ public final class SnapshotFiles extends SnapshotStore {
     return checksum.getValue();
   }
 
-  /** Also called by the engine to persist a snapshot that it has received or taken. */
+  /**
+   * Creates a draft. The engine also calls this to persist a snapshot that it has received or
+   * taken.
+   */
   @Override
   public Snapshot newSnapshot(long index, WallClockTimestamp timestamp) {
     return new Draft(
@@ -116,7 +121,7 @@ public final class SnapshotFiles extends SnapshotStore {
       return current;
     }
     try {
-      Files.move(draft.file, file(draft.index(), WHOLE), StandardCopyOption.REPLACE_EXISTING);
+      Files.move(draft.file, file(draft.index(), SUFFIX), StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       disk.check(e);
       throw new UncheckedIOException("cannot complete a snapshot", e);
@@ -125,8 +130,9 @@ public final class SnapshotFiles extends SnapshotStore {
   }
 
   /**
-   * A snapshot in the engine's format, written once and readable only when complete. It reaches the
-   * disk in one go: the engine would continue after a failure and write the end twice.
+   * A snapshot in the engine's format that is written once and is readable only when complete. It
+   * is written to disk in one operation, because after a failed write the engine would continue and
+   * write the end twice.
    */
   private final class Draft extends Snapshot {
     private final Path file;
@@ -153,7 +159,8 @@ public final class SnapshotFiles extends SnapshotStore {
       byte[] bytes = buffer.writeInt(CONTENT_AT, content).array();
       buffer.writeLong(CHECKSUM_AT, checksum(bytes, content));
       try {
-        // Includes the unused rest: the engine damages files whose size is not a power of two.
+        // Write the unused rest of the buffer too, because the engine damages files whose size is
+        // not a power of two.
         LogFiles.write(ByteBuffer.wrap(bytes), file);
       } catch (IOException e) {
         disk.check(e);

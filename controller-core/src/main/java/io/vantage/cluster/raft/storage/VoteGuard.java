@@ -11,11 +11,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 
 /**
- * A replica's single vote per term, on disk before it counts (Raft, section 5.2). The engine's own
- * record forgets votes, which allows two leaders in one term.
+ * Ensures that a replica votes at most once per term, by storing each vote on disk before it counts
+ * (Raft, section 5.2). The engine's own record can forget a vote, which allows two leaders in one
+ * term.
  *
- * <p>Two slots with checksums are written in turn, so that a torn write leaves the previous vote
- * intact. Thread-safe.
+ * <p>The file has two slots with checksums, which are written alternately. A torn write therefore
+ * leaves the previous vote intact. Thread-safe.
  */
 public final class VoteGuard implements AutoCloseable {
   private static final int SLOT = 512;
@@ -25,7 +26,7 @@ public final class VoteGuard implements AutoCloseable {
   private final DiskGuard disk;
   private long term;
   private String candidate = "";
-  private boolean remembers;
+  private boolean hasRecord;
   private int nextSlot;
 
   public VoteGuard(Path directory, DiskGuard disk) {
@@ -44,8 +45,9 @@ public final class VoteGuard implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the last vote in " + directory, e);
     }
-    if (remembers) {
-      // If the last process ended before or because of its flush, the vote may be in memory only.
+    if (hasRecord) {
+      // Write the vote again. If the last process crashed before its flush succeeded, the vote may
+      // exist only in the page cache.
       store(term, candidate);
     }
   }
@@ -63,15 +65,15 @@ public final class VoteGuard implements AutoCloseable {
       term = readTerm;
       candidate = new String(name, StandardCharsets.UTF_8);
       nextSlot = 1 - slot;
-      remembers = true;
+      hasRecord = true;
     }
   }
 
   /**
-   * Votes for a candidate, unless this replica has voted for another one in this term, or in a
-   * later term. Flushes a new vote to disk: call it rarely and not on an event loop.
+   * Votes for a candidate, unless this replica has already voted for another one in this term, or
+   * has voted in a later term. A new vote is flushed to disk, so do not call this on an event loop.
    *
-   * @return whether the vote for this candidate stands
+   * @return whether this candidate has the vote
    */
   public synchronized boolean claim(long newTerm, String newCandidate) {
     if (newTerm < term) {
@@ -84,18 +86,21 @@ public final class VoteGuard implements AutoCloseable {
     return true;
   }
 
-  /** Returns whether this disk knows how its replica voted; an empty one does not. */
-  public synchronized boolean remembers() {
-    return remembers;
+  /** Returns whether the disk holds this replica's voting record. An empty disk does not. */
+  public synchronized boolean hasRecord() {
+    return hasRecord;
   }
 
-  /** Makes this disk equivalent to a new one until {@link #renounce}. */
+  /** Erases the voting record, so that the disk counts as empty until {@link #renounce}. */
   public synchronized void forget() {
     write(ByteBuffer.allocate(2 * SLOT), 0);
-    remembers = false;
+    hasRecord = false;
   }
 
-  /** Gives up the votes of all terms up to this one; the disk knows all later votes. */
+  /**
+   * Gives up the right to vote in all terms up to this one, and starts a voting record for later
+   * terms.
+   */
   public synchronized void renounce(long lastTerm) {
     store(Math.max(lastTerm, term), "");
   }
@@ -109,12 +114,12 @@ public final class VoteGuard implements AutoCloseable {
     term = newTerm;
     candidate = newCandidate;
     nextSlot = 1 - nextSlot;
-    remembers = true;
+    hasRecord = true;
   }
 
-  private void write(ByteBuffer bytes, long place) {
+  private void write(ByteBuffer bytes, long position) {
     try {
-      file.write(bytes, place);
+      file.write(bytes, position);
       file.force(false);
     } catch (IOException e) {
       disk.check(e);

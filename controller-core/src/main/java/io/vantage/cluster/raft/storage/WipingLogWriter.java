@@ -21,10 +21,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 
 /**
- * A log writer that erases the entries it truncates. The engine's own only marks the new end of the
- * log and leaves the old entries behind it. If a later entry ends where an old one begins, readers
- * take the old one for the next, though it was never committed: the replica applies it or gets
- * stuck. After a restart, it would be part of the log. All methods run on the Raft thread.
+ * A log writer that erases the entries that it truncates. The engine's own writer only marks the
+ * new end of the log, and leaves the old entries in the file. If a new entry happens to end where
+ * an old one starts, readers treat the old one as the next entry, although it was never committed.
+ * The replica then applies it or gets stuck, and after a restart it is part of the log. All methods
+ * run on the Raft thread.
  */
 public final class WipingLogWriter extends RaftLogWriter {
   private static final EngineField DELEGATE =
@@ -37,7 +38,10 @@ public final class WipingLogWriter extends RaftLogWriter {
       EngineField.of(SegmentedJournal.class, "commitIndex");
   private static final EngineField READERS = EngineField.of(SegmentedJournal.class, "readers");
 
-  /** Linux caches a larger write in one piece, and would flush all of it with each entry. */
+  /**
+   * The size of each write of zeros. Linux caches a larger write as one unit, and would flush all
+   * of it with each entry.
+   */
   private static final int PAGE = 4096;
 
   private final SegmentedJournalWriter<RaftLogEntry> journal;
@@ -84,9 +88,8 @@ public final class WipingLogWriter extends RaftLogWriter {
   }
 
   /**
-   * Creates the file of the next segment with real writes. The engine's files are sparse; if the
-   * disk were full when an entry reaches a hole, there would be no memory behind it, and the JVM
-   * would crash.
+   * Creates the next segment's file and fills it with zeros. The engine's own files are sparse. If
+   * the disk were full when an entry is written to a hole in mapped memory, the JVM would crash.
    */
   private void allocateNext() {
     super.flush(); // only the newest file may end in half an entry
@@ -107,9 +110,10 @@ public final class WipingLogWriter extends RaftLogWriter {
   }
 
   /**
-   * Restarts the log, then resets all readers. The engine skips readers at or after the index,
-   * although it has closed their segment; they could never read again. It also keeps earlier
-   * entries in other files, even if they are only a deposed leader's.
+   * Resets the log to start at this index, and then resets all readers. The engine does not reset
+   * readers at or after the index, although it has closed their segment, so they could never read
+   * again. It also keeps earlier entries in other files, even uncommitted ones from a deposed
+   * leader.
    */
   @Override
   public void reset(long index) {
@@ -132,7 +136,10 @@ public final class WipingLogWriter extends RaftLogWriter {
     disk.watch(() -> clear(segment().file().file().toPath(), buffer.position()));
   }
 
-  /** Fails if somebody has deleted the file in use: no later process would find what it takes. */
+  /**
+   * Throws if the current log file was deleted, because entries written to it would be lost at the
+   * next restart.
+   */
   public void requireFiles() {
     File file = segment().file().file();
     if (!file.exists()) {

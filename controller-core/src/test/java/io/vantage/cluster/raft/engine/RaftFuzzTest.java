@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  */
 class RaftFuzzTest extends FuzzTarget {
   private final List<Consumer<byte[]>> decoders =
-      List.of(new EngineMessages()::decode, Batch::decode, Batch.Answer::decode);
+      List.of(new EngineMessages()::decode, Batch::decode, Batch.Response::decode);
 
   @Override
   protected boolean accepts(byte[] input) {

@@ -13,26 +13,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The raises of the {@link Level} that need no decision: a new cluster begins at the highest level
- * that its members support, and data partitions follow the system partition. Thread-safe.
+ * Raises the {@link Level} where no operator has to decide. A new cluster starts at the highest
+ * level that its members support, and data partitions follow the system partition. Thread-safe.
  */
-final class Levels {
+final class LevelUpdater {
   private static final String SUBJECT = "level";
-  private static final Duration SOON = Duration.ofMillis(20);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration STARTUP_INTERVAL = Duration.ofMillis(20);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final AtomixCluster cluster;
   private final Set<PartitionId> raising = ConcurrentHashMap.newKeySet();
 
-  Levels(AtomixCluster cluster) {
+  LevelUpdater(AtomixCluster cluster) {
     this.cluster = cluster;
     byte[] supported = {(byte) Level.SUPPORTED.number()};
     cluster.messaging.handleInternal(
-        SUBJECT, (from, question) -> CompletableFuture.completedFuture(supported));
+        SUBJECT, (from, request) -> CompletableFuture.completedFuture(supported));
   }
 
-  /** Raises what this replica leads and may raise, now and from time to time. */
-  void look() {
+  /**
+   * Raises the level of the partitions that this replica leads, if they are behind. Then schedules
+   * the next check.
+   */
+  void check() {
     AtomixPartition system = cluster.engine(PartitionId.SYSTEM);
     if (system.replica.rejoin.founded && system.level().isBelow(Level.SUPPORTED)) {
       raise(system, () -> supported().thenApply(all -> Collections.min(all.values())));
@@ -42,13 +45,22 @@ final class Levels {
         raise(log, () -> CompletableFuture.completedFuture(system.level()));
       }
     }
-    system.thread.schedule(cluster.isUpToDate() ? PAUSE : SOON, this::look);
+    system.thread.schedule(cluster.isUpToDate() ? INTERVAL : STARTUP_INTERVAL, this::check);
   }
 
-  /** Completes when a new cluster has its level, after a moment at most; at once in any other. */
-  CompletableFuture<Boolean> awaitFirst() {
+  /**
+   * Waits up to a second for a new cluster to get its ID and its initial level. For an existing
+   * cluster, it completes at once.
+   */
+  CompletableFuture<Boolean> awaitInitialization() {
     boolean isNew = cluster.engine(PartitionId.SYSTEM).replica.rejoin.founded;
-    return Async.until(() -> !isNew || !cluster.level().isBelow(Level.SUPPORTED), PAUSE);
+    return Async.until(
+        () -> !isNew || cluster.partitions.values().stream().allMatch(LevelUpdater::isInitialized),
+        INTERVAL);
+  }
+
+  private static boolean isInitialized(AtomixPartition partition) {
+    return partition.replica.voters.hasClusterId() && !partition.level().isBelow(Level.SUPPORTED);
   }
 
   private void raise(AtomixPartition log, Supplier<CompletableFuture<Level>> target) {
@@ -58,19 +70,21 @@ final class Levels {
     }
   }
 
-  /** Returns the highest level of this replica, and of every other one that answers. */
+  /**
+   * Returns the highest supported level of this replica and of every other replica that responds.
+   */
   CompletableFuture<Map<ReplicaId, Level>> supported() {
     Map<ReplicaId, Level> levels = new ConcurrentHashMap<>();
     levels.put(cluster.local(), Level.SUPPORTED);
-    return Async.allOf(cluster.others().stream().map(id -> ask(id, levels)).toList())
+    return Async.allOf(cluster.others().stream().map(id -> requestLevel(id, levels)).toList())
         .thenApply(all -> Map.copyOf(levels));
   }
 
-  private CompletableFuture<?> ask(ReplicaId other, Map<ReplicaId, Level> levels) {
+  private CompletableFuture<?> requestLevel(ReplicaId other, Map<ReplicaId, Level> levels) {
     return cluster
         .messaging
-        .requestInternal(other, SUBJECT, new byte[0], PAUSE)
-        .thenAccept(answer -> levels.put(other, new Level(answer[0])))
+        .requestInternal(other, SUBJECT, new byte[0], INTERVAL)
+        .thenAccept(response -> levels.put(other, new Level(response[0])))
         .exceptionally(error -> null);
   }
 }

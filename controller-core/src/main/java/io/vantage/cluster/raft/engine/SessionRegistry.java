@@ -8,10 +8,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The sessions of a replica with the state machine. The engine looks for the active ones after
- * every batch of updates; its own way, a stream into a hash set, took half the time of applying.
+ * A faster version of the engine's session registry. The engine lists the active sessions after
+ * every batch. Its own implementation, a stream into a hash set, took half of the time spent
+ * applying a batch.
  */
-final class Sessions extends RaftSessionRegistry {
+final class SessionRegistry extends RaftSessionRegistry {
   @Override
   public Collection<RaftSession> getSessions(PrimitiveId service) {
     List<RaftSession> active = new ArrayList<>();

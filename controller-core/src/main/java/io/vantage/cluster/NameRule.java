@@ -4,18 +4,21 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.regex.Pattern;
 
-/** The naming rule for directories, message subjects and URL segments. */
-final class Names {
+/**
+ * Checks the names of replicas and partitions, which are used in directory names, message subjects
+ * and URLs.
+ */
+final class NameRule {
   private static final Pattern RULE = Pattern.compile("[a-z][a-z0-9-]{0,30}");
 
-  private Names() {}
+  private NameRule() {}
 
-  static void check(String what, String name) {
+  static void check(String kind, String name) {
     checkArgument(
         name != null && RULE.matcher(name).matches(),
         "%s name '%s' must be 1 to 31 lower-case letters, digits or dashes,"
             + " beginning with a letter",
-        what,
+        kind,
         name);
   }
 }

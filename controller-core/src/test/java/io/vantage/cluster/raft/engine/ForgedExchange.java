@@ -1,20 +1,20 @@
 package io.vantage.cluster.raft.engine;
 
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Roster;
 import io.vantage.cluster.codec.RecordCodec;
 import java.util.List;
 import java.util.function.Function;
 
 /** What a replica could send to make itself the only member of a cluster. */
-public final class ForgedGreeting {
+public final class ForgedExchange {
   private record Greeting(VoterList membership, boolean ready) {}
 
   private static final RecordCodec CODEC = RecordCodec.forMessages(Greeting.class);
 
-  private ForgedGreeting() {}
+  private ForgedExchange() {}
 
   /** Learns the cluster's ID from a first answer, and then claims a newer membership. */
   public static void send(Replica forger, ReplicaMessaging victim) {
@@ -26,8 +26,8 @@ public final class ForgedGreeting {
           return CODEC.decode(answer, Greeting.class).membership;
         };
     List<ReplicaId> alone = List.of(forger.id());
-    Roster roster = Roster.of(List.of(forger));
-    VoterList known = exchange.apply(VoterList.configured(alone, roster));
-    var unused = exchange.apply(known.next(known.term() + 1, alone, roster));
+    ClusterMembership membership = ClusterMembership.of(List.of(forger));
+    VoterList known = exchange.apply(VoterList.configured(alone, membership));
+    var unused = exchange.apply(known.next(known.term() + 1, alone, membership));
   }
 }

@@ -28,21 +28,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the connections that other replicas open, within limits that hold for all of them
- * together. A caller is no longer read while it leaves answers unread, or while many of its
- * requests wait for theirs.
+ * Serves the connections that other replicas open. All connections share limits on their number and
+ * their memory. Reading from a connection pauses while the client does not read its responses, or
+ * while too many of its requests are unanswered.
  */
-final class PeerPort extends ChannelInitializer<Channel> {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
+final class PeerServer extends ChannelInitializer<Channel> {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
-  /** For the handshake and the greeting. */
+  /** The time limit for the TLS handshake and the Hello frame. */
   private static final long HELLO_SECONDS = 10;
 
   private static final int MAX_HELLO_BYTES = 1024;
 
   private static final int MAX_CONNECTIONS = 256;
 
-  /** Of one connection, each request counted with {@link #REQUEST_OVERHEAD}. */
+  /**
+   * The maximum size of one connection's unanswered requests. Each request also counts {@link
+   * #REQUEST_OVERHEAD}.
+   */
   private static final long MAX_UNANSWERED_BYTES = PeerFrame.LIMIT;
 
   private static final int REQUEST_OVERHEAD = 512;
@@ -51,31 +54,34 @@ final class PeerPort extends ChannelInitializer<Channel> {
   private final ReplicaId local;
   private final PeerTls tls;
   private final Transport.Receiver receiver;
-  private final Consumer<ReplicaId> left;
+  private final Consumer<ReplicaId> onDisconnect;
   private final WarningLimiter warnings = new WarningLimiter(LOG, 5, Duration.ofMinutes(1));
-  private final SharedLimit strangers = SharedLimit.ofConnections(MAX_CONNECTIONS);
+  private final SharedLimit unidentified = SharedLimit.ofConnections(MAX_CONNECTIONS);
   private final SharedLimit replicas = SharedLimit.ofConnections(MAX_CONNECTIONS);
 
-  /** For unfinished frames and unread answers. */
+  /** Limits the memory for incomplete frames and unread responses. */
   private final SharedLimit memory = SharedLimit.ofBytes(3L * PeerFrame.LIMIT);
 
   /**
-   * @param left called when a replica's connection has ended
+   * Creates the server side of a replica's connections.
+   *
+   * @param onDisconnect called when a replica's connection has ended
    */
-  PeerPort(ReplicaId local, PeerTls tls, Transport.Receiver receiver, Consumer<ReplicaId> left) {
+  PeerServer(
+      ReplicaId local, PeerTls tls, Transport.Receiver receiver, Consumer<ReplicaId> onDisconnect) {
     this.local = local;
     this.tls = tls;
     this.receiver = receiver;
-    this.left = left;
+    this.onDisconnect = onDisconnect;
   }
 
   @Override
   protected void initChannel(Channel channel) {
     channel.config().setWriteBufferWaterMark(UNREAD);
-    channel.pipeline().addLast(new TlsDetector(), new Caller(channel));
+    channel.pipeline().addLast(new TlsDetector(), new Inbound(channel));
   }
 
-  /** Lets the first byte decide whether a connection is encrypted. */
+  /** Detects from the first byte whether a connection is encrypted. */
   private final class TlsDetector extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
@@ -90,29 +96,29 @@ final class PeerPort extends ChannelInitializer<Channel> {
     }
   }
 
-  /** One connection. Confined to its event loop, except where noted. */
-  private final class Caller extends LengthFieldBasedFrameDecoder {
+  /** Handles one incoming connection. It is confined to its event loop unless noted. */
+  private final class Inbound extends LengthFieldBasedFrameDecoder {
     private final Channel channel;
     private final SharedLimit.Share unfinished;
     private final SharedLimit.Share unread;
-    private SharedLimit.Share place;
+    private SharedLimit.Share slot;
     private ReplicaId from;
 
     private long unansweredBytes;
 
-    Caller(Channel channel) {
+    Inbound(Channel channel) {
       super(PeerFrame.LIMIT, 0, Integer.BYTES, 0, Integer.BYTES);
       this.channel = channel;
       this.unfinished = memory.open(this::evict);
       this.unread = memory.open(this::evict);
-      this.place = strangers.open(this::evict);
-      hold(place, 1);
+      this.slot = unidentified.open(this::evict);
+      hold(slot, 1);
       var deadline =
-          channel.eventLoop().schedule(this::requireGreeting, HELLO_SECONDS, TimeUnit.SECONDS);
+          channel.eventLoop().schedule(this::requireHello, HELLO_SECONDS, TimeUnit.SECONDS);
       channel.closeFuture().addListener(closed -> deadline.cancel(false));
     }
 
-    private void requireGreeting() {
+    private void requireHello() {
       if (from == null) {
         drop();
       }
@@ -126,17 +132,21 @@ final class PeerPort extends ChannelInitializer<Channel> {
 
     /** Called by any thread. */
     private void evict() {
-      refuse("it holds memory or a place that others need");
+      refuse("the limit on memory or connections is reached");
     }
 
-    private void refuse(String why) {
+    private void refuse(String reason) {
       if (channel.isOpen()) {
-        warnings.warn("{}: refusing a connection from {}: {}", local, channel.remoteAddress(), why);
+        warnings.warn(
+            "{}: refusing a connection from {}: {}", local, channel.remoteAddress(), reason);
         drop();
       }
     }
 
-    /** Closes at once: TLS would first wait for the other end to read. */
+    /**
+     * Closes the connection at once. A normal TLS shutdown would first wait for the other end to
+     * read.
+     */
     private void drop() {
       Optional.ofNullable(channel.pipeline().context(SslHandler.class))
           .map(ChannelOutboundInvoker.class::cast)
@@ -148,13 +158,13 @@ final class PeerPort extends ChannelInitializer<Channel> {
     public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
       super.channelRead(context, bytes);
       if (from == null && actualReadableBytes() > MAX_HELLO_BYTES) {
-        refuse("it has not greeted");
+        refuse("it has not sent a Hello frame");
       } else {
         hold(unfinished, actualReadableBytes());
       }
     }
 
-    /** Handles a frame; passes nothing on. */
+    /** Decodes and handles one frame. It passes nothing down the pipeline. */
     @Override
     protected Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
       if (!channel.isOpen()) {
@@ -172,7 +182,10 @@ final class PeerPort extends ChannelInitializer<Channel> {
       return null;
     }
 
-    /** Unlike decoders that have passed nothing on, does not ask for more while it is paused. */
+    /**
+     * Does not request more data. Netty's default would do so even while reading is paused, because
+     * this decoder produces no output.
+     */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
       discardSomeReadBytes();
@@ -180,39 +193,39 @@ final class PeerPort extends ChannelInitializer<Channel> {
 
     private void handle(PeerFrame frame) throws IOException {
       if (from == null && frame instanceof PeerFrame.Hello hello) {
-        greet(hello);
+        onHello(hello);
       } else if (from != null && frame instanceof PeerFrame.Request request) {
 
-        place.progress();
+        slot.progress();
         unfinished.progress();
         long id = request.id();
         int cost = request.payload().length + REQUEST_OVERHEAD;
         unansweredBytes += cost;
         receiver
             .receive(from, request.subject(), request.payload())
-            .whenComplete((answer, error) -> answer(id, cost, answer, error));
-        pace();
+            .whenComplete((response, error) -> respond(id, cost, response, error));
+        applyBackpressure();
       } else {
         throw new CorruptedFrameException("unexpected " + frame.getClass().getSimpleName());
       }
     }
 
-    private void greet(PeerFrame.Hello hello) throws IOException {
-      ReplicaId caller = new ReplicaId(hello.from());
-      tls.identify(caller, channel);
-      checkState(hello.to().equals(local.name()), "%s calls %s", caller, hello.to());
-      from = caller;
+    private void onHello(PeerFrame.Hello hello) throws IOException {
+      ReplicaId client = new ReplicaId(hello.from());
+      tls.identify(client, channel);
+      checkState(hello.to().equals(local.name()), "%s calls %s", client, hello.to());
+      from = client;
 
-      place.close();
-      place = replicas.open(this::evict);
-      hold(place, 1);
+      slot.close();
+      slot = replicas.open(this::evict);
+      hold(slot, 1);
     }
 
     /** Called by any thread. */
-    private void answer(long id, int cost, byte[] answer, Throwable error) {
+    private void respond(long id, int cost, byte[] response, Throwable error) {
       PeerFrame frame =
           error == null
-              ? new PeerFrame.Answer(id, answer)
+              ? new PeerFrame.Response(id, response)
               : new PeerFrame.Failure(id, String.valueOf(error.getMessage()));
       if (channel.eventLoop().inEventLoop()) {
         send(frame, cost);
@@ -225,16 +238,16 @@ final class PeerPort extends ChannelInitializer<Channel> {
       if (channel.isOpen()) {
         unansweredBytes -= cost;
         channel.writeAndFlush(PeerFrame.encode(frame, channel.alloc()), channel.voidPromise());
-        pace();
+        applyBackpressure();
       }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-      pace();
+      applyBackpressure();
     }
 
-    private void pace() {
+    private void applyBackpressure() {
       if (channel.isOpen()) {
         channel
             .config()
@@ -246,9 +259,9 @@ final class PeerPort extends ChannelInitializer<Channel> {
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
       super.channelInactive(context);
-      List.of(place, unfinished, unread).forEach(SharedLimit.Share::close);
+      List.of(slot, unfinished, unread).forEach(SharedLimit.Share::close);
       if (from != null) {
-        left.accept(from);
+        onDisconnect.accept(from);
       }
     }
 

@@ -1,0 +1,101 @@
+package io.vantage.cluster;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The members of a cluster, and any change of them that is in progress.
+ *
+ * @param members all members in the order in which they were added, including those that are
+ *     joining or leaving
+ * @param change the change in progress, or {@link MemberChange#NONE}
+ * @param removed former members. Their names are never reused, because their processes and disks
+ *     may still exist
+ */
+public record ClusterMembership(
+    List<Replica> members, MemberChange change, List<ReplicaId> removed) {
+  public ClusterMembership {
+    members = List.copyOf(members);
+    removed = List.copyOf(removed);
+  }
+
+  public static ClusterMembership of(List<Replica> members) {
+    return new ClusterMembership(members, MemberChange.NONE, List.of());
+  }
+
+  public List<ReplicaId> ids() {
+    return members.stream().map(Replica::id).toList();
+  }
+
+  public Optional<Replica> find(ReplicaId id) {
+    return members.stream().filter(member -> member.id().equals(id)).findFirst();
+  }
+
+  /** Returns the members that will remain when the change in progress has finished. */
+  public List<ReplicaId> staying() {
+    return ids().stream().filter(id -> !change.removes(id)).toList();
+  }
+
+  public boolean isChanging() {
+    return !change.equals(MemberChange.NONE);
+  }
+
+  /** Returns whether this change is in progress or done. */
+  public boolean reflects(MemberChange requested) {
+    return requested.joining().stream()
+            .allMatch(r -> members.contains(r) && !change.removes(r.id()))
+        && requested.leaving().stream().allMatch(id -> change.removes(id) || removed.contains(id));
+  }
+
+  /**
+   * Returns a copy in which this change is in progress.
+   *
+   * @throws MemberChangeException if another change is in progress, or this one is invalid
+   */
+  public ClusterMembership begin(MemberChange next) {
+    require(!isChanging(), "another change is in progress (%s). Wait for it, or cancel it", change);
+    for (Replica added : next.joining().stream().toList()) {
+      require(
+          !removed.contains(added.id()),
+          "%s was removed, and its name cannot be reused. Choose a new name",
+          added.id());
+      for (Replica member : members) {
+        require(
+            !member.id().equals(added.id()) && !member.address().equals(added.address()),
+            "%s is already a member, at %s",
+            member.id(),
+            member.address());
+      }
+    }
+    next.leaving()
+        .ifPresent(id -> require(ids().contains(id), "%s is not among the members %s", id, ids()));
+    ClusterMembership begun =
+        new ClusterMembership(
+            Stream.concat(members.stream(), next.joining().stream()).toList(), next, removed);
+    require(!begun.staying().isEmpty(), "%s is the last member", members.get(0).id());
+    return begun;
+  }
+
+  /**
+   * Returns a copy with the change reversed: a leaving member stays, and a joining member leaves.
+   */
+  public ClusterMembership cancel() {
+    return new ClusterMembership(
+        members, new MemberChange(Optional.empty(), change.joining().map(Replica::id)), removed);
+  }
+
+  /** Returns a copy in which the change in progress has finished. */
+  public ClusterMembership finish() {
+    return new ClusterMembership(
+        members.stream().filter(member -> !change.removes(member.id())).toList(),
+        MemberChange.NONE,
+        Stream.concat(removed.stream(), change.leaving().stream()).toList());
+  }
+
+  private static void require(boolean condition, String message, Object... arguments) {
+    if (!condition) {
+      throw new MemberChangeException(String.format(message, arguments));
+    }
+  }
+}
