@@ -71,8 +71,8 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- More than one where tests wait, or take long. -->
     <test.processes>1</test.processes>
-    <!-- For tests that need addresses, ports or Open vSwitch for themselves: more with scripts/bin/java. -->
-    <test.worlds>1</test.worlds>
+    <!-- Parallel JVMs for tests that start replicas. More than one needs scripts/bin/java. -->
+    <test.clusters>1</test.clusters>
     <test.timeout>15m</test.timeout>
     <junit.version>5.14.4</junit.version>
     <selenium.version>4.53.0</selenium.version>

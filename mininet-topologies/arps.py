@@ -1,4 +1,4 @@
-"""ARP requests of hosts: who answers them, who else receives them, and how long an answer takes."""
+"""Sends ARP requests from hosts, and records who replies, who else receives them, and how long a reply takes."""
 
 from __future__ import annotations
 
@@ -26,23 +26,23 @@ class Station:
     mac: str
 
 
-def ask(stations: Mapping[str, Station], asker: str, sender: str, wanted: str, timeout: float) -> dict[str, Any]:
-    """Sends an ARP request for an address in the name of `sender`, and listens for `timeout` seconds at every host."""
+def ask(stations: Mapping[str, Station], requester: str, sender: str, target_ip: str, timeout: float) -> dict[str, Any]:
+    """Sends an ARP request with the source address `sender`, and listens on every host until the timeout."""
     sockets = {_listener(station): name for name, station in stations.items()}
     try:
-        mine = next(raw for raw, name in sockets.items() if name == asker)
+        mine = next(raw for raw, name in sockets.items() if name == requester)
         began = time.monotonic()
-        mine.send(_broadcast(stations[asker], sender, wanted))
+        mine.send(_broadcast(stations[requester], sender, target_ip))
         macs: list[str] = []
         heard: set[str] = set()
         took = None
         while (left := began + timeout - time.monotonic()) > 0:
             for raw in select.select(list(sockets), [], [], left)[0]:
                 kind, mac, source, target = read(raw.recv(2048))
-                if kind == REPLY and raw is mine and source == wanted:
+                if kind == REPLY and raw is mine and source == target_ip:
                     took = took or round((time.monotonic() - began) * 1000, 3)
                     macs.append(mac)
-                elif kind == REQUEST and raw is not mine and (source, target) == (sender, wanted):
+                elif kind == REQUEST and raw is not mine and (source, target) == (sender, target_ip):
                     heard.add(sockets[raw])
         return {"macs": macs, "heardBy": sorted(heard), "ms": took}
     finally:
@@ -56,19 +56,19 @@ class Stopwatch:
     def __init__(self) -> None:
         self._sockets: dict[Station, socket.socket] = {}
 
-    def time(self, askers: Mapping[str, Station], wanted: str, timeout: float) -> list[float | None]:
-        """Sends one request from each host, given by its address. Returns milliseconds, or None without an answer."""
+    def time(self, askers: Mapping[str, Station], target_ip: str, timeout: float) -> list[float | None]:
+        """Sends one request from each host, given by its address. Returns the times in ms, or None for no reply."""
         sockets = [self._empty_socket(station) for station in askers.values()]
         sent = {}
         for raw, (address, station) in zip(sockets, askers.items()):
             sent[raw] = time.monotonic()
-            raw.send(_broadcast(station, address, wanted))
+            raw.send(_broadcast(station, address, target_ip))
         took: dict[socket.socket, float] = {}
         end = time.monotonic() + timeout
         while len(took) < len(sockets) and (left := end - time.monotonic()) > 0:
             for raw in select.select(sockets, [], [], left)[0]:
                 kind, _, source, _ = read(raw.recv(2048))
-                if (kind, source) == (REPLY, wanted):
+                if (kind, source) == (REPLY, target_ip):
                     took.setdefault(raw, round((time.monotonic() - sent[raw]) * 1000, 3))
         return [took.get(raw) for raw in sockets]
 
@@ -87,19 +87,19 @@ class Stopwatch:
         return raw
 
 
-def _broadcast(station: Station, sender: str, wanted: str) -> bytes:
+def _broadcast(station: Station, sender: str, target_ip: str) -> bytes:
     own = bytes.fromhex(station.mac.replace(":", ""))
-    return BROADCAST + own + struct.pack("!H", ETH_P_ARP) + request(own, sender, wanted)
+    return BROADCAST + own + struct.pack("!H", ETH_P_ARP) + request(own, sender, target_ip)
 
 
-def request(mac: bytes, sender: str, wanted: str) -> bytes:
+def request(mac: bytes, sender: str, target_ip: str) -> bytes:
     """Returns an ARP request (RFC 826) without its Ethernet header."""
     head = struct.pack("!HHBBH", 1, 0x0800, 6, 4, REQUEST)
-    return head + mac + socket.inet_aton(sender) + bytes(6) + socket.inet_aton(wanted)
+    return head + mac + socket.inet_aton(sender) + bytes(6) + socket.inet_aton(target_ip)
 
 
 def read(frame: bytes) -> tuple[int, str, str, str]:
-    """Returns operation, sender's MAC address, and sender's and target's address; operation 0 if it is not ARP."""
+    """Returns the operation (0 if it is not ARP), the sender's MAC address, and the sender's and target's IP."""
     if len(frame) < 42 or frame[12:14] != b"\x08\x06":
         return 0, "", "", ""
     kind = struct.unpack_from("!H", frame, 20)[0]

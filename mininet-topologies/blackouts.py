@@ -1,4 +1,4 @@
-"""Background pings during a failure, and the longest time for which none got through."""
+"""Pings in the background during a failure, and measures the longest time for which no ping got through."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ MAX_OUTSTANDING = 20_000
 
 @dataclass
 class Blackout:
-    """The results of one pair's pings, added in the order of sending. Not thread-safe.
+    """Collects the results of one pair's pings, which are added in the order of sending. Not thread-safe.
 
-    A gap is the time between sending two answered pings with none answered in between (the ends of the
-    run count as answered), so without loss it equals the interval. A silence is the same for the
-    arrival of the replies, so it also shows pings that were delayed.
+    A gap is the time between sending two consecutive answered pings, so without loss it equals the interval.
+    The start and the end of the run count as answered pings. A silence is the time between the arrival of two
+    consecutive replies, so it also shows pings that were delayed.
     """
 
     timeout: float
@@ -41,7 +41,7 @@ class Blackout:
         self._open.append(echo)
 
     def settle(self, now: float) -> list[Echo]:
-        """Counts pings that were answered or are overdue at `now`; returns the overdue ones."""
+        """Counts the pings that were answered or have timed out at `now`, and returns those that have timed out."""
         overdue = []
         while self._open and (self._open[0].replied is not None or now - self._open[0].sent > self.timeout):
             echo = self._open.popleft()
@@ -61,7 +61,7 @@ class Blackout:
 
     @property
     def open(self) -> int:
-        """Number of pings neither answered nor overdue at the last `settle`."""
+        """Returns the number of pings that were still in flight at the last `settle`."""
         return len(self._open)
 
     def _answer(self, echo: Echo, replied: float) -> None:
@@ -72,7 +72,7 @@ class Blackout:
         self._answered_at, self._arrived_at = echo.sent, max(self._arrived_at, replied)
 
     def report(self) -> dict[str, Any]:
-        """Returns the results for a JSON answer."""
+        """Returns the results for a JSON response."""
         return {
             "sent": self.sent,
             "received": self.received,
@@ -88,7 +88,7 @@ class BackgroundPings:
     def __init__(
         self, engine: EchoEngine, pairs: list[tuple[str, str, str]], interval: float, timeout: float
     ) -> None:
-        """pairs: (source, name of target, address of target)."""
+        """Starts pinging. Each pair is a tuple of the source, the name of the target, and its address."""
         self._engine = engine
         self._interval = interval
         self._timeout = timeout
@@ -141,12 +141,12 @@ class BackgroundPings:
                 self._engine.forget(flow.settle(time.monotonic()))
             due += self._interval
             late = time.monotonic() - due
-            if late > 0:  # The machine was too busy: a gap caused by this process, which the report must show.
+            if late > 0:  # This process fell behind. The report must show that it caused the gap itself.
                 self._behind = max(self._behind, late)
                 due += late
             self._stopped.wait(max(0.0, due - time.monotonic()))
 
 
 def loss_percent(sent: int, received: int) -> float:
-    """Returns the loss in percent; 100 if nothing was sent."""
+    """Returns the loss in percent, or 100 if nothing was sent."""
     return 100.0 if not sent else round(100.0 * (sent - received) / sent, 3)

@@ -1,4 +1,4 @@
-"""Controllers of a Mininet network: replicas that are already running, or a cluster that starts with it."""
+"""Provides the controllers of a Mininet network: running replicas, or a cluster that starts with the network."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ OPENFLOW_PORT = 6653
 API_PORT = 8181
 MAX_REPLICAS = 9
 START_DEADLINE_SECONDS = 600
-"""Long, because the first start builds the project."""
+"""This is long, because the first start builds the project."""
 NETWORK_DEADLINE_SECONDS = 30
-_DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-"""Ignores `http_proxy`: a proxy does not reach the replicas of this machine."""
+_NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+"""Ignores `http_proxy`, because a proxy cannot reach the replicas of this machine."""
 _DEGREES = ("latitude", "longitude")
-_OURS = {"by": "mininet"}
-"""Ends the places that this module has stored."""
+_OWNER_MARK = {"by": "mininet"}
+"""Marks the locations that this module has stored."""
 
 
 class ClusterError(Exception):
@@ -53,12 +53,12 @@ class Replica:
     protocol: str = "tcp"
 
     def IP(self) -> str:
-        """Mininet's name for the address."""
+        """Returns the address, under the name that Mininet expects."""
         return self.ip
 
 
 def replicas_at(text: str) -> list[Replica]:
-    """Parses '127.0.0.1:6653,127.0.0.2:6653'; the port may be omitted."""
+    """Parses '127.0.0.1:6653,127.0.0.2:6653'. The port may be omitted."""
     replicas = []
     for i, part in enumerate(text.split(","), 1):
         ip, _, port = part.strip().partition(":")
@@ -85,7 +85,7 @@ class Replicas(Controller):
         super().__init__(name, ip=replicas[0].ip, port=replicas[0].port, **params)
 
     def checkListening(self) -> None:
-        """Nothing to check: switches retry until the replicas answer."""
+        """Does nothing, because switches retry until the replicas answer."""
 
     def endpoints(self, switch: Any) -> list[Replica]:
         """Returns the replicas with the addresses at which this switch reaches them."""
@@ -100,22 +100,22 @@ class Replicas(Controller):
         ]
 
     def start(self) -> None:
-        """Does nothing: the replicas are already running."""
+        """Does nothing, because the replicas are already running."""
 
     def stop(self, *args: Any, **kwargs: Any) -> None:
-        """Ends only Mininet's shell; the replicas keep running."""
+        """Stops only Mininet's shell. The replicas keep running."""
         self.terminate()
 
 
 class VantageCluster(Replicas):
-    """`--controller vantage[,N][,at=PLACES][,apps=a+b][,dir=D]`: starts N replicas with the network, and stops them.
+    """`--controller vantage[,N][,at=SITES][,apps=a+b][,dir=D]`: starts N replicas with the network, and stops them.
 
-    With `at` (places joined by +, or auto), messages between replicas, and between switches and replicas, are
-    delayed by the distances of the network. Without arguments, it uses Vantage if that runs on this machine already.
+    With `at` (sites joined by +, or auto), messages between replicas, and between switches and replicas, are
+    delayed by the distances of the network. Without arguments, it uses Vantage if that is already running here.
     """
 
     network = "internet2"
-    """The value of `--topo` without hosts; set before the start."""
+    """The value of `--topo` without hosts, which is set before the start."""
 
     def __init__(
         self,
@@ -132,10 +132,10 @@ class VantageCluster(Replicas):
             words = [str(e) for e in extra] + [f"{k}={v}" for k, v in unknown.items()]
             raise ClusterError(
                 f"--controller vantage: unknown argument {', '.join(words)};"
-                " known: N (number of replicas), at=auto or at=PLACE+PLACE+..., apps=a+b, dir=DIRECTORY"
+                " known: N (number of replicas), at=auto or at=SITE+SITE+..., apps=a+b, dir=DIRECTORY"
             )
         running = _running_replicas() if replicas is None and not (at or apps or dir) else []
-        self.is_borrowed = bool(running)
+        self.uses_running_cluster = bool(running)
         replicas = 3 if replicas is None else replicas
         if isinstance(replicas, bool) or not isinstance(replicas, int) or not 1 <= replicas <= MAX_REPLICAS:
             raise ClusterError(f"--controller vantage: replicas must be from 1 to {MAX_REPLICAS}, got {replicas!r}")
@@ -144,7 +144,7 @@ class VantageCluster(Replicas):
             raise ClusterError(f"--controller vantage: apps={apps}: names of apps, joined by +")
         self.at = [p for p in str(at).split("+") if p]
         if self.at and self.at != ["auto"] and len(self.at) != replicas:
-            raise ClusterError(f"--controller vantage: at={at} names {len(self.at)} places for {replicas} replicas")
+            raise ClusterError(f"--controller vantage: at={at} names {len(self.at)} sites for {replicas} replicas")
         self.wide_area: subprocess.Popen[str] | None = None
         self.launcher = os.environ.get("VANTAGE_LAUNCHER") or str(LAUNCHER)
         self.directory = os.path.abspath(os.path.expanduser(str(dir))) if dir else ""
@@ -155,9 +155,9 @@ class VantageCluster(Replicas):
         super().__init__(name, running or addresses, over_wan=bool(self.at), inNamespace=inNamespace)
 
     def start(self) -> None:
-        """Starts the replicas and returns when all are ready; raises ClusterError otherwise."""
-        if self.is_borrowed:
-            info(f"\n*** Using the Vantage that already runs on {self.ip}, with its apps and rules; it will stay\n")
+        """Starts the replicas and returns when all are ready. Raises ClusterError if that fails."""
+        if self.uses_running_cluster:
+            info(f"\n*** Using the Vantage that already runs on {self.ip}, with its apps and rules\n")
             return
         if not os.access(self.launcher, os.X_OK):
             raise ClusterError(f"the launcher {self.launcher} is missing or not executable")
@@ -206,7 +206,7 @@ class VantageCluster(Replicas):
         raise ClusterError(f"{' '.join(command)}: exit code {process.wait()}")
 
     def stop(self, *args: Any, **kwargs: Any) -> None:
-        """Stops the replicas; if this is interrupted, the ledger does it again."""
+        """Stops the replicas. If this is interrupted, the ledger's clean-up stops them."""
         if self.directory:
             command = [self.launcher, "cluster", "stop", "--dir", self.directory]
             subprocess.run(
@@ -224,14 +224,14 @@ class VantageCluster(Replicas):
 
     @classmethod
     def isAvailable(cls) -> bool:
-        """Called by Mininet if there is no --controller."""
+        """Returns True. Mininet calls this if there is no --controller."""
         return True
 
 
 def await_network(ip: str, switches: int, links: int) -> str | None:
-    """Waits until the cluster knows this many switches and links; returns what is missing at the deadline.
+    """Waits until the cluster knows this many switches and links. After a timeout, it returns what is missing.
 
-    Until then, pings may fail. Does not wait if the controller at this address has no API of Vantage.
+    Until then, pings may fail. Does not wait if the controller at this address is not Vantage.
     """
     deadline = time.monotonic() + NETWORK_DEADLINE_SECONDS
     while True:
@@ -240,39 +240,39 @@ def await_network(ip: str, switches: int, links: int) -> str | None:
             directions = len(_list(ip, "links"))
             if connected >= switches and directions >= 2 * links:
                 return None
-            lacking = f"{connected} of {switches} switches and {directions // 2} of {links} links known"
+            missing = f"{connected} of {switches} switches and {directions // 2} of {links} links known"
         except (ValueError, KeyError, TypeError, http.client.HTTPException):
             return None
         except OSError as error:
             if getattr(error, "code", 503) != 503 or _is_free(ip, API_PORT):
                 return None
-            lacking = f"no answer from {ip}:{API_PORT}: {error}"
+            missing = f"no answer from {ip}:{API_PORT}: {error}"
         if time.monotonic() > deadline:
-            return lacking
+            return missing
         time.sleep(0.1)
 
 
-def store_places(ip: str, switches: Any) -> None:
-    """Stores the places of the switches for the web page's map, and removes those of an earlier Mininet network.
+def store_locations(ip: str, switches: Any) -> None:
+    """Stores the locations of the switches for the map in the web UI, and removes those of an earlier network.
 
-    Places that somebody else has stored stay. Gives up quietly: the network works without a map.
+    Locations that a user has stored are kept. Errors are ignored, because the network works without a map.
     """
-    wanted = {
+    desired = {
         f"place.{int(switch.dpid, 16):016x}": json.dumps(
-            {"name": switch.params.get("site", switch.name), **{k: switch.params[k] for k in _DEGREES}, **_OURS}
+            {"name": switch.params.get("site", switch.name), **{k: switch.params[k] for k in _DEGREES}, **_OWNER_MARK}
         )
         for switch in switches
         if all(switch.params.get(k) is not None for k in _DEGREES)
     }
 
     def store(key: str) -> None:
-        body = json.dumps({"value": wanted[key]}).encode() if key in wanted else None
+        body = json.dumps({"value": desired[key]}).encode() if key in desired else None
         request(ip, f"configuration/{key}", "PUT" if body else "DELETE", body)
 
     with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
         stored = {each["key"]: each["value"] for each in _list(ip, "configuration") if each["key"].startswith("place.")}
-        ours = {key for key, value in stored.items() if value.endswith(json.dumps(_OURS)[1:])}
-        changed = [key for key in ours | (wanted.keys() - stored.keys()) if stored.get(key) != wanted.get(key)]
+        ours = {key for key, value in stored.items() if value.endswith(json.dumps(_OWNER_MARK)[1:])}
+        changed = [key for key in ours | (desired.keys() - stored.keys()) if stored.get(key) != desired.get(key)]
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(store, changed))
 
@@ -285,17 +285,17 @@ def request(ip: str, path: str, method: str = "GET", body: bytes | None = None, 
     """Calls the REST API of a replica on this machine, and returns its JSON."""
     headers = {"Content-Type": "application/json", "Authorization": f"Bearer {_token(ip, timeout)}"}
     url = f"http://{ip}:{API_PORT}/api/v1/{path}"
-    with _DIRECTLY.open(urllib.request.Request(url, body, headers, method=method), timeout=timeout) as answer:
+    with _NO_PROXY.open(urllib.request.Request(url, body, headers, method=method), timeout=timeout) as answer:
         return json.load(answer)
 
 
 def _local(ip: str, challenge: str = "", timeout: float = 5) -> Any:
-    with _DIRECTLY.open(f"http://{ip}:{API_PORT}/api/v1/local?challenge={challenge}", timeout=timeout) as answer:
+    with _NO_PROXY.open(f"http://{ip}:{API_PORT}/api/v1/local?challenge={challenge}", timeout=timeout) as answer:
         return json.load(answer)
 
 
 def _token(ip: str, timeout: float) -> str:
-    """Returns the token whose file a replica names, if it proves to know it: any program can take a free port."""
+    """Returns the local token, but only if the replica proves that it knows it, because any program could listen."""
     challenge = secrets.token_hex(16)
     local = _local(ip, challenge, timeout)
     message = f"{challenge} {socket.inet_aton(socket.gethostbyname(ip)).hex()} {API_PORT}".encode()
@@ -322,7 +322,7 @@ def _running_replicas() -> list[Replica]:
         replica = Replica(f"r{i}", f"127.0.0.{i}")
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
             if not _is_free(replica.ip, replica.port):
-                found.setdefault(_local(replica.ip)["process"], replica)  # One may listen everywhere.
+                found.setdefault(_local(replica.ip)["process"], replica)  # A replica may listen on all addresses.
     return list(found.values())
 
 

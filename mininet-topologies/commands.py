@@ -1,4 +1,4 @@
-"""Declarations of commands, and the validation of requests against them."""
+"""Declares the commands of scenario.py, and validates requests against these declarations."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class Field:
     high: float | None = None
 
     def check(self, name: str, value: Any) -> Any:
-        """Returns the value; raises a CommandError naming the field and the rule if it is invalid."""
+        """Returns the value if it is valid. Otherwise it raises a CommandError that names the field and the rule."""
         if self.kind is float and isinstance(value, int) and not isinstance(value, bool):
             value = float(value)
         if not isinstance(value, self.kind) or (self.kind is not bool and isinstance(value, bool)):
@@ -41,12 +41,12 @@ class Command:
 
 
 def seconds(default: float, low: float = 0.01, high: float = 600) -> Field:
-    """A number of seconds."""
+    """Declares a field that holds a number of seconds."""
     return Field(float, default, low, high)
 
 
 def arguments_of(request: dict[str, Any], fields: dict[str, Field]) -> dict[str, Any]:
-    """Returns all fields of a request, with defaults; raises CommandError for invalid or missing ones."""
+    """Returns all fields of a request, with defaults. Raises CommandError if one is invalid or missing."""
     for name in request:
         if name not in fields:
             raise CommandError(f"unknown field {name!r}: known are {', '.join(fields)}")

@@ -1,8 +1,8 @@
-"""ICMP echo from many hosts at once, in one process.
+"""Sends ICMP echo requests from many hosts at once, in one process.
 
 A raw socket stays in the network namespace in which it was created, so one thread can serve every host.
 A process per ping would distort the measurement on a small machine. The kernel timestamps replies
-(SO_TIMESTAMPNS); times are seconds of the monotonic clock.
+(SO_TIMESTAMPNS). All times are seconds of the monotonic clock.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ PAYLOAD = b"vantage-echo-" + bytes(range(43))
 
 @dataclass
 class Echo:
-    """One echo request; `replied` is None until its reply arrives."""
+    """One echo request. `replied` is None until its reply arrives."""
 
     source: str
     target: str
@@ -37,15 +37,15 @@ class Echo:
 
     @property
     def rtt_ms(self) -> float | None:
-        """Round-trip time in milliseconds."""
+        """Returns the round-trip time in milliseconds."""
         return None if self.replied is None else max(0.0, (self.replied - self.sent) * 1000)
 
 
 class EchoEngine:
-    """Sends from any thread; a separate thread receives. `changed` is notified of every reply."""
+    """Sends echo requests from any thread, and receives the replies on its own thread, which notifies `changed`."""
 
     def __init__(self, hosts: Mapping[str, int]) -> None:
-        """hosts: name of a host -> ID of a process in its network namespace."""
+        """Opens the sockets. `hosts` maps the name of each host to the ID of a process in its network namespace."""
         self._identifier = os.getpid() & 0xFFFF
         self._sequence = 0
         self._pending: dict[tuple[str, int], Echo] = {}
@@ -59,7 +59,7 @@ class EchoEngine:
         self._receiver.start()
 
     def send(self, source: str, target: str) -> Echo:
-        """Sends one request from a host to an IPv4 address; one that the host refuses to send stays unanswered."""
+        """Sends one request from a host to an IPv4 address. If the host cannot send it, it stays unanswered."""
         with self.changed:
             self._sequence = (self._sequence + 1) & 0xFFFF
             echo = Echo(source, target, self._sequence, 0.0)
@@ -69,7 +69,7 @@ class EchoEngine:
         try:
             self._sockets[source].sendto(packet, (target, 0))
         except OSError:
-            pass  # No route, no neighbour, link down: a lost ping.
+            pass  # Without a route, a neighbour or a link, the ping counts as lost.
         return echo
 
     def forget(self, echoes: Iterable[Echo]) -> None:
@@ -93,7 +93,7 @@ class EchoEngine:
                 try:
                     self._read(key.data, self._sockets[key.data])
                 except OSError:
-                    continue  # The delayed error of an earlier send: that ping stays unanswered.
+                    continue  # This is the error of an earlier send, whose ping stays unanswered.
 
     def _read(self, host: str, raw: socket.socket) -> None:
         for _ in range(64):
@@ -137,7 +137,7 @@ def _stamp(ancillary: list[tuple[int, int, bytes]]) -> float:
 
 
 def _clocks() -> tuple[float, int]:
-    """Reads both clocks at the same moment. Takes the closest of several pairs: the thread may be interrupted."""
+    """Reads both clocks at the same moment. It takes the closest of several tries, in case it is interrupted."""
     best: tuple[float, float, int] | None = None
     for _ in range(5):
         before, wall, after = time.monotonic(), time.time_ns(), time.monotonic()
@@ -178,7 +178,7 @@ def sweep(
 ) -> Sweep:
     """Pings every (source, name of target, address of target), at most `parallel` at a time.
 
-    timeout: seconds per attempt; deadline: monotonic time after which nothing is sent or awaited.
+    `timeout` is in seconds per attempt. After the monotonic time `deadline`, nothing is sent or awaited.
     """
     waiting = deque((pair, 1) for pair in pairs)
     flying: dict[int, tuple[Echo, tuple[str, str, str], int]] = {}

@@ -1,4 +1,4 @@
-"""A Mininet network controlled by replicas that are already running, and operations on it."""
+"""Runs a Mininet network for replicas that are already running, and provides operations on it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from openvswitch import controller_states
 
 
 class CommandError(Exception):
-    """A command is impossible or has failed. The message is one line; `extra` is added to the answer."""
+    """A command is invalid or has failed. The message is one line, and `extra` is added to the response."""
 
     def __init__(self, message: str, **extra: Any) -> None:
         super().__init__(message)
@@ -49,7 +49,7 @@ def run(command: list[str], deadline: float) -> subprocess.CompletedProcess[str]
 
 
 class Emulation:
-    """One network. Not thread-safe. `close` removes everything, even after a failed `start`."""
+    """A Mininet network. `close` removes everything, even after a failed `start`. Not thread-safe."""
 
     def __init__(self, topo: Topo, replicas: list[Replica], protocols: str, over_wan: bool = False) -> None:
         lg.setLogLevel("warning")
@@ -62,7 +62,7 @@ class Emulation:
         self._net: Mininet | None = None
 
     def start(self) -> None:
-        """Claims the machine, builds the network and starts the switches."""
+        """Takes the machine-wide lock, builds the network and starts the switches."""
         LEDGER.claim()
         self._net = Mininet(
             topo=self._topo,
@@ -82,18 +82,18 @@ class Emulation:
 
     @property
     def net(self) -> Mininet:
-        """Mininet's object; available after `start`."""
+        """Returns the Mininet object, which exists after `start`."""
         assert self._net is not None
         return self._net
 
     def host(self, name: str) -> Node:
-        """A host by name."""
+        """Returns the host with this name."""
         if name not in self.net or self.net[name] not in self.net.hosts:
             raise CommandError(f"unknown host {name!r}: hosts are {_some([h.name for h in self.net.hosts])}")
         return self.net[name]
 
     def switch(self, name: str) -> VantageSwitch:
-        """A switch by name."""
+        """Returns the switch with this name."""
         if name not in self.net or self.net[name] not in self.net.switches:
             raise CommandError(f"unknown switch {name!r}: switches are {_some([s.name for s in self.net.switches])}")
         return self.net[name]
@@ -107,7 +107,7 @@ class Emulation:
         return run(["ovs-ofctl", "-O", self._protocols, *args], deadline)
 
     def set_link(self, a: str, b: str, up: bool, deadline: float) -> int:
-        """Sets every link between two nodes up or down at both ends; returns the number of links."""
+        """Sets every link between two nodes up or down at both ends, and returns the number of links."""
         for name in (a, b):
             if name not in self.net:
                 raise CommandError(f"unknown node {name!r}")
@@ -121,7 +121,7 @@ class Emulation:
         return len(pairs)
 
     def stop_switch(self, name: str, deadline: float) -> None:
-        """Stops a switch: deletes its bridge, and its neighbours lose the carrier."""
+        """Stops a switch by deleting its bridge. Its neighbours lose the carrier."""
         switch = self.switch(name)
         if name in self._stopped:
             raise CommandError(f"{name} is stopped already")
@@ -131,7 +131,7 @@ class Emulation:
             self._set_interface(intf, False, deadline)
 
     def start_switch(self, name: str, deadline: float) -> None:
-        """Restarts a stopped switch without rules; links that were set down stay down."""
+        """Restarts a stopped switch without rules. Links that were set down stay down."""
         switch = self.switch(name)
         if name not in self._stopped:
             raise CommandError(f"{name} runs already")
@@ -205,8 +205,8 @@ def _host(host: Node, switches: list[VantageSwitch]) -> dict[str, Any]:
 
 def _checked(outcome: subprocess.CompletedProcess[str]) -> str:
     if outcome.returncode:
-        said = (outcome.stderr or outcome.stdout).strip().replace("\n", "; ")
-        raise CommandError(f"{' '.join(map(str, outcome.args))}: {said or f'exit code {outcome.returncode}'}")
+        output = (outcome.stderr or outcome.stdout).strip().replace("\n", "; ")
+        raise CommandError(f"{' '.join(map(str, outcome.args))}: {output or f'exit code {outcome.returncode}'}")
     return outcome.stdout
 
 
@@ -215,7 +215,7 @@ def _some(names: list[str]) -> str:
 
 
 def iperf(emulation: Emulation, source: str, target: str, seconds: int, deadline: float) -> dict[str, Any]:
-    """Measures TCP throughput with iperf3, up to 100 Mbit/s: in bits per second at the receiver."""
+    """Measures the TCP throughput at the receiver with iperf3, in bits per second. It sends at most 100 Mbit/s."""
     address = emulation.host(target).IP()
     load = ["-t", str(seconds), "-b", "100M"]  # Without a limit, Open vSwitch would take all cores.
     client = emulation.on(source, ["iperf3", "-c", address, *load, "-J", "--connect-timeout", "5000"])
@@ -237,7 +237,7 @@ def iperf(emulation: Emulation, source: str, target: str, seconds: int, deadline
         try:
             document = json.loads(outcome.stdout)
         except ValueError:
-            raise CommandError(f"iperf3 said no JSON: {(outcome.stderr or outcome.stdout)[:200]!r}") from None
+            raise CommandError(f"iperf3 did not print JSON: {(outcome.stderr or outcome.stdout)[:200]!r}") from None
         if "error" in document:
             raise CommandError(f"iperf3: {document['error']}")
         end = document["end"]

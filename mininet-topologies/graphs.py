@@ -1,7 +1,7 @@
-"""Graphs of sites: the contents of a topology file, before it becomes a Mininet network.
+"""Reads topology files into graphs of sites, from which Mininet networks are built.
 
-A site is a place with a number (from 1; site K becomes switch sK), a name and, if the file has
-them, coordinates in degrees. Pure functions: nothing here needs Mininet, root or a network.
+A site has a number, a name and optional coordinates in degrees. Site K becomes switch sK, counted from 1.
+Nothing in this module needs Mininet, root or a network.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from pathlib import Path
 
 EARTH_RADIUS_KM = 6371.0
 LIGHT_IN_FIBRE_KM_PER_MS = 200.0
-"""Propagation speed of 2e5 km/s: two thirds of the speed of light."""
+"""The propagation speed is 200,000 km/s, two thirds of the speed of light."""
 
 MAX_GRAPHML_BYTES = 32 * 1024 * 1024
 
@@ -26,7 +26,7 @@ class TopologyError(Exception):
 
 @dataclass(frozen=True)
 class Site:
-    """One node of the graph; coordinates are both present or both absent."""
+    """A node of the graph. It has either both coordinates or none."""
 
     id: int
     name: str
@@ -36,7 +36,7 @@ class Site:
 
 @dataclass(frozen=True)
 class SiteLink:
-    """One undirected link; km and one-way delay are None if an end has no coordinates."""
+    """An undirected link. Its length and delay are None if an endpoint has no coordinates."""
 
     a: int
     b: int
@@ -44,13 +44,13 @@ class SiteLink:
 
     @property
     def delay_ms(self) -> float | None:
-        """One-way propagation delay in milliseconds."""
+        """Returns the one-way propagation delay in milliseconds."""
         return None if self.km is None else self.km / LIGHT_IN_FIBRE_KM_PER_MS
 
 
 @dataclass(frozen=True)
 class SiteGraph:
-    """Sites and links in the order of their file, with warnings about its defects."""
+    """The sites and links of a file, in their original order, with warnings about problems in the file."""
 
     name: str
     sites: tuple[Site, ...]
@@ -69,7 +69,7 @@ def distance_km(a: Site, b: Site) -> float | None:
 
 
 def diameter_ms(graph: SiteGraph) -> float:
-    """Returns the longest of all shortest one-way delays, in milliseconds; links without delay count as 0."""
+    """Returns the longest of all shortest one-way delays, in milliseconds. Links without a delay count as 0."""
     neighbours: dict[int, list[tuple[int, float]]] = {site.id: [] for site in graph.sites}
     for link in graph.links:
         neighbours[link.a].append((link.b, link.delay_ms or 0.0))
@@ -78,7 +78,7 @@ def diameter_ms(graph: SiteGraph) -> float:
 
 
 def components(graph: SiteGraph) -> int:
-    """Returns the number of connected components; 1 if every site reaches every other."""
+    """Returns the number of connected components, which is 1 if the graph is connected."""
     neighbours: dict[int, list[tuple[int, float]]] = {site.id: [] for site in graph.sites}
     for link in graph.links:
         neighbours[link.a].append((link.b, 1.0))
@@ -107,8 +107,8 @@ def _delays_from(neighbours: dict[int, list[tuple[int, float]]], start: int) -> 
 def load_graphml(path: Path) -> SiteGraph:
     """Reads a GraphML file as published by the Internet Topology Zoo.
 
-    Sites are numbered in document order. Nodes without Latitude/Longitude are kept: their links have
-    no delay. Links from a node to itself are dropped; parallel links are kept.
+    Sites are numbered in document order. Nodes without Latitude/Longitude are kept, but their links
+    have no delay. Links from a node to itself are dropped, and parallel links are kept.
     """
     root = _parse_xml(path)
     keys = {k.get("id"): k.get("attr.name", "") for k in root.iter() if _tag(k) == "key"}

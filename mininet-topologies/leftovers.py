@@ -1,11 +1,12 @@
-"""A record of everything that a run creates on this machine, written in advance so that it can be removed.
+"""Records everything that a run creates on this machine in advance, so that it can be removed after a crash.
 
-Only one network may be up at a time. A lock file, held until the process ends in whatever way, shows
-whether a run is alive; a state file of JSON lines lists what it created. A free lock with a state file
-means that the last run crashed, and `claim` removes what it left. Nothing is ever removed by a broad
-name: bridges and cluster are those in the state file, interfaces are those of its bridges, and
-processes are those with the run's ID in their environment. Switches that any other Mininet left are removed
-too, if none is alive.
+Only one network may be up at a time. A run holds a lock file until its process exits, and lists what it creates in
+a state file of JSON lines. If the lock is free but the state file exists, the last run has crashed, and `claim`
+removes what it left behind.
+
+Nothing is removed by a name pattern. The bridges and the cluster are those in the state file, the interfaces are
+those of these bridges, and the processes are those with the run's ID in their environment. Switches that another
+Mininet has left behind are removed too, unless a Mininet is still running.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ class NetworkBusyError(Exception):
 
 
 class Ledger:
-    """The record of one run. Not thread-safe; `clean_up` may be called any number of times."""
+    """Records what one run creates. `clean_up` may be called any number of times. Not thread-safe."""
 
     def __init__(self, directory: Path = STATE_DIR) -> None:
         self._directory = directory
@@ -46,7 +47,7 @@ class Ledger:
         self.run_id = uuid.uuid4().hex
 
     def claim(self) -> None:
-        """Claims the machine for this process; removes what a crashed run left.
+        """Takes the machine-wide lock for this process, and removes what a crashed run has left behind.
 
         Raises NetworkBusyError if there is a live run, or switches of another program.
         """
@@ -58,7 +59,7 @@ class Ledger:
             owner = os.read(lock, 32).decode(errors="replace").strip() or "unknown"
             os.close(lock)
             raise NetworkBusyError(
-                f"a Vantage network is already up (process {owner}): stop it first; one fits on a machine"
+                f"a Vantage network is already up (process {owner}): stop it first, because only one can run"
             ) from None
         os.truncate(lock, 0)
         os.pwrite(lock, f"{os.getpid()}\n".encode(), 0)
@@ -75,7 +76,7 @@ class Ledger:
 
     @property
     def claimed(self) -> bool:
-        """Whether this process has claimed the machine."""
+        """Returns whether this process holds the lock."""
         return self._lock is not None
 
     def bridge(self, name: str) -> None:
@@ -83,7 +84,7 @@ class Ledger:
         self._write({"bridge": name})
 
     def cluster(self, launcher: str, directory: str, temporary: bool) -> None:
-        """Records a cluster before it is started; a temporary directory is removed at the end."""
+        """Records a cluster before it is started. A temporary directory is removed at the end."""
         self._write({"launcher": launcher, "directory": directory, "temporary": temporary})
 
     def clean_up(self) -> None:
@@ -101,7 +102,7 @@ class Ledger:
                 signal.signal(number, handler)
 
     def _remove_stale(self) -> None:
-        """Removes everything with the mark of a run, which is dead since the lock is ours. Bridges survive a reboot."""
+        """Removes what earlier runs have left, such as bridges, which survive a reboot. The caller holds the lock."""
         ensure_open_vswitch()  # Only then can we see its bridges.
         entries = _read(self._state)
         noted = {e.get("bridge") for e in entries}
@@ -124,7 +125,7 @@ class Ledger:
 
 
 def remove(entries: list[dict[str, object]]) -> None:
-    """Removes everything named in the entries; ignores what no longer exists."""
+    """Removes everything named in the entries, and ignores what no longer exists."""
     names = [str(e["bridge"]) for e in entries if "bridge" in e]
     clusters = [e for e in entries if "launcher" in e]
     for cluster in clusters:
@@ -166,7 +167,7 @@ def _read(state: Path) -> list[dict[str, object]]:
     for line in lines:
         try:
             entries.append(json.loads(line))
-        except ValueError:  # A line truncated by a crash: what it would have named was not created.
+        except ValueError:  # A crash truncated this line, before its object was created.
             continue
     return [e for e in entries if isinstance(e, dict)]
 
@@ -180,7 +181,7 @@ def _remove_dead_mininet() -> None:
 
 
 def _mininet_is_alive() -> bool:
-    """Returns whether there is a shell of a node of another Mininet, which ends with that Mininet."""
+    """Returns whether another Mininet is running, by looking for the shells of its nodes."""
     for process in filter(str.isdigit, os.listdir("/proc")):
         try:
             words = Path("/proc", process, "cmdline").read_bytes().split(b"\0")
@@ -193,11 +194,11 @@ def _mininet_is_alive() -> bool:
 
 
 def _linked_switches() -> list[str]:
-    """Returns the names of switches with a link to another, by its interfaces; there may be no bridges yet."""
+    """Returns the names of switches that have links. It reads the interfaces, because bridges may not exist yet."""
     ends = {}
     for interface in NETWORK_INTERFACES.iterdir():
         if _SWITCH_INTERFACE.fullmatch(interface.name):
-            with contextlib.suppress(OSError):  # Those of a network that is being removed vanish.
+            with contextlib.suppress(OSError):  # Interfaces disappear while a network is being removed.
                 peer = interface.joinpath("iflink").read_text(encoding="ascii")
                 ends[interface.joinpath("ifindex").read_text(encoding="ascii")] = interface.name, peer
     return [name.rpartition("-eth")[0] for name, peer in ends.values() if peer in ends]
@@ -272,4 +273,4 @@ def _run(command: list[str], deadline_seconds: float, text: str = "") -> int:
 
 
 LEDGER = Ledger()
-"""The record of this process."""
+"""The ledger of this process."""

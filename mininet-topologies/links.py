@@ -1,4 +1,4 @@
-"""Links that accept Mininet's parameters (bw, delay, jitter, loss, max_queue_size, ...) on any kernel.
+"""Provides links that accept Mininet's parameters (bw, delay, jitter, loss, max_queue_size, ...) on any kernel.
 
 Mininet needs the kernel's netem for delay, jitter and loss. Where netem is missing, as in many containers and
 cloud machines, VDE's wirefilter applies them in userspace. A parameter that cannot be applied gets a warning.
@@ -54,7 +54,7 @@ def milliseconds(time_text: object) -> float:
 
 
 def wirefilter_options(direction: str, params: Mapping[str, Any]) -> list[str]:
-    """Translates the parameters of one interface. The direction is LR for a link's first one, and RL for the other."""
+    """Translates the parameters of one interface. The direction is LR for a link's first interface, otherwise RL."""
     options = []
     if params.get("delay"):
         # Like netem, wirefilter draws the jitter from a uniform distribution.
@@ -84,7 +84,7 @@ class Wire:
         self._start(["wirefilter", "-v", f"{hub}:tap://{self.taps[1]}", *options], Path("/sys/class/net", self.taps[1]))
 
     def _start(self, command: list[str], ready: Path) -> None:
-        """Both programs end at the end of their input. Their own session keeps Ctrl-C at Mininet's prompt away."""
+        """Starts a program that exits when its input is closed, in a new session that Ctrl-C does not reach."""
         quiet = subprocess.DEVNULL
         process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=quiet, stderr=quiet, start_new_session=True)
         self._processes.append(process)
@@ -107,7 +107,7 @@ class VantageIntf(TCIntf):
     """Mininet's TCIntf, which here also limits the bandwidth and the queue on a kernel without netem."""
 
     def config(self, **params: Any) -> Any:
-        """Applies the parameters. Without any for tc, it takes no longer than a plain interface."""
+        """Applies the parameters. If none of them needs tc, this is as fast as for a plain interface."""
         if all(params.get(key) is None for key in (*TC_PARAMETERS, "txo", "rxo")):
             return Intf.config(self, **params)
         # The userspace datapath does not fill in the checksums that an interface leaves to its hardware.
@@ -146,14 +146,14 @@ class VantageLink(Link):
             ends = [{key: value for key, value in end.items() if key not in NETEM_PARAMETERS} for end in ends]
         params = {"cls1": VantageIntf, "cls2": VantageIntf, **params}
         if self._wire:
-            params["fast"] = True  # so that makeIntfPair is told the nodes
+            params["fast"] = True  # so that makeIntfPair receives the nodes
         super().__init__(node1, node2, params1=ends[0], params2=ends[1], **params)
 
     def _start_wire(self, name: str, ends: list[dict[str, Any]]) -> None:
         try:
             options = wirefilter_options("LR", ends[0]) + wirefilter_options("RL", ends[1])
             if options and not has_wirefilter():
-                raise OSError("this kernel has no netem. To do without it: apt-get install vde-switch vde-wirefilter")
+                raise OSError("this kernel has no netem. As a substitute: apt-get install vde-switch vde-wirefilter")
             self._wire = Wire(options) if options else None
         except (ValueError, OSError) as error:
             warn(f"*** The link {name} gets no delay, jitter or loss: {error}\n")
@@ -176,7 +176,7 @@ class VantageLink(Link):
 
 
 class VantageUserLink(VantageLink):
-    """The same without checksum offload, like Mininet's TCULink."""
+    """A VantageLink without checksum offload, like Mininet's TCULink."""
 
     def __init__(self, node1: Node, node2: Node, **params: Any) -> None:
         super().__init__(node1, node2, **{**params, "txo": False, "rxo": False})

@@ -1,4 +1,4 @@
-"""Network namespaces: sockets in those of other processes, and new ones for this process."""
+"""Opens sockets in the network namespaces of other processes, and creates new namespaces for this process."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ CLONE_NEWNET = 0x40000000
 
 
 def socket_in(pid: int, create: Callable[[], socket.socket]) -> socket.socket:
-    """Creates a socket that stays in the network namespace of a process; the calling thread returns to its own."""
+    """Creates a socket in the network namespace of a process. The calling thread stays in its own namespace."""
     libc = ctypes.CDLL(None, use_errno=True)
     home = os.open("/proc/thread-self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
     there = os.open(f"/proc/{pid}/ns/net", os.O_RDONLY | os.O_CLOEXEC)
@@ -31,7 +31,7 @@ def socket_in(pid: int, create: Callable[[], socket.socket]) -> socket.socket:
 
 @contextlib.contextmanager
 def own_network() -> Iterator[None]:
-    """Gives the calling thread, and the threads and processes that it starts, a new empty network while they exist."""
+    """Moves the calling thread, and the threads and processes that it starts, to a new empty network namespace."""
     libc = ctypes.CDLL(None, use_errno=True)
     home = os.open("/proc/thread-self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
     try:

@@ -1,4 +1,4 @@
-"""Switches that work with the kernel datapath of Open vSwitch and with its userspace datapath.
+"""Provides switches that work with both the kernel datapath and the userspace datapath of Open vSwitch.
 
 Everything is recorded in the ledger before it is created. All switches of a network start in one
 ovs-vsctl transaction.
@@ -23,11 +23,11 @@ from openvswitch import RUN_KEY, OpenVSwitchError, controller_states, ensure_ope
 KERNEL_DATAPATH = Path("/sys/module/openvswitch")
 VSCTL_DEADLINE_SECONDS = 60
 DEFAULT_PROTOCOLS = "OpenFlow10,OpenFlow13"
-"""Controllers get the later one; with the earlier, `ovs-ofctl dump-flows s1` works without further options."""
+"""Controllers negotiate the newer version. The older one lets `ovs-ofctl dump-flows s1` work without options."""
 
 
 class Endpoint(Protocol):
-    """What a switch connects to: a Mininet controller or one replica of a cluster."""
+    """An address that a switch connects to, either a Mininet controller or one replica of a cluster."""
 
     name: str
     protocol: str
@@ -60,19 +60,19 @@ class VantageSwitch(OVSSwitch):
 
     @classmethod
     def setup(cls) -> None:
-        """Called by Mininet before the first switch. Mininet's own check exits unless Open vSwitch answers in 1 s."""
+        """Starts Open vSwitch. This replaces Mininet's check, which exits unless Open vSwitch answers within 1 s."""
         ensure_open_vswitch()
         cls.OVSVersion = re.findall(r"\d+\.\d+", vsctl("--version"))[0]
 
     def addIntf(self, intf: Intf, *args: Any, **kwargs: Any) -> None:
-        """Adds a port without IPv6 of the root namespace, whose own packets must not enter the network."""
+        """Adds a port and disables IPv6 on it, so that packets of the root namespace do not enter the network."""
         if intf.name != "lo":
             with contextlib.suppress(OSError):  # No IPv6, or a container that may not change it.
                 Path(f"/proc/sys/net/ipv6/conf/{intf.name}/disable_ipv6").write_text("1")
         super().addIntf(intf, *args, **kwargs)
 
     def vsctl(self, *args: Any, **kwargs: Any) -> str | None:
-        """Queues the command while the network starts; afterwards, runs it with a deadline."""
+        """Queues the command while the network starts. Later, it runs the command with a timeout."""
         if self.batch:
             return super().vsctl(*args, **kwargs)
         command = f"ovs-vsctl --timeout={VSCTL_DEADLINE_SECONDS} " + " ".join(str(a) for a in args)
@@ -103,7 +103,7 @@ class VantageSwitch(OVSSwitch):
 
     @classmethod
     def batchStartup(cls, switches: Any, run: Any = None) -> Any:
-        """Starts all switches in as few transactions as the command line allows; a refusal is an error."""
+        """Starts all switches in as few transactions as the command line allows. Raises an error if one fails."""
 
         def checked(command: str, **_: Any) -> tuple[str, str, int]:
             if command.strip() == "ovs-vsctl":  # Switches added by hand have queued nothing.
@@ -143,7 +143,7 @@ class VantageSwitch(OVSSwitch):
                 warn(f"*** {peer.node.name} can ping, but TCP will not work: {error.strip()}\n")
 
     def connected(self) -> bool:
-        """Returns whether a controller is connected, or there is none to wait for. One query serves for 0.2 s."""
+        """Returns whether a controller is connected, or there is none to wait for. The state is cached for 0.2 s."""
         cls = VantageSwitch
         if time.monotonic() - cls._connected_at > 0.2:
             states = controller_states()
@@ -161,7 +161,7 @@ def _await_iperf(client: Node, server: str, port: int) -> bool:
     return False
 
 
-# Mininet's own function connects with telnet, which iperf 2.1 does not report; then Mininet's `iperf` never ends.
+# Mininet's own function connects with telnet, which iperf 2.1 does not report, so Mininet's `iperf` would hang.
 mininet.net.waitListening = _await_iperf
 
 

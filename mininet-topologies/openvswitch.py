@@ -1,4 +1,4 @@
-"""Open vSwitch itself: its daemons, and the state of bridges and their controllers in its database."""
+"""Starts the daemons of Open vSwitch, and reads the state of bridges and controllers from its database."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ OVS_CTL_DIRECTORIES = "/usr/share/openvswitch/scripts:/usr/local/share/openvswit
 OVS_START_DEADLINE_SECONDS = 60
 STATS_INTERVAL = "stats-update-interval"
 RUN_MARKER = "VANTAGE_MININET_RUN"
-"""Environment variable inherited by every process of a run, except these daemons, which outlive it."""
+"""The environment variable that marks the processes of a run. The daemons do not get it, because they outlive it."""
 RUN_KEY = "vantage-run"
-"""External ID of every bridge of a run."""
+"""The external ID that marks the bridges of a run."""
 
-os.environ["PATH"] += ":/usr/sbin:/sbin"  # On Debian, 'su' leaves them out.
+os.environ["PATH"] += ":/usr/sbin:/sbin"  # On Debian, 'su' does not put these directories on the PATH.
 
 
 class OpenVSwitchError(Exception):
@@ -24,7 +24,7 @@ class OpenVSwitchError(Exception):
 
 
 def ensure_open_vswitch() -> None:
-    """Starts the daemons of Open vSwitch unless they answer; they keep running, like a service."""
+    """Starts the daemons of Open vSwitch unless they are running. They keep running afterwards, like a service."""
     if is_up("ovsdb-server") and is_up("ovs-vswitchd"):
         return
     ovs_ctl = shutil.which("ovs-ctl", path=OVS_CTL_DIRECTORIES)
@@ -45,12 +45,12 @@ def ensure_open_vswitch() -> None:
     except subprocess.TimeoutExpired:
         raise OpenVSwitchError(f"{ovs_ctl} start did not end in {OVS_START_DEADLINE_SECONDS} s") from None
     if not (is_up("ovsdb-server") and is_up("ovs-vswitchd")):
-        said = (outcome.stderr or outcome.stdout).strip().replace("\n", "; ")
-        raise OpenVSwitchError(f"Open vSwitch does not start: {said}")
+        output = (outcome.stderr or outcome.stdout).strip().replace("\n", "; ")
+        raise OpenVSwitchError(f"Open vSwitch does not start: {output}")
 
 
 def is_up(daemon: str) -> bool:
-    """Returns whether a daemon answers on its control socket. One that is down refuses at once; a busy one is slow."""
+    """Returns whether a daemon answers on its control socket. A busy daemon may be slow to answer."""
     if shutil.which("ovs-appctl") is None:
         return False
     command = ["ovs-appctl", "--timeout=10", "-t", daemon, "version"]
@@ -91,7 +91,7 @@ def controller_states() -> dict[str, list[dict[str, Any]]]:
 
 
 def vsctl(*arguments: str) -> str:
-    """Runs ovs-vsctl; raises OpenVSwitchError if it refuses or does not answer."""
+    """Runs ovs-vsctl. Raises OpenVSwitchError if it fails or times out."""
     command = ["ovs-vsctl", "--timeout=10", *arguments]
     try:
         outcome = subprocess.run(command, capture_output=True, text=True, timeout=15, check=False)
@@ -111,7 +111,7 @@ def table(name: str, columns: str) -> list[list[Any]]:
 
 
 def bridges() -> list[str]:
-    """Returns the names of all bridges; none if ovsdb-server is not up."""
+    """Returns the names of all bridges, or none if ovsdb-server is not running."""
     return vsctl("list-br").split() if is_up("ovsdb-server") else []
 
 
@@ -123,7 +123,7 @@ def marked_bridges() -> list[str]:
 
 
 def mininet_bridges() -> list[str]:
-    """Returns the names of the bridges created by any Mininet, which describes each by its name."""
+    """Returns the names of the bridges created by any Mininet, recognised by their datapath description."""
     if not is_up("ovsdb-server"):
         return []
     return [name for name, config in table("Bridge", "name,other_config") if dict(config[1]).get("dp-desc") == name]

@@ -1,15 +1,15 @@
 #!/usr/bin/python3
-"""A remote-controlled Mininet network for end-to-end tests.
+"""Runs a Mininet network that end-to-end tests and the demo control through stdin and stdout.
 
     /usr/bin/python3 mininet-topologies/scenario.py --topo internet2 \\
         --replicas-at 127.0.0.1:6653,127.0.0.2:6653,127.0.0.3:6653 [--protocols OpenFlow13]
 
-builds the network with replicas that are already running, then reads one JSON object per line from stdin
-and answers each with one line on stdout; progress goes to stderr. The first line is
+This builds the network for replicas that are already running, then reads one JSON object per line from stdin
+and answers each with one line on stdout. Progress goes to stderr. The first line is
     {"ready": true, "topo", "switches", "links", "hosts", "bringUpMs"}    or {"error": "..."} and exit code 1.
 `links` is the number of links between switches. A failed command answers {"error": "one line", ...}. Every
 command accepts "deadline" (seconds, default 60). Everything is removed at the end of input and at "quit",
-SIGTERM, SIGINT and SIGHUP; after SIGKILL, the next start removes it.
+SIGTERM, SIGINT and SIGHUP. After SIGKILL, the next start removes it.
 
 {"cmd": "pingall", "timeout": 1, "attempts": 1, "parallel": 64}     every ordered pair of hosts, one packet;
     a pair that fails is tried up to `attempts` times (results of the first attempts are reported, too)
@@ -119,7 +119,7 @@ class Scenario:
         }
 
     def answer(self, line: str) -> dict[str, Any]:
-        """Returns the answer to one line of input; never raises because of its content."""
+        """Returns the response to one line of input. Invalid input gives an error response, not an exception."""
         try:
             request = json.loads(line)
         except (ValueError, RecursionError) as error:
@@ -282,11 +282,11 @@ def _station(host: Any) -> Station:
     return Station(host.pid, host.defaultIntf().name, host.MAC())
 
 
-def _serve(scenario: Scenario, source: TextIO, say: Callable[[dict[str, Any]], None]) -> None:
+def _serve(scenario: Scenario, source: TextIO, respond: Callable[[dict[str, Any]], None]) -> None:
     while line := source.readline(MAX_LINE_CHARACTERS):
         if line.strip():
             answer = scenario.answer(line)
-            say(answer)
+            respond(answer)
             if "bye" in answer:
                 return
 
@@ -309,13 +309,13 @@ def _end(number: int, _frame: Any) -> None:
 
 
 def main(arguments: list[str]) -> int:
-    """Runs a scenario; returns the exit code."""
+    """Runs a scenario, and returns the exit code."""
     options = _options(arguments)
-    # Only answers go to the real stdout; everything else that is printed goes to stderr.
+    # Only responses go to the real stdout. Everything else that is printed goes to stderr.
     out = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(2, 1)
 
-    def say(answer: dict[str, Any]) -> None:
+    def respond(answer: dict[str, Any]) -> None:
         out.write(json.dumps(answer) + "\n")
         out.flush()
 
@@ -336,12 +336,12 @@ def main(arguments: list[str]) -> int:
         scenario = Scenario(emulation)
         took = round((time.monotonic() - began) * 1000)
         print(f"started in {took} ms", file=sys.stderr)
-        say({"ready": True, "topo": options.topo, **counts, "bringUpMs": took})
-        _serve(scenario, sys.stdin, say)
+        respond({"ready": True, "topo": options.topo, **counts, "bringUpMs": took})
+        _serve(scenario, sys.stdin, respond)
         return 0
     except (CommandError, TopologyError, ClusterError, NetworkBusyError, OpenVSwitchError) as error:
         print(f"error: {error}", file=sys.stderr)
-        say({"error": str(error)})
+        respond({"error": str(error)})
         return 1
     except BrokenPipeError:
         return 0

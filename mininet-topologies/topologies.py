@@ -1,6 +1,6 @@
-"""The project's Mininet topologies: abilene, internet2, fattree, ring, torus and zoo.
+"""Provides the project's Mininet topologies: abilene, internet2, fattree, ring, torus and zoo.
 
-Switches are s1, s2, ... with the same number as datapath ID; hosts are h1, h2, ... (torus keeps
+Switches are s1, s2, ... with the same number as datapath ID. Hosts are h1, h2, ... (torus keeps
 Mininet's own names). Links between sites with coordinates carry `km` and `delay` (one way, "5.30ms").
 """
 
@@ -61,7 +61,7 @@ class Abilene(SiteTopo):
     """abilene[,hosts]: 11 cities of the Abilene network and their 14 links, with geographic delays."""
 
     def build(self, hosts: int = 1, *extra: object, **unknown: object) -> None:
-        """hosts: hosts per switch."""
+        """Builds the network with this number of hosts per switch."""
         _no_more("abilene", extra, unknown)
         self.build_sites(load_graphml(ABILENE), hosts)
 
@@ -70,7 +70,7 @@ class Internet2(SiteTopo):
     """internet2[,hosts]: 34 cities of Internet2 and their 42 links, with geographic delays."""
 
     def build(self, hosts: int = 1, *extra: object, **unknown: object) -> None:
-        """hosts: hosts per switch."""
+        """Builds the network with this number of hosts per switch."""
         _no_more("internet2", extra, unknown)
         self.build_sites(load_graphml(INTERNET2), hosts)
 
@@ -79,7 +79,7 @@ class Zoo(SiteTopo):
     """zoo,FILE[,hosts]: a GraphML file of the Internet Topology Zoo."""
 
     def build(self, file: str = "", hosts: int = 1, *extra: object, **unknown: object) -> None:
-        """file: path of the GraphML file; hosts: hosts per switch."""
+        """Builds the network of a GraphML file, with this number of hosts per switch."""
         _no_more("zoo", extra, unknown)
         if not file:
             raise TopologyError("zoo: needs the path of a GraphML file: zoo,FILE.graphml")
@@ -89,10 +89,10 @@ class Zoo(SiteTopo):
 
 
 class FatTree(Topo):
-    """fattree,k: k pods; switches are numbered core first, then per pod aggregation and edge."""
+    """fattree,k: a fat tree with k pods. The core switches come first, then those of each pod."""
 
     def build(self, k: int = 4, *extra: object, **unknown: object) -> None:
-        """k: ports per switch, even; (5/4)k^2 switches, k^3/4 hosts."""
+        """Builds (5/4)k^2 switches with k ports each, and k^3/4 hosts. k must be even."""
         _no_more("fattree", extra, unknown)
         _whole("fattree", "k", k, 2, 16)
         if k % 2:
@@ -122,7 +122,7 @@ class Ring(Topo):
     """ring,n[,hosts]: n switches in a ring."""
 
     def build(self, n: int = 6, hosts: int = 1, *extra: object, **unknown: object) -> None:
-        """n: switches; hosts: hosts per switch."""
+        """Builds a ring of n switches, with this number of hosts per switch."""
         _no_more("ring", extra, unknown)
         _whole("ring", "n", n, 3, MAX_SWITCHES)
         _whole("ring", "hosts per switch", hosts, 0, MAX_HOSTS // n)
@@ -138,7 +138,7 @@ class Torus(TorusTopo):
     """torus[,x,y[,hosts]]: Mininet's torus, by default 3 x 3 with one host per switch."""
 
     def build(self, x: int = 3, y: int | None = None, n: int = 1, *extra: object, **unknown: object) -> None:
-        """x, y: dimensions (default of y: x); n: hosts per switch."""
+        """Builds a torus of x by y switches, with n hosts per switch. By default, y equals x."""
         _no_more("torus", extra, unknown)
         y = x if y is None else y
         _whole("torus", "x", x, 3, 31)
@@ -165,7 +165,7 @@ _MININET_TOPOLOGIES: dict[str, type[Topo]] = {
 
 
 def topology(spec: str) -> Topo:
-    """Builds the topology of mn's `--topo SPEC`; SPEC may also be the path of a GraphML file."""
+    """Builds the topology of mn's `--topo SPEC`. SPEC may also be the path of a GraphML file."""
     name, args, kwargs = splitArgs(spec)
     if spec.lower().endswith((".graphml", ".xml")) and name != "zoo":
         return Zoo(file=spec)
@@ -179,7 +179,7 @@ def topology(spec: str) -> Topo:
         raise TopologyError(f"--topo {spec}: {error}") from error
 
 
-def places_of(spec: str) -> str:
+def without_hosts(spec: str) -> str:
     """Returns SPEC without its number of hosts, as `vantage wan run --topology` expects it."""
     name, args, kwargs = splitArgs(spec)
     if name == "zoo":

@@ -1,12 +1,12 @@
-"""Custom parts for mn: a cluster of Vantage replicas, switches that connect to all of them, and topologies.
+"""Extends mn with a cluster of Vantage replicas, switches that connect to all of them, and topologies.
 
     sudo mn --custom mininet-topologies/vantage.py --topo internet2 --controller vantage,3
 
 With 'remote' as the controller, it uses replicas that are already running. Scripts import the switches
-with 'from vantage import VantageSwitch'; on these, TCP works even without Open vSwitch's kernel module.
+with 'from vantage import VantageSwitch'. On these, TCP works even without Open vSwitch's kernel module.
 
 Controller: vantage[,N][,at=auto][,apps=a+b][,dir=DIRECTORY]   N replicas (default 3), started and stopped with
-            the network; at=auto or at=PLACE+PLACE+... delays messages from and between replicas by its distances.
+            the network. With at=auto or at=SITE+SITE+..., control messages are delayed by the network's distances.
             Plain 'vantage' uses the replicas that run on this machine already, if there are any
 Topologies: abilene[,HOSTS] internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE.graphml[,HOSTS]
             and Mininet's own linear, tree, single, minimal
@@ -28,8 +28,8 @@ from mininet.log import warn as _warn
 
 
 def _modules_beside_this(*names):
-    """Imports modules of this folder, though a script may have its own `network` or `topologies`, before or after."""
-    # mn executes this file without __file__; the code object still has its path.
+    """Imports modules of this folder without clashing with a user's own modules named `network` or `topologies`."""
+    # mn executes this file without __file__, but the code object still has its path.
     folder = os.path.dirname(os.path.abspath((lambda: None).__code__.co_filename))
     theirs = {name: sys.modules.pop(name) for name in names if name in sys.modules}
     sys.modules.update({name: sys.modules[f"vantage:{name}"] for name in names if f"vantage:{name}" in sys.modules})
@@ -42,7 +42,7 @@ def _modules_beside_this(*names):
         sys.modules.update(theirs)
 
 
-sys.dont_write_bytecode = True  # Root's files would stay in the user's folder.
+sys.dont_write_bytecode = True  # Otherwise, files owned by root would stay in the user's folder.
 _cluster, _graphs, _leftovers, _links, _network, _openvswitch, _topologies = _modules_beside_this(
     "cluster", "graphs", "leftovers", "links", "network", "openvswitch", "topologies"
 )
@@ -70,7 +70,7 @@ def _one_line(build):
 
 
 class VantageCluster(_cluster.VantageCluster):
-    """The cluster, with errors in the form that mn shows."""
+    """Wraps the cluster, so that mn shows its errors in one line."""
 
     running = None
 
@@ -83,22 +83,22 @@ class VantageCluster(_cluster.VantageCluster):
 
 
 class VantageSwitch(_network.VantageSwitch):
-    """The switch, with errors in the form that mn shows."""
+    """Wraps the switch, so that mn shows its errors in one line."""
 
     __init__ = _one_line(_network.VantageSwitch.__init__)
 
     @classmethod
     def setup(cls):
-        """Called by Mininet before the first switch."""
+        """Starts Open vSwitch. Mininet calls this before it creates the first switch."""
         _one_line(super().setup)()
 
     @classmethod
     def batchStartup(cls, switches, run=None):
-        """Starts all switches at once; returns when the cluster has found them and their links."""
+        """Starts all switches at once, and returns when the cluster has found them and their links."""
         started = _one_line(super().batchStartup)(switches, run)
         cluster = VantageCluster.running
         first = cluster.replicas[0] if cluster else _network.VantageSwitch.controller
-        # With another port, it is not the replica whose API has the usual one.
+        # A controller on another OpenFlow port is not the replica that serves the default API port.
         address = first.IP() if first and first.port == _cluster.OPENFLOW_PORT else None
         duplicates = _network.duplicate_dpids(switches)
         for duplicate in duplicates:
@@ -106,11 +106,11 @@ class VantageSwitch(_network.VantageSwitch):
         if switches and address and not duplicates:
             links = _network.links_between(switches)
             _info(f"\n*** Waiting for the controller to find {len(switches)} switches and {links} links\n")
-            lacking = _cluster.await_network(address, len(switches), links)
-            if lacking:
-                _warn(f"*** Going on all the same: {lacking}\n")
+            missing = _cluster.await_network(address, len(switches), links)
+            if missing:
+                _warn(f"*** Continuing anyway: {missing}\n")
             else:
-                _cluster.store_places(address, switches)
+                _cluster.store_locations(address, switches)
         return started
 
 
@@ -118,18 +118,18 @@ VantageLink = _links.VantageLink
 
 
 def validate(options):
-    """Claims the machine, or exits with the reason. mn calls this with its options before it builds."""
+    """Takes the machine-wide lock, or exits with the reason. mn calls this with its options before it builds."""
     if os.geteuid():
         raise SystemExit("error: mn needs root: run it with sudo")
     _one_line(_leftovers.LEDGER.claim)()
-    VantageCluster.network = _topologies.places_of(options.topo)
+    VantageCluster.network = _topologies.without_hosts(options.topo)
     # With a listening port per switch, anybody who can reach this machine could program the switches.
     if "--listenport" not in " ".join(sys.argv):
         options.nolistenport = True
 
 
 def cleanup():
-    """Removes what this run created. Replaces mn's own clean-up, which kills processes by broad names."""
+    """Removes what this run created. Replaces mn's own clean-up, which kills processes by name patterns."""
     _leftovers.LEDGER.clean_up()
 
 

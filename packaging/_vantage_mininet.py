@@ -9,6 +9,6 @@ import sys
 CUSTOM = "/usr/share/vantage/mininet-topologies/vantage.py"
 
 _words = " ".join(sys.argv[1:])
-# mn accepts abbreviated options. Who names a vantage.py wants that one, from the sources for example.
+# mn accepts abbreviated options. A vantage.py that the user names, such as one from the sources, takes precedence.
 if re.search(r"--(co|s)[a-z]*[ =]vantage(,| |$)", _words) and not re.search(r"[ =/,]vantage\.py", _words):
     sys.argv[1:1] = ["--custom", CUSTOM]  # first, so that the user's own files override it

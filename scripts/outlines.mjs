@@ -1,4 +1,4 @@
-// Makes the outlines of the page's map: coasts, borders of countries, and of the states of the USA.
+// Generates the outlines for the map in the web UI: coasts, and the borders of countries and US states.
 // In an empty folder: npm install world-atlas@2 us-atlas@3, then: node .../scripts/outlines.mjs > outlines.json
 // Prints lists of longitude and latitude, each as the difference to the one before, in steps of 1/20 degree.
 
@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 
 const STEPS = 20;
 const TOLERANCE = 0.1;
-const LEAST_SIZE = 0.6;
+const MIN_SIZE = 0.6;
 
 function topology(name) {
   return JSON.parse(readFileSync(`node_modules/${name}.json`, "utf8"));
@@ -46,7 +46,7 @@ function thinned(points) {
 
 function isLarge(points) {
   const size = axis => Math.max(...points.map(point => point[axis])) - Math.min(...points.map(point => point[axis]));
-  return points[0].some((value, axis) => value !== points.at(-1)[axis]) || Math.max(size(0), size(1)) >= LEAST_SIZE;
+  return points[0].some((value, axis) => value !== points.at(-1)[axis]) || Math.max(size(0), size(1)) >= MIN_SIZE;
 }
 
 function packed(points) {

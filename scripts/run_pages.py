@@ -1,9 +1,9 @@
 #!/usr/bin/python3
-"""Types what the documentation tells people to type; docs/README.md says how blocks are marked.
+"""Runs the commands that the documentation shows. docs/README.md explains how their blocks are marked.
 
     sudo scripts/run_pages.py [PAGE ...]      all pages if none is named; exit code 1 if a command fails
 
-Needs root, Open vSwitch and Mininet. Pages come in an order in which the network of everybody starts only once.
+Needs root, Open vSwitch and Mininet. Most pages share one network, and are ordered so that it starts only once.
 """
 
 from __future__ import annotations
@@ -22,14 +22,14 @@ from pathlib import Path
 
 HOME = Path(__file__).resolve().parent.parent
 NETWORK = "sudo mn --custom mininet-topologies/vantage.py --topo ring,4 --mac --controller vantage,3"
-"""What runs beside a page unless it says otherwise; the quick start has the same."""
+"""The shared network, which runs while a page is tested unless the page starts its own. The quick start uses it too."""
 
 INSTALLING = "install.md"
-"""Typed only where this script lies beside the packages instead of the sources."""
+"""This page is only run in a container with the packages, never in a checkout."""
 
 BLOCK = re.compile(r"^```(\w*) ?(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 COMMAND_AND_WORDS = re.compile(r"(\./)?vantage .*")
-"""A line of a block without a mark; three spaces end the command, and its explanation begins."""
+"""Matches a line of an unmarked block. Three spaces separate the command from its explanation."""
 
 PROMPT = "mininet> "
 READY = re.compile(f"^(ready|{PROMPT})", re.MULTILINE)
@@ -38,12 +38,12 @@ MARK = "--- end of block"
 
 
 class PageError(Exception):
-    """A page tells people to type what does not work; the message has the place and the output."""
+    """A command on a page has failed. The message contains its location and its output."""
 
 
 @dataclass(frozen=True)
 class Block:
-    """Commands of a page, and how they are to be run: terminal, beside, mininet, alone, checked, or empty."""
+    """A block of commands on a page, and how it is run: terminal, beside, mininet, alone, checked, or empty."""
 
     place: str
     how: str
@@ -51,12 +51,12 @@ class Block:
 
 
 def report(started: float, what: str) -> None:
-    """Tells how long something took."""
+    """Prints how long a step took."""
     print(f"{time.monotonic() - started:6.1f} s  {what}", file=sys.stderr, flush=True)
 
 
 def blocks(page: Path) -> list[Block]:
-    """All blocks of a page that are marked as commands, or are nothing but commands of vantage."""
+    """Returns the blocks of a page that are marked as commands, or that contain only vantage commands."""
     text = page.read_text(encoding="utf-8")
     found = []
     for block in BLOCK.finditer(text):
@@ -69,14 +69,14 @@ def blocks(page: Path) -> list[Block]:
     return found
 
 
-def needs_machine(page: Path) -> bool:
-    """Whether other replicas than those of everybody run for this page."""
+def needs_own_cluster(page: Path) -> bool:
+    """Returns whether this page starts its own replicas instead of using the shared network."""
     return any(b.how == "alone" or (b.how == "terminal" and b.text != NETWORK) for b in blocks(page))
 
 
-def turn(page: Path) -> int:
-    """First who ends with the network of everybody, then who uses it, who begins with it, and who only needs others."""
-    if not needs_machine(page):
+def sort_key(page: Path) -> int:
+    """Sorts pages that end with the shared network first, then those that use it, begin with it, or do not need it."""
+    if not needs_own_cluster(page):
         return 1
     terminals = [b.text for b in blocks(page) if b.how == "terminal"]
     if terminals[:1] == [NETWORK]:
@@ -85,27 +85,27 @@ def turn(page: Path) -> int:
 
 
 def without_sudo(text: str) -> str:
-    """We are root already, and sudo may be missing."""
+    """Removes sudo from commands, because this script runs as root and sudo may not be installed."""
     return re.sub(r"^(until )?sudo ", r"\1", text, flags=re.MULTILINE)
 
 
-def until_it_moves(text: str) -> str:
-    """A leadership may stay for a moment, as while its next leader lags: people then type the line again."""
+def with_retries(text: str) -> str:
+    """Retries leader transfers as a user would, because a transfer fails while the new leader lags behind."""
     return re.sub(r"^(.*vantage leader transfer .*)$", r"until \1\ndo sleep 1; done", text, flags=re.MULTILINE)
 
 
 def environment(folder: Path) -> dict[str, str]:
-    """Of a user who is new here: data of replicas that this one has started before are left alone."""
+    """Returns the environment of a new user, so that the data of the real user's replicas is not touched."""
     own = {"PATH": f"{folder}:{os.environ['PATH']}", "HOME": str(folder), "PYTHONPATH": str(folder / "python" / "src")}
     return {**os.environ, **own}
 
 
 class Terminal:
-    """A terminal in which a program goes on running, perhaps with another one beside."""
+    """A terminal in which a program keeps running, optionally with a second terminal."""
 
     def __init__(self, folder: Path, name: str = "terminal") -> None:
         self.folder = folder
-        self.said = folder / f"{name}.log"
+        self.output = folder / f"{name}.log"
         self.text = ""
         self.process: subprocess.Popen[bytes] | None = None
         self.second: Terminal | None = None
@@ -117,12 +117,12 @@ class Terminal:
         return self.second
 
     def open(self, block: Block) -> None:
-        """Starts the program, unless it is the one that runs, and returns when it says that it is ready."""
+        """Starts the program, unless it is already running, and waits until it reports that it is ready."""
         if block.text == self.text:
             return
         self.close()
-        said = self.said
-        with said.open("wb") as log:
+        output = self.output
+        with output.open("wb") as log:
             self.process = subprocess.Popen(
                 ["bash", "-c", "exec " + without_sudo(block.text)],
                 cwd=self.folder,
@@ -135,15 +135,15 @@ class Terminal:
         self.text = block.text
         started = time.monotonic()
         end = started + DEADLINE_SECONDS
-        while not READY.search(said.read_text(errors="replace")):
+        while not READY.search(output.read_text(errors="replace")):
             if self.process.poll() is not None or time.monotonic() > end:
                 self.close()
-                raise PageError(f"{block.place}: {block.text}\nis not ready:\n{said.read_text(errors='replace')}")
+                raise PageError(f"{block.place}: {block.text}\nis not ready:\n{output.read_text(errors='replace')}")
             time.sleep(0.05)
         report(started, f"until ready: {block.text}")
 
     def type(self, block: Block) -> None:
-        """Types lines at Mininet's prompt, each again until it answers what stands behind its #."""
+        """Types lines at Mininet's prompt. Each is repeated until its output contains the text after its #."""
         for line in block.text.splitlines():
             command, _, expected = map(str.strip, line.partition("#"))
             end = time.monotonic() + DEADLINE_SECONDS / 2
@@ -152,27 +152,27 @@ class Terminal:
                     raise PageError(f"{block.place}: {line}\n{answer}")
 
     def _answer(self, command: str) -> str:
-        """What comes before the next prompt, or by the deadline."""
+        """Returns the output up to the next prompt, or up to the timeout."""
         assert self.process and self.process.stdin
-        said = self.said
-        before = len(said.read_text(errors="replace"))
+        output = self.output
+        before = len(output.read_text(errors="replace"))
         self.process.stdin.write(f"{command}\n".encode())
         self.process.stdin.flush()
         end = time.monotonic() + DEADLINE_SECONDS
-        while PROMPT not in (answer := said.read_text(errors="replace")[before:]) and time.monotonic() < end:
+        while PROMPT not in (answer := output.read_text(errors="replace")[before:]) and time.monotonic() < end:
             time.sleep(0.05)
         return answer
 
     def is_mininet(self) -> bool:
-        """Whether the program has shown Mininet's prompt."""
-        return PROMPT in self.said.read_text(errors="replace")
+        """Returns whether the program has shown Mininet's prompt."""
+        return PROMPT in self.output.read_text(errors="replace")
 
     def close(self) -> None:
-        """Ends what runs and waits for it to tidy up."""
+        """Stops the programs, and waits until they have cleaned up."""
         if self.second:
             self.second.close()
         if self.process and self.process.poll() is None:
-            if self.is_mininet():  # Plain Mininet leaves its network at a signal.
+            if self.is_mininet():  # Plain Mininet would leave its network behind after a signal.
                 self.process.communicate(b"exit\n", timeout=60)
             else:
                 os.killpg(self.process.pid, signal.SIGTERM)
@@ -181,7 +181,7 @@ class Terminal:
 
 
 class Shell:
-    """The shell in which a page is typed: folder and variables stay from block to block."""
+    """The shell that runs a page. The working directory and variables are kept between blocks."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -204,32 +204,32 @@ class Shell:
         self.process.stdin.flush()
 
     def run(self, block: Block) -> None:
-        """Types a block; the first command that fails ends the shell."""
+        """Runs a block. The first command that fails ends the shell."""
         file = self.folder / "block.sh"
-        file.write_text(until_it_moves(without_sudo(block.text)) + "\n", encoding="utf-8")
+        file.write_text(with_retries(without_sudo(block.text)) + "\n", encoding="utf-8")
         self._type(f"source {file} </dev/null; echo '{MARK}'")
         watchdog = threading.Timer(DEADLINE_SECONDS, lambda: os.killpg(self.process.pid, signal.SIGKILL))
         watchdog.start()
-        said = []
+        output = []
         assert self.process.stdout is not None
         try:
             for line in self.process.stdout:
                 if line.rstrip().endswith(MARK):
                     return
-                said.append(line)
+                output.append(line)
         finally:
             watchdog.cancel()
-        raise PageError(f"{block.place}: exit code {self.process.wait()}\n{''.join(said)}")
+        raise PageError(f"{block.place}: exit code {self.process.wait()}\n{''.join(output)}")
 
     def close(self) -> None:
-        """Ends it with all that it has left in the background."""
+        """Stops the shell and its background processes."""
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.communicate()
 
 
 def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
-    """Types a page; PageError at the first command that fails."""
+    """Runs a page, and raises PageError at the first command that fails."""
     shell = Shell(folder)
     prompt = terminal
     started = time.monotonic()
@@ -248,7 +248,7 @@ def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
                 if not terminal.text:
                     terminal.open(Block("scripts/run_pages.py", "terminal", NETWORK))
                 (prompt.type if block.how == "mininet" else shell.run)(block)
-            if page.name == INSTALLING and block.how != "checked":  # It promises five minutes.
+            if page.name == INSTALLING and block.how != "checked":  # The page says that it takes five minutes.
                 report(started, f"after: {block.text.splitlines()[0]}")
     finally:
         shell.close()
@@ -257,7 +257,7 @@ def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
 
 
 def run(pages: list[Path]) -> list[str]:
-    """Types pages, and returns what went wrong. Ends tidily at SIGTERM too."""
+    """Runs pages, and returns their failures. It also cleans up after SIGTERM."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     failures = []
     if (HOME / "pom.xml").exists() and any(page.name == INSTALLING for page in pages):
@@ -265,16 +265,16 @@ def run(pages: list[Path]) -> list[str]:
         pages = [page for page in pages if page.name != INSTALLING]
     with tempfile.TemporaryDirectory(prefix="pages-") as name:
         folder = Path(name)
-        for entry in HOME.iterdir():  # What pages make is to be gone afterwards.
+        for entry in HOME.iterdir():  # Files that the pages create are removed afterwards.
             (folder / entry.name).symlink_to(entry)
         terminal = Terminal(folder)
         try:
-            for page in sorted(filter(blocks, pages), key=lambda page: (turn(page), page)):
+            for page in sorted(filter(blocks, pages), key=lambda page: (sort_key(page), page)):
                 started = time.monotonic()
                 try:
                     run_page(page, folder, terminal)
                 except BaseException as error:
-                    if needs_machine(page):  # It did not come to the end, where it stops its replicas.
+                    if needs_own_cluster(page):  # The page failed before it stopped its replicas.
                         terminal.close()
                         stop = ["sh", "-c", "vantage cluster stop"]
                         subprocess.run(stop, env=environment(folder), check=False, timeout=DEADLINE_SECONDS)
@@ -288,7 +288,7 @@ def run(pages: list[Path]) -> list[str]:
 
 
 def main() -> int:
-    """Exit code 0 when every command did what it should."""
+    """Runs the pages, and returns the exit code, which is 0 if every command succeeded."""
     pages = [Path(name) for name in sys.argv[1:]] or sorted(HOME.glob("docs/**/*.md"))
     failures = run(pages)
     print("\n".join(failures) or "every command works")

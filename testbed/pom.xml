@@ -14,7 +14,7 @@
   <name>Vantage: testbed</name>
 
   <properties>
-    <test.processes>${test.worlds}</test.processes>
+    <test.processes>${test.clusters}</test.processes>
   </properties>
 
   <dependencies>

@@ -62,7 +62,7 @@ class ArgumentsTest(unittest.TestCase):
             ((0,), {}, "replicas must be from 1 to 9, got 0"),
             (("three",), {}, "got 'three'"),
             ((3,), {"apps": "../x"}, "names of apps"),
-            ((3,), {"at": "Chicago"}, "at=Chicago names 1 places for 3 replicas"),
+            ((3,), {"at": "Chicago"}, "at=Chicago names 1 sites for 3 replicas"),
         ):
             with self.subTest(part), self.assertRaises(cluster.ClusterError) as caught:
                 cluster.VantageCluster("c0", *positional, **named)
@@ -119,10 +119,10 @@ class AwaitNetworkTest(unittest.TestCase):
         self.assertIsNone(self.wait(api.server_port, 1, 1))
 
 
-class PlacesTest(unittest.TestCase):
-    """The places that mn stores for the map."""
+class LocationsTest(unittest.TestCase):
+    """The locations that mn stores for the map."""
 
-    def test_should_replace_its_own_places_and_leave_those_of_others(self) -> None:
+    def test_should_replace_its_own_locations_and_leave_those_of_others(self) -> None:
         here = {"site": "Denver", "latitude": 39.7, "longitude": 0}
         switches = [mock.Mock(dpid=f"{n:x}", params=params) for n, params in ((1, here), (2, here), (3, {}))]
         stored = [
@@ -130,7 +130,7 @@ class PlacesTest(unittest.TestCase):
             {"key": "place.0000000000000003", "value": '{"name": "Old", "by": "mininet"}'},
         ]
         with mock.patch.object(cluster, "_list", return_value=stored), mock.patch.object(cluster, "request") as api:
-            cluster.store_places("127.0.0.1", switches)
+            cluster.store_locations("127.0.0.1", switches)
         sent = {(method, path[-1]): body for (_, path, method, body), _ in api.call_args_list}
         self.assertEqual(sorted(sent), [("DELETE", "3"), ("PUT", "1")])
         place = json.loads(json.loads(sent["PUT", "1"])["value"])

@@ -106,7 +106,7 @@ class ShapesTest(unittest.TestCase):
             self.assertNotIn("\n", str(caught.exception))
 
 
-class PlacesTest(unittest.TestCase):
+class WithoutHostsTest(unittest.TestCase):
     """The name of a network for the launcher."""
 
     def test_should_leave_out_hosts(self) -> None:
@@ -121,7 +121,7 @@ class PlacesTest(unittest.TestCase):
             "zoo,/tmp/a.graphml,3": "/tmp/a.graphml",
         }.items():
             with self.subTest(spec):
-                self.assertEqual(topologies.places_of(spec), name)
+                self.assertEqual(topologies.without_hosts(spec), name)
 
 
 class Internet2Test(unittest.TestCase):

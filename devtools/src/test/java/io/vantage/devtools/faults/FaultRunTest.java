@@ -45,7 +45,7 @@ class FaultRunTest {
   @Test
   void shouldFindNothingAndTheSameInEveryJvm() throws IOException, InterruptedException {
     Path answer = directory.resolve("answer");
-    Process other = hunt(3, answer);
+    Process other = runInAnotherJvm(3, answer);
 
     // What a JVM has done before must not matter.
     List<FaultRun.Outcome> outcomes = List.of(live(everyKind()), live(2), live(3));
@@ -74,7 +74,7 @@ class FaultRunTest {
     return Plan.of(1, SIZES).with(faults);
   }
 
-  private Process hunt(long seed, Path answer) throws IOException {
+  private Process runInAnotherJvm(long seed, Path answer) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
