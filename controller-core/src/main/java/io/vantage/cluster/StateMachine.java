@@ -50,13 +50,8 @@ public interface StateMachine {
    */
   Image capture();
 
-  /** Writes the current state. */
-  default void snapshot(OutputStream out) throws IOException {
-    capture().writeTo(out);
-  }
-
   /**
-   * Replaces the complete state with a {@link #snapshot} written by this or another replica.
+   * Replaces the complete state with an {@link Image} that this or another replica has written.
    *
    * @param index log index of the latest update in the snapshot
    */

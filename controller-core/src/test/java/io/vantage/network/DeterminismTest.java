@@ -45,7 +45,7 @@ class DeterminismTest {
 
     byte[] snapshot() throws IOException {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      machine.snapshot(out);
+      machine.capture().writeTo(out);
       return out.toByteArray();
     }
   }

@@ -127,7 +127,7 @@ final class LaggingCluster {
     byte[] snapshot(PartitionId partition) {
       try {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        view.stateMachine(partition).snapshot(out);
+        view.stateMachine(partition).capture().writeTo(out);
         return out.toByteArray();
       } catch (IOException e) {
         throw new AssertionError(e);

@@ -163,7 +163,7 @@ public final class NetworkSpeed {
     Arrays.sort(portReads);
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     long start = now();
-    machine.snapshot(snapshot);
+    machine.capture().writeTo(snapshot);
     System.out.printf(
         "topology of 1000 switches, 8000 ports, 10,000 hosts, median read: after a host %d us,"
             + " after a port %d us; snapshot of %d bytes in %d ms%n",

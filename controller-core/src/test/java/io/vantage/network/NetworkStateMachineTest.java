@@ -81,7 +81,7 @@ class NetworkStateMachineTest {
   private ByteArrayOutputStream snapshot(PartitionId partition) {
     try {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      view.stateMachine(partition).snapshot(out);
+      view.stateMachine(partition).capture().writeTo(out);
       return out;
     } catch (IOException e) {
       throw new AssertionError(e);

@@ -108,7 +108,7 @@ class NetworkTypesTest {
         }
       }
       ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-      machine.snapshot(snapshot);
+      machine.capture().writeTo(snapshot);
       lines.add(partition + " " + HexFormat.of().formatHex(snapshot.toByteArray()));
     }
     byte[] rejected = CODEC.encode(new CommandResult.Rejected("no"));
@@ -161,12 +161,12 @@ class NetworkTypesTest {
         new LocalView(SingleReplicaCluster.partitionIds(1)).stateMachine(partition);
     commands.forEach(command -> machine.apply(1, 3, 0, CODEC.encode(command)));
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    machine.snapshot(written);
+    machine.capture().writeTo(written);
     NetworkStateMachine copy =
         new LocalView(SingleReplicaCluster.partitionIds(1)).stateMachine(partition);
     copy.restore(1, new ByteArrayInputStream(written.toByteArray()));
     ByteArrayOutputStream again = new ByteArrayOutputStream();
-    copy.snapshot(again);
+    copy.capture().writeTo(again);
     assertThat(again.toByteArray()).isEqualTo(written.toByteArray());
     return partition + " " + HexFormat.of().formatHex(written.toByteArray());
   }

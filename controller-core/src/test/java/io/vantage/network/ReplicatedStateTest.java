@@ -46,7 +46,7 @@ class ReplicatedStateTest {
 
     byte[] snapshot(PartitionId partition) throws IOException {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      view.stateMachine(partition).snapshot(out);
+      view.stateMachine(partition).capture().writeTo(out);
       return out.toByteArray();
     }
   }

@@ -160,7 +160,7 @@ class LearningSwitchTest {
     PartitionId partition = fabric.network().view().partitionOf(at(1, 1).dpid()).orElseThrow();
     StateMachine state = fabric.network().view().stateMachine(partition);
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-    state.snapshot(snapshot);
+    state.capture().writeTo(snapshot);
 
     state.restore(1, new ByteArrayInputStream(snapshot.toByteArray()));
     fabric.rest();

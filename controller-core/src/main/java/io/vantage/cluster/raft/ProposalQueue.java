@@ -234,7 +234,7 @@ final class ProposalQueue {
     CommandRequest request = sent.request;
     int attempt = ++sent.attempt;
     sent.sentNanos = System.nanoTime();
-    // Back off, so as not to overload a leader that is slow to answer.
+    // Back off, to avoid overloading a leader that responds slowly.
     sent.timeoutNanos =
         Math.min(
             Math.max(2 * sent.timeoutNanos, timing.command().toNanos()),

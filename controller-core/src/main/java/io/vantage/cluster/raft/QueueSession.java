@@ -37,7 +37,7 @@ final class QueueSession {
   /** The engine's ID of the session. */
   long id = NONE;
 
-  /** Sequence number of the last command that was answered. */
+  /** The sequence number of the last answered command. */
   long acknowledged;
 
   private long sequence;
@@ -87,7 +87,7 @@ final class QueueSession {
     acknowledged = 0;
   }
 
-  /** Resets the back-off, since a new leader may answer sooner. */
+  /** Resets the back-off, because a new leader may respond sooner. */
   void leadershipChanged() {
     if (opening) {
       backoffNanos = MIN_BACKOFF_NANOS;

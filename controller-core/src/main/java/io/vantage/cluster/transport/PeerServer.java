@@ -130,7 +130,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
       }
     }
 
-    /** Called by any thread. */
+    /** Closes the connection to free resources for others. Any thread may call this. */
     private void evict() {
       refuse("the limit on memory or connections is reached");
     }
@@ -221,7 +221,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
       hold(slot, 1);
     }
 
-    /** Called by any thread. */
+    /** Sends the response to a request, or its failure. Any thread may call this. */
     private void respond(long id, int cost, byte[] response, Throwable error) {
       PeerFrame frame =
           error == null

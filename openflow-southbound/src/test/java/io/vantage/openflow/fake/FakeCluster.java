@@ -211,7 +211,7 @@ public final class FakeCluster {
               other -> {
                 try {
                   ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-                  other.view.stateMachine(id).snapshot(snapshot);
+                  other.view.stateMachine(id).capture().writeTo(snapshot);
                   machine.restore(newest, new ByteArrayInputStream(snapshot.toByteArray()));
                   applied = newest;
                 } catch (IOException e) {

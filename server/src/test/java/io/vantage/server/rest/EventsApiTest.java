@@ -168,7 +168,7 @@ class EventsApiTest {
   void shouldSayThatASnapshotHasTakenThePlaceOfEvents() throws IOException {
     EventTap live = tap("?partition=p1", "");
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-    api.view.stateMachine(P1).snapshot(snapshot);
+    api.view.stateMachine(P1).capture().writeTo(snapshot);
     long index = api.cluster.partition(P1).appliedIndex();
 
     api.view.stateMachine(P1).restore(index, new ByteArrayInputStream(snapshot.toByteArray()));

@@ -195,8 +195,8 @@ public final class Compactor {
   }
 
   /**
-   * Completes a snapshot. Waits until the entry after it is applied, since the engine would
-   * otherwise restore the snapshot just written.
+   * Completes a snapshot. It first waits until the next entry is applied, because the engine would
+   * otherwise restore the snapshot that was just written.
    */
   private void finish(Snapshot draft, CompletableFuture<Void> done) {
     if (writer.isShutdown()) {

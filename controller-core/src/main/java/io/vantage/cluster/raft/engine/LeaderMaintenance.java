@@ -65,7 +65,7 @@ public final class LeaderMaintenance {
     heartbeatTask = task;
   }
 
-  /** Schedules a check soon, since a new command may get stuck on this leader. Thread-safe. */
+  /** Schedules a check soon, because a new command may get stuck on this leader. Thread-safe. */
   void onCommand() {
     if (replica.getRole() == RaftServer.Role.LEADER && checkScheduled.compareAndSet(false, true)) {
       Runnable check =
