@@ -46,9 +46,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All switches connected to this replica: keeps a session for each and passes on their packets.
- * Listener methods are called on the event loop of the switch concerned; the others are
- * thread-safe.
+ * Manages all switches that are connected to this replica. It keeps a {@link SwitchSession} for
+ * each switch, and passes their packets on to a {@link SouthboundListener}.
+ *
+ * <p>The methods of {@link SwitchListener} are called on the event loop of the switch. All other
+ * methods are thread-safe.
  */
 public final class Southbound implements SwitchListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Southbound.class);
@@ -159,17 +161,17 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     sessions.forEach((id, session) -> session.check(hasMaster(id), allHaveMasters, rules));
   }
 
-  /** Returns whether a switch has a master, as far as is known here. */
+  /** Returns whether a switch has a master, according to this replica's view. */
   private boolean hasMaster(DatapathId dpid) {
     return view.topology().connected().contains(dpid) && leaderOf(dpid).isPresent();
   }
 
-  /** Sets where to borrow connections of switches; call it before any switch connects. */
+  /** Sets the provider of relayed connections. Call it before any switch connects. */
   public void setRelays(SwitchRelays by) {
     relays = by;
   }
 
-  /** Returns the leader of a switch's partition, as far as is known here. */
+  /** Returns the leader of a switch's partition, according to this replica's view. */
   public Optional<ReplicaId> leaderOf(DatapathId dpid) {
     return mastership.leadership(dpid).flatMap(Leadership::leader);
   }
@@ -183,14 +185,14 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     return Optional.ofNullable(sessions.get(dpid));
   }
 
-  /** Returns which replicas have their own connection to which switch, and their round trips. */
+  /** Returns which replicas are directly connected to which switches, with the round-trip times. */
   public Reachability reachability() {
     return reachability;
   }
 
   /**
-   * Returns every rule that was last found on a switch, including those of other controllers; empty
-   * if this replica is not its master or has not read any yet.
+   * Returns all rules that were last read from a switch, including those of other controllers. The
+   * result is empty if this replica is not the master, or has not read the rules yet.
    */
   public Optional<List<FlowCounters>> rulesOn(DatapathId dpid) {
     return session(dpid).flatMap(session -> session.reconciler.found());
@@ -226,8 +228,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /**
-   * Passes the packet on as if it had just arrived, so that the new master gets it. This waits
-   * until this replica knows that it has lost the switch, because it would only be refused again.
+   * Passes the packet to the listener, so that it can be sent to the new master. This waits until
+   * this replica knows that it has lost mastership, because until then the switch would only refuse
+   * the packet again.
    */
   @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut packet) {
@@ -236,7 +239,10 @@ public final class Southbound implements SwitchListener, AutoCloseable {
         session -> session.whenUnmastered(() -> listener.packetOutRefused(channel, packet)));
   }
 
-  /** Returns whether to pass on packets from the switch. */
+  /**
+   * Returns whether this replica should pass on a packet-in. If all replicas receive a copy, only
+   * one of them passes it on.
+   */
   private boolean shouldPassOn(SwitchChannel channel) {
     DatapathId dpid = channel.dpid();
     SwitchSession session = sessions.get(dpid);
@@ -292,7 +298,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
         });
   }
 
-  /** Ends all timers and subscriptions, but leaves the connections open. */
+  /** Stops all timers and subscriptions, but leaves the connections open. */
   @Override
   public void close() {
     subscription.close();
@@ -301,7 +307,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     sessions.clear();
   }
 
-  /** Skips outdated connections: the switch may have connected again. */
+  /** Runs an action on the channel's session, unless the switch has reconnected since. */
   private void withSession(SwitchChannel channel, Consumer<SwitchSession> action) {
     session(channel.dpid()).filter(now -> now.channel == channel).ifPresent(action);
   }
@@ -310,7 +316,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     Maps.filterValues(view.assignments(), partition::equals).keySet().forEach(this::reconsider);
   }
 
-  /** Must be called when this replica may have to serve the switch from now on, or no longer. */
+  /** Checks whether this replica must start or stop being the master of a switch. */
   private void reconsider(DatapathId dpid) {
     session(dpid)
         .ifPresentOrElse(

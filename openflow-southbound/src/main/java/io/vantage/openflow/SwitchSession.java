@@ -35,7 +35,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection of a switch, from handshake to end. Confined to the switch's event loop. */
+/**
+ * Holds everything that this replica does for one connection of a switch, from the end of the
+ * handshake until the connection closes. Confined to the switch's event loop.
+ */
 final class SwitchSession {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchSession.class);
   private static final int MAX_WAITING = 256;
@@ -89,7 +92,8 @@ final class SwitchSession {
 
   void start() {
     if (context.network().view().partitionOf(channel.dpid()).isEmpty()) {
-      // A new switch sends packets immediately; they wait here until it has a master.
+      // A new switch sends packets immediately. They wait at this replica until the switch has a
+      // master.
       for (FlowRule rule : baseRules) {
         channel.send(new FlowMod(FlowMod.Command.ADD, Cookies.replicated(rule), false));
       }
@@ -99,8 +103,8 @@ final class SwitchSession {
   }
 
   /**
-   * See {@link DuplicateDpidCheck#describeConnection}; empty unless this replica is the master.
-   * Thread-safe.
+   * Describes the switch for the duplicate check of another replica. The result is empty unless
+   * this replica is the master. Thread-safe.
    */
   Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> describe() {
     return context.isMaster()
@@ -109,11 +113,11 @@ final class SwitchSession {
   }
 
   /**
-   * Checks whether anything was missed; thread-safe.
+   * Runs the periodic checks, which make up for missed events. Thread-safe.
    *
    * @param served whether the switch has a master
-   * @param networkServed whether all partitions have a leader, and all switches a master
-   * @param rules how many this replica has last found on all its switches
+   * @param networkServed whether all partitions have a leader, and all switches have a master
+   * @param rules the number of rules that this replica last read from all its switches
    */
   void check(boolean served, boolean networkServed, long rules) {
     context.run(
@@ -125,14 +129,15 @@ final class SwitchSession {
         });
   }
 
-  /** Must be called when leadership or assignment may have changed; thread-safe. */
+  /** Updates the role after leadership or assignment may have changed. Thread-safe. */
   void reconsiderRole() {
     context.run(role::reconsider);
   }
 
-  /** Must be called when the switch has connected to another replica; thread-safe. */
+  /** Called when the switch has connected to another replica. Thread-safe. */
   void connectedElsewhere() {
-    context.run(channel::expectAnswer); // perhaps because it has lost this one
+    // The switch may have connected elsewhere because this connection is dead.
+    context.run(channel::expectAnswer);
     context.run(duplicateCheck::start);
   }
 
@@ -154,8 +159,8 @@ final class SwitchSession {
   }
 
   /**
-   * Runs a task as soon as this replica is not the switch's master. Drops it if that takes longer
-   * than two seconds, or if too many tasks wait.
+   * Runs a task as soon as this replica is no longer the switch's master. The task is dropped if
+   * that takes longer than two seconds, or if too many tasks are waiting.
    */
   void whenUnmastered(Runnable task) {
     if (!context.isMaster()) {
@@ -174,7 +179,10 @@ final class SwitchSession {
     listener.mastered(channel, confirmed);
   }
 
-  /** Removes those of earlier masterships, before anything else is sent, so that new ones stay. */
+  /**
+   * Removes the ephemeral rules of earlier masters. This must be sent first, so that it does not
+   * remove new rules.
+   */
   private void clearEphemeralRules() {
     ClearCookies all = Cookies.clearEphemeral(0, 0);
     if (channel.version() == OpenFlowVersion.OF_1_0 || !channel.send(all)) {

@@ -1,18 +1,18 @@
 /**
- * The OpenFlow side of a replica: which switches it is master of, what is programmed there, and
- * which links there are. Talks to switches only through {@code southbound}, and to the cluster only
- * through {@code network} and {@code cluster}.
+ * The OpenFlow side of a replica. It decides which switches this replica is master of, programs
+ * them, and discovers their links. It uses the cluster only through the packages {@code network}
+ * and {@code cluster}.
  *
- * <p>{@link io.vantage.openflow.Southbound} keeps a session for each connected switch, made of:
+ * <p>{@link io.vantage.openflow.Southbound} keeps a session for each connected switch, with parts
+ * from three packages:
  *
  * <ul>
- *   <li>{@code role}: OpenFlow mastership follows the leadership of the switch's partition
- *   <li>{@code flow}: the desired rules, groups and meters get to the switch, and stay there
- *   <li>{@code discovery}: probes find the links between switches
+ *   <li>{@code role} makes the leader of a switch's partition its OpenFlow master.
+ *   <li>{@code flow} installs and repairs rules, groups and meters.
+ *   <li>{@code discovery} finds the links between switches.
  * </ul>
  *
- * <p>Below that, {@code connection} has the TCP connections of switches, {@code codec} the messages
- * on them, and {@code reach} which replica a switch is connected to. {@code simulated} switches
- * take the place of real ones in tests.
+ * <p>Below them, {@code connection} handles TCP connections, {@code protocol} encodes messages, and
+ * {@code reachability} tracks which replicas each switch is connected to.
  */
 package io.vantage.openflow;

@@ -10,13 +10,15 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The valid connection of each switch.
+ * Keeps track of the one valid connection of each switch.
  *
- * <p>If a switch connects again before its old connection has ended (for example, after a restart
- * behind a silent network), the newer connection replaces the older one, and is announced only
- * after the end of the older one. But if the older one still answers, there are two switches with
- * the same datapath ID: the newer one waits for the other to end, and is finally disconnected,
- * later each time.
+ * <p>A switch may reconnect before its old connection has ended, for example after a restart. Then
+ * the new connection replaces the old one. The listener hears of the new connection only after the
+ * old one has ended.
+ *
+ * <p>If the old connection still answers, two switches have the same datapath ID. The new
+ * connection then waits for the old one to end, and is closed if that does not happen. The wait
+ * grows with each attempt.
  */
 final class ConnectedSwitches {
   private static final long REPLY_TIMEOUT_SECONDS = 2;
@@ -25,16 +27,16 @@ final class ConnectedSwitches {
   private final ConcurrentMap<DatapathId, Connection> bySwitch = new ConcurrentHashMap<>();
 
   /**
-   * Makes {@code next} the connection of its switch, unless it is borrowed and this replica has its
-   * own.
+   * Makes {@code next} the connection of its switch, unless it is relayed and the switch has a
+   * direct connection to this replica. Call it on the event loop of {@code next}.
    *
-   * <p>Call it on the event loop of {@code next}.
-   *
-   * @param activate run there, once the listener has had the last event of all earlier ones
+   * @param activate runs on that event loop, after the listener has received the last event of all
+   *     earlier connections
    */
   void claim(Connection next, Runnable activate) {
     if (!next.channel.isActive()) {
-      return; // it would never be released
+      // A closed connection would never be released.
+      return;
     }
     Connection present = bySwitch.putIfAbsent(next.dpid(), next);
     if (present == null) {
@@ -71,7 +73,10 @@ final class ConnectedSwitches {
     }
   }
 
-  /** Returns whether a switch that has been served for a while has rules, and the next has none. */
+  /**
+   * Returns whether the present switch has been served for a while and has rules, while the next
+   * one has none. They are then different switches.
+   */
   private static CompletableFuture<Boolean> differInRules(Connection present, Connection next) {
     if (System.nanoTime() - present.openedNanos < TimeUnit.SECONDS.toNanos(REPLY_TIMEOUT_SECONDS)) {
       return CompletableFuture.completedFuture(false);
@@ -104,7 +109,10 @@ final class ConnectedSwitches {
     await(duplicate, present, activate, hold.toMillis() / POLL_MILLIS);
   }
 
-  /** Polls: a callback would keep every connection of the twin in memory while the other lasts. */
+  /**
+   * Waits for the present connection to end. It polls, because a callback would keep every refused
+   * connection in memory for as long as the present one lasts.
+   */
   private void await(Connection duplicate, Connection present, Runnable activate, long checksLeft) {
     duplicate
         .eventLoop()

@@ -52,12 +52,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One TCP connection of a peer, from its first byte on; once its {@link Handshake} is complete, the
- * channel of a switch. Sending is thread-safe; everything else runs on the event loop.
+ * One connection of a peer. When its {@link Handshake} is complete, it is the channel of a switch.
+ * Sending is thread-safe, and everything else runs on the event loop.
  *
- * <p>As the end of the pipeline, it handles messages, failures and disconnection. Packet-ins come
- * first and are read directly from the frame. An unreadable message costs a line in the
- * rate-limited log, not the connection.
+ * <p>As the last handler of the Netty pipeline, it handles messages, failures and disconnection.
+ * Packet-ins are checked first, because they are the most frequent message. An unreadable message
+ * is logged at a limited rate, and does not close the connection.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements SwitchChannel {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -70,20 +70,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   private final Liveness liveness;
   private final CompletableFuture<String> endReason = new CompletableFuture<>();
 
-  /** Completes when the listener has had the last event. */
+  /** Completes when the listener has received the last event of this connection. */
   final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-  /** The negotiated version; not used before. */
+  /** The negotiated version. The initial value is never used. */
   private OpenFlowVersion version = OpenFlowVersion.OF_1_3;
 
-  /** The switch that this connection turned out to belong to. */
+  /** The switch's datapath ID, once the handshake has found it. */
   private Optional<DatapathId> dpid = Optional.empty();
 
-  /** As far as they still hold since the handshake. */
+  /** The fingerprint from the handshake, without the parts that have changed since. */
   volatile SwitchFingerprint fingerprint =
       SwitchFingerprint.of(SwitchDescription.UNKNOWN, List.of());
 
-  /** Paces other switches that come with the same datapath ID. Synchronize on it. */
+  /** The back-off for other switches with the same datapath ID. Synchronize on it. */
   final Backoff duplicateBackoff = DuplicateDpids.backoff();
 
   private boolean announced;
@@ -97,7 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     this.liveness = new Liveness(this, server.settings.deadlines());
   }
 
-  /** Returns a share of the memory whose loss ends the connection. */
+  /** Returns a share of the memory limit. If the share is evicted, the connection is closed. */
   MemoryLimit.Share share(String fault) {
     return server.memory.share(() -> reject(fault + ", and memory is low"));
   }
@@ -118,7 +118,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     notifyListener(listener -> listener.connected(this, description, tables, ports));
   }
 
-  /** Calls the listener; its exceptions do not affect the connection. */
+  /** Calls the listener. An exception from the listener does not affect the connection. */
   private void notifyListener(Consumer<SwitchListener> call) {
     try {
       call.accept(server.listener);
@@ -128,9 +128,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   /**
-   * Warns about the peer, at a limited rate.
+   * Logs a warning about the peer, at a limited rate.
    *
-   * @param format with a first placeholder for the peer
+   * @param format a log format whose first placeholder is for the peer
    */
   void warn(String format, Object... arguments) {
     server.warnings.warn(format, ObjectArrays.concat(this, arguments));
@@ -146,7 +146,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     close("the switch " + reason);
   }
 
-  /** Closes the channel, unless another replica has it by now. */
+  /** Closes the channel, unless it is now relayed to another replica. */
   @Override
   public void close(String reason) {
     if (endReason.complete(reason)) {
@@ -171,7 +171,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     return closed;
   }
 
-  /** Ends this connection because another replica now has the channel. */
+  /** Ends this connection object, because the channel is now relayed to another replica. */
   void relayedTo(ReplicaId replica) {
     ended(replica + " controls it, and this replica relays the messages");
   }
@@ -190,7 +190,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     gone.complete(null);
   }
 
-  // ---- what the switch sends
+  // ---- messages from the switch
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
@@ -258,12 +258,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     try {
       removed = Events.flowRemoved(frame, dpid());
     } catch (InexpressibleException | IllegalArgumentException e) {
-      return; // another controller's rule
+      // The rule belongs to another controller.
+      return;
     }
     notifyListener(listener -> listener.flowRemoved(this, removed));
   }
 
-  /** The LOCAL port counts only while it is up, because on most switches it never is. */
+  /**
+   * Returns whether a port should be reported. The LOCAL port is reported only while it is up,
+   * because most switches never use it.
+   */
   static boolean isInUse(Port port) {
     return PortNumbers.isOrdinary(port.number())
         || (port.number() == PortNumbers.LOCAL && port.up());
@@ -298,7 +302,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof ClosedChannelException) {
-      return; // channelInactive follows, and knows more
+      return; // channelInactive follows, and reports a better reason.
     }
     if (cause instanceof IOException) {
       close("connection failed: " + cause.getMessage());
@@ -311,7 +315,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     }
   }
 
-  // ---- what the switch is sent
+  // ---- messages to the switch
 
   @Override
   public DatapathId dpid() {
@@ -357,7 +361,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   /**
-   * @throws UnsupportedOperationException if this version cannot express the message
+   * {@inheritDoc}
+   *
+   * @throws UnsupportedOperationException if the switch's OpenFlow version cannot express the
+   *     message
    */
   @Override
   public boolean send(SwitchMessage message) {
@@ -383,7 +390,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
         Setup::role);
   }
 
-  /** Asks for all items of a type; there are none if the version lacks it. */
+  /** Requests all items of a multipart type. The list is empty if the version lacks the type. */
   <T> CompletableFuture<List<T>> statistics(MultipartType<T> type, DatapathId of) {
     return version == OpenFlowVersion.OF_1_0 && !type.isIn10()
         ? CompletableFuture.completedFuture(List.of())

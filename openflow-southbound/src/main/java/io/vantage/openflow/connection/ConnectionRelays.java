@@ -21,14 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lends connections of an {@link OpenFlowServer} to other replicas, and borrows theirs. A message
- * without bytes ends a loan, and so does any failure to send one; the lender then serves the
- * connection again.
+ * Relays switch connections between replicas, so that a leader can control a switch that is not
+ * connected to it. This class serves both ends of a relay.
  *
  * <pre>{@code
  * switch <--TCP--> RelayHandler <--cluster messages--> RelayedChannel <--> Connection
- *                  (lender)                           (leader)
+ *               (relaying replica)                        (leader)
  * }</pre>
+ *
+ * <p>An empty message ends a relay, and so does any failure to send a message. The relaying replica
+ * then serves the connection itself again.
  */
 public final class ConnectionRelays implements SwitchRelays {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelays.class);
@@ -48,10 +50,11 @@ public final class ConnectionRelays implements SwitchRelays {
   private final Map<DatapathId, RelayHandler> outgoing = new ConcurrentHashMap<>();
 
   /**
-   * Starts to answer others immediately.
+   * Starts to answer requests from other replicas immediately.
    *
-   * @param leads whether a replica leads the partition of a switch, as far as is known here
-   * @param reachability is notified of lent connections and their round trips
+   * @param leads returns whether a replica leads the partition of a switch, according to this
+   *     replica's view
+   * @param reachability is notified of relayed connections and their round-trip times
    */
   public ConnectionRelays(
       OpenFlowServer server,
@@ -138,9 +141,10 @@ public final class ConnectionRelays implements SwitchRelays {
   }
 
   /**
-   * Returns the version that the switch speaks.
+   * Starts to relay a connection, and returns the switch's encoded OpenFlow version.
    *
-   * @throws CompletionException if it is busy; to the text of any other, the future adds its class
+   * @throws CompletionException if the connection is busy. A future would add the class name of any
+   *     other exception to the message.
    */
   private byte[] startRelaying(Connection connection, Relay relay) {
     DatapathId dpid = relay.dpid();
@@ -154,7 +158,8 @@ public final class ConnectionRelays implements SwitchRelays {
             this::ended);
     reachability.relayed(dpid, true);
     if (!server.handOver(connection, handler)) {
-      reachability.relayed(dpid, outgoing.containsKey(dpid)); // another request may have come first
+      // Another request may have started a relay first.
+      reachability.relayed(dpid, outgoing.containsKey(dpid));
       throw new CompletionException("switch " + dpid + " is busy", null);
     }
     LOG.info("Relaying switch {} to {}, which leads its partition", dpid, relay.peer());
@@ -166,7 +171,8 @@ public final class ConnectionRelays implements SwitchRelays {
     DatapathId dpid = handler.relay().dpid();
     outgoing.remove(dpid, handler);
     reachability.relayed(dpid, false);
-    if (server.ownConnection(dpid).isEmpty()) { // else the switch has connected again
+    if (server.ownConnection(dpid).isEmpty()) {
+      // The switch has not reconnected meanwhile.
       reachability.gone(dpid);
     }
     if (connected) {
@@ -185,7 +191,7 @@ public final class ConnectionRelays implements SwitchRelays {
     return channel == null ? refused("the relay has ended") : channel.receive(bytes(message));
   }
 
-  /** Returns the loan that a message of the other end is about. */
+  /** Returns the relay that a message from the other end refers to. */
   private Relay relay(String subject, ReplicaId peer, byte[] message) {
     ByteBuffer in = ByteBuffer.wrap(message);
     return new Relay(messaging, subject, peer, new DatapathId(in.getLong()), in.getLong());

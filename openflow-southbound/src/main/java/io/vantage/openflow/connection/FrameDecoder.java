@@ -9,9 +9,12 @@ import io.vantage.openflow.protocol.MessageType;
 import java.util.List;
 
 /**
- * Splits the stream into messages by the length in their header (OpenFlow 1.3, section A.1). After
- * broken framing nothing can be trusted: the rest of the stream is discarded, and the end of the
- * pipeline gets a single {@link CorruptedFrameException}, on which it has to close the connection.
+ * Splits the byte stream into OpenFlow messages, using the length in each header (OpenFlow 1.3,
+ * section A.1).
+ *
+ * <p>After a framing error, the rest of the stream is discarded, because message boundaries are
+ * unknown. The last handler receives one {@link CorruptedFrameException}, and must close the
+ * connection.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
   private static final int NEWEST_VERSION = 6;

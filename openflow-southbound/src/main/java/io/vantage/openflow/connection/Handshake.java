@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Takes a connection from HELLO to a fully described switch.
+ * Performs the OpenFlow handshake, from HELLO until the switch and its ports are known.
  *
  * <pre>{@code
  * switch                           replica
@@ -43,22 +43,26 @@ import java.util.concurrent.TimeoutException;
  *   |<---- MULTIPART, PORT_DESC ----->|  ports in OpenFlow 1.3
  * }</pre>
  *
- * <p>Only then does the {@link Connection} get other messages than echo requests and answers.
- * Packet-ins that arrive earlier wait, and so do port changes, which are newer than the switch's
- * port list. A peer that has not told its datapath ID by the deadline is disconnected. So is one
- * that never lists its ports, though it is asked twice. The description is optional.
+ * <p>Until the handshake is complete, the {@link Connection} receives only echo requests and
+ * replies. Packet-ins and port changes that arrive earlier are buffered.
+ *
+ * <p>A peer is disconnected if it does not send its datapath ID in time, or if it does not list its
+ * ports after two requests. The description is optional.
  */
 final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int MAX_EARLY_PACKETS = 1024;
   private static final int MAX_EARLY_BYTES = 256 * 1024;
 
-  /** Memory for a port. */
+  /** The estimated memory that one port takes. */
   private static final int PORT_BYTES = 256;
 
-  /** How long the list of ports may take, in deadlines of the handshake. */
+  /** The timeout for the port list, as a multiple of the handshake timeout. */
   private static final double PORTS_TIMEOUT_FACTOR = 4;
 
-  /** The same for the description. Less, because a switch without one has to wait this long. */
+  /**
+   * The timeout for the description, as a multiple of the handshake timeout. It is short, because a
+   * switch that sends no description has to wait this long.
+   */
   private static final double DESCRIPTION_TIMEOUT_FACTOR = 0.4;
 
   private final Connection connection;
@@ -75,6 +79,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private Optional<DatapathId> dpid = Optional.empty();
 
   /**
+   * Creates the handshake of a connection.
+   *
    * @param negotiatedVersion the version, if it has already been negotiated
    */
   Handshake(Connection connection, Optional<OpenFlowVersion> negotiatedVersion) {
@@ -137,7 +143,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     } else if (type == MessageType.PACKET_IN
         && earlyPackets.size() < MAX_EARLY_PACKETS
         && earlyBytes < MAX_EARLY_BYTES) {
-      earlyPackets.add(frame.copy()); // the frame keeps all that was read with it in memory
+      // Copy the frame, because it would keep the whole read buffer in memory.
+      earlyPackets.add(frame.copy());
       earlyBytes += frame.readableBytes();
     }
     updateMemoryUse();
@@ -216,11 +223,11 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /**
-   * Repeats a request whose reply is late, and takes whichever reply comes first.
+   * Sends a multipart request, and repeats it once if the reply is late. The first reply is used.
    *
-   * @param timeout for each request, in deadlines of the handshake
-   * @return an empty list if the switch refuses or its reply is unreadable. Fails with a {@link
-   *     TimeoutException} if no reply comes
+   * @param timeout the timeout of each request, as a multiple of the handshake timeout
+   * @return an empty list if the switch refuses the request or its reply is unreadable. The future
+   *     fails with a {@link TimeoutException} if there is no reply.
    */
   private <T> CompletableFuture<List<T>> requestWithRetry(MultipartType<T> type, double timeout) {
     CompletableFuture<List<T>> result = new CompletableFuture<>();

@@ -8,11 +8,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends an echo request to a switch that has answered nothing for a while (OpenFlow 1.3, section
- * 6.3.3), and closes its connection if no reply arrives in time. Unsolicited messages do not count:
- * a switch that no longer reads may still send packet-ins, errors or old replies. While reading
- * from the switch is paused because it does not read, its progress in reading counts instead.
- * Confined to the event loop.
+ * Detects a dead switch (OpenFlow 1.3, section 6.3.3). If the switch has not answered anything for
+ * a while, it is sent an echo request. If no reply arrives in time, the connection is closed.
+ *
+ * <p>Unsolicited messages do not count as answers, because a switch that has stopped reading may
+ * still send packet-ins, errors or old replies. While a long outbound queue pauses reading from the
+ * switch, the switch counts as alive as long as that queue drains. Confined to the event loop.
  */
 final class Liveness {
   private final Connection connection;
@@ -33,10 +34,11 @@ final class Liveness {
     after(deadlines.echoIdle(), this::checkIdle);
   }
 
-  /** Must be called for every message that is an answer. */
+  /** Records that the switch has answered a request. Call it for every reply. */
   void answered() {
     answered = true;
-    if (awaitingReply) { // a later echo request has a deadline of its own
+    if (awaitingReply) {
+      // A later echo request gets its own timeout.
       start();
     }
   }
@@ -49,7 +51,7 @@ final class Liveness {
     }
   }
 
-  /** Sends an echo request at once, unless one waits for its reply. */
+  /** Sends an echo request now, unless one is already waiting for its reply. */
   void sendEcho() {
     if (awaitingReply) {
       return;
@@ -76,7 +78,7 @@ final class Liveness {
         Optional.of(connection.eventLoop().schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  /** The connection has ended, or somebody else looks after it now. */
+  /** Stops the timer, because the connection has ended or is now relayed. */
   void end() {
     timer.ifPresent(running -> running.cancel(false));
   }

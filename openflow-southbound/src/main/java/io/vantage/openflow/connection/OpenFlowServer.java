@@ -37,7 +37,7 @@ public final class OpenFlowServer implements AutoCloseable {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
-  /** So many small messages fill the buffer up to the mark, where it is flushed anyway. */
+  /** This many small messages fill the write buffer, which is then flushed anyway. */
   private static final int MAX_UNFLUSHED = 1024;
 
   private static final Duration SHUTDOWN_DEADLINE = Duration.ofSeconds(5);
@@ -45,12 +45,12 @@ public final class OpenFlowServer implements AutoCloseable {
   final OpenFlowSettings settings;
   final SwitchListener listener;
 
-  /** Those of new connections that are under way. */
+  /** The number of new connections whose handshake is in progress. */
   final AtomicInteger handshakes = new AtomicInteger();
 
   final ConnectedSwitches switches = new ConnectedSwitches();
 
-  /** For unfinished replies and handshakes, and for outbound queues. */
+  /** Limits the memory for incomplete replies, handshakes and outbound queues. */
   final MemoryLimit memory;
 
   final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
@@ -76,8 +76,8 @@ public final class OpenFlowServer implements AutoCloseable {
   /**
    * Starts listening.
    *
-   * @return the listening address
-   * @throws UncheckedIOException if it is not available; the cause names it
+   * @return the address that the server listens on
+   * @throws UncheckedIOException if the address is not available
    */
   public InetSocketAddress start() {
     Setup.load();
@@ -104,7 +104,10 @@ public final class OpenFlowServer implements AutoCloseable {
     return address;
   }
 
-  /** Counts a connection from the moment it is accepted: a busy event loop begins much later. */
+  /**
+   * Counts a handshake as soon as its connection is accepted, because a busy event loop may start
+   * the handshake much later.
+   */
   private final class AcceptCounter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
@@ -123,7 +126,8 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   private void accept(Channel channel) {
-    handshakes.decrementAndGet(); // from here on, the Handshake counts itself
+    // From here on, the Handshake counts itself.
+    handshakes.decrementAndGet();
     channel.closeFuture().addListener(closed -> openConnections.decrementAndGet());
     if (openConnections.incrementAndGet() > settings.maxConnections()) {
       warnings.warn(
@@ -142,8 +146,8 @@ public final class OpenFlowServer implements AutoCloseable {
   /**
    * Serves a channel, starting with its handshake.
    *
-   * @param negotiatedVersion the version, if it has already been negotiated; allowed only on the
-   *     event loop
+   * @param negotiatedVersion the version, if it has already been negotiated. If it is present, this
+   *     method must be called on the event loop.
    */
   private void serve(Channel channel, Optional<OpenFlowVersion> negotiatedVersion) {
     Connection connection = new Connection(this, channel);
@@ -158,21 +162,21 @@ public final class OpenFlowServer implements AutoCloseable {
     }
   }
 
-  /** Serves a connection of another replica. */
+  /** Serves a connection that another replica relays to this one. */
   void serveRelayed(RelayedChannel channel, OpenFlowVersion negotiatedVersion) {
     channel.pipeline().addLast(initializer(ready -> serve(ready, Optional.of(negotiatedVersion))));
     workers.register(channel);
   }
 
-  /** Returns the switch's own connection to this replica, if its handshake is complete. */
+  /** Returns the switch's direct connection to this replica, if its handshake is complete. */
   Optional<Connection> ownConnection(DatapathId dpid) {
     return switches.of(dpid).filter(connected -> !connected.isRelayed());
   }
 
   /**
-   * Leaves a connection to a handler from now on; for the listener, the switch is disconnected.
+   * Hands a connection over to a relay handler. The listener sees the switch disconnect.
    *
-   * @return false if the connection has ended, or is only just being announced
+   * @return false if the connection has ended, or its handshake is just being completed
    */
   boolean handOver(Connection connection, RelayHandler to) {
     Channel channel = connection.channel;
@@ -188,14 +192,14 @@ public final class OpenFlowServer implements AutoCloseable {
     return true;
   }
 
-  /** Serves a connection again after it was handed over. */
+  /** Serves a connection again after its relay has ended. */
   void resume(RelayHandler from) {
     serve(from.channel, Optional.of(from.version));
   }
 
   /**
-   * Stops listening, closes every connection and waits, for at most five seconds, until listeners
-   * have been notified. Must not be called on an event loop.
+   * Stops listening and closes every connection. Waits up to five seconds until the listener has
+   * been notified. Must not be called on an event loop.
    */
   @Override
   public void close() {

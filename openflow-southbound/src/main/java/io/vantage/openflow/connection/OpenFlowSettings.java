@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The address, deadlines and limits of an {@link OpenFlowServer}.
+ * The address, timeouts and limits of an {@link OpenFlowServer}.
  *
- * @param address where to listen; port 0 picks a free one
- * @param maxConnections further connections are closed immediately
- * @param queueBytes maximum number of bytes that wait to be sent to one switch
- * @param threads event loops that serve all switches
- * @param tls if present, switches must use TLS; it determines whether they need a certificate
+ * @param address where to listen. Port 0 picks a free port.
+ * @param maxConnections the maximum number of connections. Further ones are closed immediately.
+ * @param queueBytes the maximum number of bytes that wait to be sent to one switch
+ * @param threads the number of event loops, which all switches share
+ * @param tls if present, switches must use TLS. The context decides whether they need a
+ *     certificate.
  */
 public record OpenFlowSettings(
     InetSocketAddress address,
@@ -23,18 +24,18 @@ public record OpenFlowSettings(
     int threads,
     Optional<Supplier<SslContext>> tls) {
   /**
-   * How long a switch may take.
+   * The timeouts for a switch.
    *
-   * @param handshake from accepting a connection to the complete handshake, including TLS
-   * @param echoIdle silence of a switch after which it is sent an echo request
-   * @param echoTimeout further silence after which its connection is closed
-   * @param request after which an unanswered request fails; barriers and statistics have 12 times
-   *     as long
+   * @param handshake the time from accepting a connection until the handshake is complete,
+   *     including TLS
+   * @param echoIdle how long a switch may be silent before it is sent an echo request
+   * @param echoTimeout how long to wait for the echo reply before closing the connection
+   * @param request how long to wait for a reply. Barriers and statistics get 12 times as long.
    */
   public record Deadlines(
       Duration handshake, Duration echoIdle, Duration echoTimeout, Duration request) {}
 
-  /** Returns settings with the usual deadlines, queues and threads. */
+  /** Returns settings with the default timeouts, queue size and number of threads. */
   public static OpenFlowSettings of(
       InetSocketAddress address, int maxConnections, Optional<Supplier<SslContext>> tls) {
     Duration timeout = Duration.ofSeconds(5);

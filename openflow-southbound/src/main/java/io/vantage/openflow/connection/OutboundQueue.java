@@ -11,18 +11,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The outbound queue of a switch: encoded messages leave in the order in which they were submitted.
- * Any thread may send; only the event loop writes, while the channel is writable. On the event
- * loop, a message bypasses an empty queue. The pipeline merges the flushes of many messages.
+ * Queues the encoded messages for a switch, and writes them in order. Any thread may send. Only the
+ * event loop writes, and only while the channel is writable. A message that is sent on the event
+ * loop bypasses an empty queue.
  *
- * <p>Bounded in bytes: a full queue refuses messages, and a long one pauses reading from the switch
- * until it has drained, so that a switch that does not read costs no more memory than this.
+ * <p>The queue is limited in bytes, so that a switch that stops reading cannot use up the memory. A
+ * full queue refuses messages. A long queue pauses reading from the switch until it has drained.
  */
 final class OutboundQueue implements Runnable {
-  /** The cost of a waiting buffer besides its bytes. */
+  /** The memory that a queued buffer takes in addition to its content. */
   private static final int OVERHEAD_BYTES = 64;
 
-  /** Memory is accounted for in such steps, so that short queues take no lock. */
+  /** Memory use is reported in steps of this size, so that a short queue needs no lock. */
   private static final int STEP_BYTES = 32 * 1024;
 
   private final Channel channel;
@@ -50,15 +50,15 @@ final class OutboundQueue implements Runnable {
     return waitingBytes.get() > capacityBytes / 2;
   }
 
-  /** Returns whether no message would be accepted, so that none need be encoded. */
+  /** Returns whether every message would be refused, so that the caller can skip encoding. */
   boolean isFullOrClosed() {
     return closed || waitingBytes.get() >= capacityBytes;
   }
 
   /**
-   * Sends a message; takes ownership of the buffer in any case.
+   * Sends a message, and always takes ownership of the buffer.
    *
-   * @return false if the queue is full or closed; the buffer is then released
+   * @return false if the queue is full or closed. The buffer is then released.
    */
   boolean send(ByteBuf message) {
     if (closed) {
@@ -77,7 +77,7 @@ final class OutboundQueue implements Runnable {
     return true;
   }
 
-  /** An empty queue accepts even a message that is larger than its capacity. */
+  /** Reserves room for a message. An empty queue accepts a message of any size. */
   private boolean reserve(int bytes) {
     while (true) {
       long waiting = waitingBytes.get();
@@ -145,8 +145,8 @@ final class OutboundQueue implements Runnable {
   }
 
   /**
-   * Returns the bytes that have left the queue since the connection began; while reading is paused,
-   * they show that the switch still reads. Confined to the event loop.
+   * Returns the total number of bytes that have left the queue. While reading is paused, a growing
+   * number shows that the switch is alive. Confined to the event loop.
    */
   long drainedBytes() {
     return drainedBytes;

@@ -5,7 +5,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.vantage.openflow.protocol.MessageType;
 
-/** The end of the pipeline of a refused switch: answers echoes, so that it waits, and no more. */
+/**
+ * Handles the connection of a refused switch. It answers only echo requests, so that the switch
+ * stays connected and does not retry at once.
+ */
 final class RefusedHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {

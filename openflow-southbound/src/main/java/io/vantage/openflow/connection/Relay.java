@@ -8,29 +8,31 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One loan of a connection, as both ends identify it in every message about it, and the way to the
- * other end. Thread-safe.
+ * Identifies one relay of a switch's connection, and sends messages to the other end. Thread-safe.
  *
- * @param subject of the messages to the other end
+ * @param subject the subject of the messages to the other end
  * @param peer the replica at the other end
- * @param number chosen by the borrower, and never reused
+ * @param number the relay's ID, which the leader chooses and never reuses
  */
 record Relay(
     ClusterMessaging messaging, String subject, ReplicaId peer, DatapathId dpid, long number) {
   static final int HEADER_BYTES = 2 * Long.BYTES;
 
-  /** For data: it waits while the switch is slow to read. Lost connections are noticed sooner. */
+  /**
+   * The timeout for data is long, because data waits while the switch reads slowly. A lost
+   * connection is detected sooner.
+   */
   private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * Sends bytes; call it again only when the previous ones have been accepted. Fails if the loan is
-   * over at the other end, or the bytes are not accepted there in time.
+   * Sends bytes to the other end. Call it again only after the previous bytes have been accepted.
+   * The future fails if the other end has ended the relay, or does not accept the bytes in time.
    */
   CompletableFuture<byte[]> send(byte[] bytes) {
     return request(subject, bytes, SEND_TIMEOUT);
   }
 
-  /** Tells the other end that the relay has ended. */
+  /** Notifies the other end that the relay has ended. */
   void end() {
     send(new byte[0]);
   }

@@ -18,21 +18,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The end of the pipeline of a connection that is lent to another replica: forwards whole messages
- * to it unchanged, and writes what it sends. It still measures the round trip from here, and so
- * notices a switch that has gone silent. Confined to the event loop unless noted.
+ * Relays a switch's connection to another replica, the leader. As the last handler of the Netty
+ * pipeline, it forwards the switch's messages unchanged, and writes what the leader sends.
+ *
+ * <p>It also sends its own echo requests, to measure the round-trip time and to detect a dead
+ * switch. Confined to the event loop unless noted.
  */
 final class RelayHandler extends ChannelInboundHandlerAdapter {
-  /** Reading stops while more than this is waiting for the borrower. */
+  /** Reading from the switch stops while more than this is waiting for the leader. */
   private static final int MAX_BYTES = 256 * 1024;
 
-  /** A transaction ID that no borrower uses. */
+  /** A transaction ID that the leader never uses. */
   private static final int ECHO_XID = -1;
 
   private static final Duration ECHO_INTERVAL = Duration.ofSeconds(1);
   private static final int MAX_MISSED_ECHOES = 10;
 
-  /** If the switch has connected again; one that answers has a twin with its datapath ID. */
+  /**
+   * The limit of missed echoes if the switch has reconnected. If the old connection still answers,
+   * the new one belongs to another switch with the same datapath ID.
+   */
   private static final int MAX_MISSED_ECHOES_IF_REPLACED = 2;
 
   final Channel channel;
@@ -42,7 +47,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private final BiConsumer<RelayHandler, Boolean> ended;
   private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
 
-  /** Completes when there is room for more from the borrower. */
+  /** Completes when there is room for more data from the leader. */
   private CompletableFuture<byte[]> written = new CompletableFuture<>();
 
   private Relay relay;
@@ -52,9 +57,11 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private int missedEchoes;
 
   /**
-   * @param replaced whether the switch has connected again
-   * @param roundTrips receives the round trips between this replica and the switch
-   * @param ended called when the relay has ended, with true if the connection still exists
+   * Creates a handler for a connection whose handshake is complete.
+   *
+   * @param replaced returns whether the switch has reconnected
+   * @param roundTrips receives the round-trip times between this replica and the switch
+   * @param ended called when the relay ends, with true if the connection is still open
    */
   RelayHandler(
       Channel channel,
@@ -75,7 +82,10 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     return relay;
   }
 
-  /** Lends the connection to another replica from now on; returns the version. Thread-safe. */
+  /**
+   * Relays the connection to a different replica from now on. Returns the encoded OpenFlow version.
+   * Thread-safe.
+   */
   CompletableFuture<byte[]> redirectTo(Relay next) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -91,23 +101,23 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
         channel.eventLoop());
   }
 
-  /** Returns the version that the switch speaks, as the borrower is told. */
+  /** Returns the switch's OpenFlow version, encoded for the leader. */
   byte[] encodedVersion() {
     return new byte[] {(byte) version.wire()};
   }
 
-  /** Tells the borrower, which may be waiting for its latest message to be written. */
+  /** Notifies the leader, which may be waiting for its last message to be written. */
   private void endRelay() {
     relay.end();
     written.complete(new byte[0]);
   }
 
-  /** Ends the loan; thread-safe. */
+  /** Ends the relay. Thread-safe. */
   void endSoon() {
     channel.eventLoop().execute(this::stopRelaying);
   }
 
-  /** Ends the loan, but keeps the connection. */
+  /** Ends the relay, but keeps the connection open. */
   private void stopRelaying() {
     if (!stopped) {
       stopped = true;
@@ -151,9 +161,11 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
         missedEchoes = 0;
         roundTrips.accept(Duration.ofNanos(System.nanoTime() - echoSentNanos));
       } else if (MessageType.isAnswer(MessageType.of(frame))) {
-        missedEchoes = Math.min(missedEchoes, 1); // it works on what the borrower has asked
+        // The switch is alive, and busy with the leader's requests.
+        missedEchoes = Math.min(missedEchoes, 1);
       }
-      // The borrower ignores our own replies; but for them, nobody might notice that it has died.
+      // Our own echo replies are forwarded too. The leader ignores them, but sending them reveals
+      // whether the leader has died.
       frame.readBytes(buffered, frame.readableBytes());
     } finally {
       frame.release();
@@ -165,7 +177,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     forward();
   }
 
-  /** One message is in flight at a time; what accumulates meanwhile goes with the next one. */
+  /** Forwards the buffered bytes, unless a cluster message is still in flight. */
   private void forward() {
     if (!sending && buffered.size() > 0) {
       byte[] bytes = buffered.toByteArray();
@@ -192,7 +204,10 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Writes what the borrower sends; completes when there is room for more. Thread-safe. */
+  /**
+   * Writes bytes from the leader to the switch. The future completes when there is room for more.
+   * Thread-safe.
+   */
   CompletableFuture<byte[]> write(Relay from, byte[] bytes) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     channel
@@ -220,7 +235,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable()) {
-      missedEchoes = Math.min(missedEchoes, 1); // the switch still reads, so the reply is to come
+      // The switch is still reading, so its echo reply will come.
+      missedEchoes = Math.min(missedEchoes, 1);
       written.complete(new byte[0]);
     }
   }

@@ -18,14 +18,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * A switch's connection to another replica, served here: output goes to that replica, and the
- * switch's messages come from there. One cluster message is in flight in each direction; data that
- * accumulates meanwhile goes with the next one. Closing it gives the connection back.
+ * The leader's end of a relayed connection: a Netty channel to a switch that is connected to
+ * another replica. Output is sent to that replica, and the switch's messages arrive from it.
+ *
+ * <p>At most one cluster message is in flight in each direction. Data that accumulates meanwhile
+ * goes with the next message. Closing the channel ends the relay.
  */
 final class RelayedChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
-  /** Whole messages are sent together up to this many bytes. */
+  /** OpenFlow messages are combined into one cluster message up to this size. */
   private static final int MAX_BYTES = 256 * 1024;
 
   private record Inbound(byte[] bytes, CompletableFuture<byte[]> accepted) {}
@@ -45,8 +47,8 @@ final class RelayedChannel extends AbstractChannel {
   }
 
   /**
-   * Takes what the switch has sent; no bytes mean that the relay has ended. Completes when there is
-   * room for more. Thread-safe.
+   * Receives bytes that the switch has sent. An empty array means that the relay has ended. The
+   * future completes when there is room for more. Thread-safe.
    */
   CompletableFuture<byte[]> receive(byte[] bytes) {
     Inbound inbound = new Inbound(bytes, new CompletableFuture<>());
@@ -158,7 +160,7 @@ final class RelayedChannel extends AbstractChannel {
     return null;
   }
 
-  /** Returns what to show in log messages in place of an address. */
+  /** Returns a placeholder that names the relaying replica in log messages. */
   @Override
   protected SocketAddress remoteAddress0() {
     return new SocketAddress() {

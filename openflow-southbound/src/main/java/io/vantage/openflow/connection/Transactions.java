@@ -34,31 +34,31 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 /**
- * Gives the messages to one switch their transaction IDs, and brings replies and errors back to
- * their requests. Every request ends: with its reply, an error from the switch, its deadline, or
- * the connection. Any thread may send; the event loop does the rest.
+ * Assigns transaction IDs to the messages for one switch, and matches replies and errors to their
+ * requests. Every request completes, with a reply, an error, a timeout, or the end of the
+ * connection. Any thread may send, and the event loop does the rest.
  */
 final class Transactions {
   private static final int TYPICAL_MESSAGE_BYTES = 128;
   private static final int MAX_PENDING = 8192;
 
-  // Of an assembled multipart reply; an item may have 64 kB.
+  // The limits of a whole multipart reply. One item may have up to 64 kB.
   static final int MAX_REPLY_ITEMS = 250_000;
   private static final int MAX_REPLY_BYTES = 48 << 20;
 
   /**
-   * Deadline factor for barriers and statistics: hardware takes its time to install rules, and to
-   * read them. Its echoes show whether it is alive.
+   * Barriers and statistics get this many times the normal timeout, because hardware is slow to
+   * install and read rules. Echo requests still detect a dead switch.
    */
   private static final int SLOW_REQUEST_FACTOR = 12;
 
-  /** A part of a reply extends the deadline, but only if it has content. */
+  /** A part of a multipart reply extends the timeout only if it is longer than this header. */
   private static final int MULTIPART_HEADER_BYTES = 16;
 
-  /** All parts of a reply together may take this many times as long as one. */
+  /** A whole multipart reply may take this many times the timeout of one part. */
   private static final int MAX_EXTENSIONS = 10;
 
-  /** What has been read takes up to this many times as much memory as its bytes. */
+  /** A parsed reply takes up to this many times the memory of its bytes. */
   private static final int MEMORY_PER_BYTE = 4;
 
   /** Appends a message with the given transaction ID. */
@@ -67,7 +67,7 @@ final class Transactions {
     void write(int xid, ByteBuf out);
   }
 
-  /** A request that waits for its reply. Confined to the event loop once it is sent. */
+  /** A request that is waiting for its reply. Confined to the event loop once it is sent. */
   private abstract static class Pending<T> {
     final CompletableFuture<T> future = new CompletableFuture<>();
     final int replyType;
@@ -79,9 +79,9 @@ final class Transactions {
     }
 
     /**
-     * Takes a reply, or a part of it.
+     * Processes a reply, or one part of it.
      *
-     * @return whether this was the last part; the future is then complete
+     * @return whether this was the last part. The future is then complete.
      * @throws RuntimeException if the frame is malformed
      */
     abstract boolean accept(ByteBuf frame);
@@ -91,12 +91,12 @@ final class Transactions {
     }
   }
 
-  /** Messages without replies, whose IDs precede that of the barrier that follows them. */
+  /** A batch of messages that ends with a barrier. Its transaction IDs are consecutive. */
   private static final class Batch extends Pending<Map<Integer, SwitchError>> {
     private final int firstXid;
     private final OpenFlowVersion version;
 
-    /** By position. */
+    /** The errors, by the position of the message in the batch. */
     private final Map<Integer, SwitchError> errors = new HashMap<>();
 
     Batch(int firstXid, OpenFlowVersion version) {
@@ -115,7 +115,10 @@ final class Transactions {
       future.complete(Map.copyOf(errors));
     }
 
-    /** Some switches have no barriers, but process messages in order and refuse it in its turn. */
+    /**
+     * Treats a refused barrier as a confirmation. Some switches do not support barriers, but
+     * process messages in order, so the error comes after all messages of the batch.
+     */
     @Override
     void refuse(SwitchError error) {
       confirm();
@@ -128,8 +131,9 @@ final class Transactions {
   private final MemoryLimit memory;
 
   /**
-   * IDs are unsigned and ascending. They start at a time-based value: if another replica served the
-   * connection just before, late replies to that one are not taken for replies to this one.
+   * The next transaction ID. IDs are unsigned and ascending. They start at a value based on the
+   * time, so that late replies to a replica that used this connection before are not mistaken for
+   * ours.
    */
   private final AtomicInteger nextXid = new AtomicInteger((int) (System.nanoTime() >>> 10));
 
@@ -150,7 +154,7 @@ final class Transactions {
   }
 
   /**
-   * Sends a message that gets no reply.
+   * Sends a message that has no reply.
    *
    * @return false if the outbound queue is full or closed
    */
@@ -188,7 +192,7 @@ final class Transactions {
     return request(parts.xid, parts, (xid, out) -> type.writeRequest(version, xid, out));
   }
 
-  /** A multipart reply, as far as it has arrived. */
+  /** Collects the parts of a multipart reply. */
   private final class Parts<T> extends Pending<List<T>> {
     private final int xid;
     private final MultipartType<T> type;
@@ -205,7 +209,8 @@ final class Transactions {
       var unused =
           future.whenComplete(
               (all, error) -> {
-                remove(xid); // the caller may have given up
+                // The caller may have cancelled the request.
+                remove(xid);
                 share.set(0);
               });
     }
@@ -239,7 +244,10 @@ final class Transactions {
     return request.future;
   }
 
-  /** All messages and the barrier share one buffer, so that the queue takes all of them or none. */
+  /**
+   * Sends messages followed by a barrier. They share one buffer, so that the queue accepts either
+   * all or none of them.
+   */
   CompletableFuture<Map<Integer, SwitchError>> confirm(
       OpenFlowVersion version, List<SwitchMessage> messages) {
     int first = reserveXids(messages.size() + 1);
@@ -261,7 +269,7 @@ final class Transactions {
     return batch.future;
   }
 
-  /** See {@link SwitchChannel#distrustBarriers}. */
+  /** Implements {@link SwitchChannel#distrustBarriers}. */
   void distrustBarriers() {
     ignoresBarriers = true;
     pending.forEach(
@@ -272,7 +280,10 @@ final class Transactions {
         });
   }
 
-  /** Sends a request that every switch answers, and most in its turn. */
+  /**
+   * Confirms a batch by a get-config request, which every switch answers, and most switches answer
+   * in order.
+   */
   private void confirmByGetConfig(int barrier, Batch batch) {
     var unused =
         request(
@@ -290,8 +301,8 @@ final class Transactions {
   }
 
   /**
-   * Returns the first of {@code count} consecutive IDs. No block wraps around the end of the 32-bit
-   * range, so IDs in a block compare like unsigned numbers.
+   * Returns the first of {@code count} consecutive IDs. The IDs never wrap around the end of the
+   * 32-bit range, so they can be compared as unsigned numbers.
    */
   private int reserveXids(int count) {
     IntPredicate wraps = first -> Integer.compareUnsigned(first + count, first) < 0;
@@ -321,7 +332,7 @@ final class Transactions {
     }
   }
 
-  /** Sets the deadline of the next part of the reply. */
+  /** Starts the timeout for the next part of the reply. */
   private void setDeadline(int xid, Pending<?> request) {
     boolean slow =
         request.replyType == MessageType.BARRIER_REPLY
@@ -334,7 +345,8 @@ final class Transactions {
             .eventLoop()
             .schedule(
                 () -> {
-                  remove(xid); // may not be there yet
+                  // The request may not be registered yet.
+                  remove(xid);
                   request.future.completeExceptionally(
                       new TimeoutException("no answer from the switch in time"));
                 },
@@ -356,8 +368,9 @@ final class Transactions {
   }
 
   /**
-   * Returns whether a message shows that the switch reads: it continues a reply, or has the ID of a
-   * later message than any before, even if its deadline has passed. Call it once per message.
+   * Returns whether a message proves that the switch is reading. That is the case if it continues a
+   * multipart reply, or answers a newer request than any before, even after the request's timeout.
+   * Call it once per message.
    */
   boolean isProgress(ByteBuf frame) {
     int xid = MessageType.xid(frame);
@@ -373,9 +386,9 @@ final class Transactions {
   }
 
   /**
-   * Passes a reply to its request; a stray one (for example, after its deadline) is dropped.
+   * Passes a reply to its request. A reply without a request, for example a late one, is dropped.
    *
-   * @throws RuntimeException if it is malformed; the request has then failed
+   * @throws RuntimeException if the reply is malformed. The request has then failed.
    */
   void reply(ByteBuf frame) {
     int xid = MessageType.xid(frame);
@@ -404,7 +417,7 @@ final class Transactions {
   /**
    * Passes an error to the request or batch that caused it.
    *
-   * @return false if there is none
+   * @return false if there is no such request or batch
    */
   boolean error(int xid, SwitchError error) {
     Optional<Pending<?>> refused = remove(xid);
@@ -423,7 +436,7 @@ final class Transactions {
     return false;
   }
 
-  /** Fails all requests, now and in the future. */
+  /** Fails all pending and future requests. */
   void close(String reason) {
     closed = Optional.of(reason);
     failAll(reason);

@@ -1,7 +1,8 @@
 /**
- * TCP and TLS connections of OpenFlow switches, as {@link io.vantage.southbound.SwitchChannel}:
- * framing, handshake, liveness, limits, the ordered outbound queue and the table of pending
- * requests. One event loop per switch; whatever a switch sends, or fails to read, has a bounded
- * cost in memory, log and time.
+ * Implements {@link io.vantage.southbound.SwitchChannel} on TCP and TLS connections: framing,
+ * handshake, liveness checks, the outbound queue, pending requests, and relays between replicas.
+ *
+ * <p>Each switch has one event loop. The memory, time and log space that a switch can use are
+ * limited, whatever it sends or fails to read.
  */
 package io.vantage.openflow.connection;

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the ports of one switch that flap: that went down, or whose link fell silent, five times in
- * ten rounds of probes. They are damped until two whole rounds have passed without that. Confined
- * to the switch's event loop.
+ * Detects flapping ports on one switch. A port flaps if it goes down, or its link goes silent, five
+ * times within ten probe rounds. The port is then damped, which means not used, until it has been
+ * stable for two full rounds. Confined to the switch's event loop.
  */
 final class FlapDamping {
   private static final Logger LOG = LoggerFactory.getLogger(FlapDamping.class);
@@ -25,16 +25,16 @@ final class FlapDamping {
   private static final int WINDOW_ROUNDS = 10;
   private static final int STABLE_ROUNDS = 2;
 
-  /** Maximum number of entries written in a round; the rest follows in the next ones. */
+  /** The maximum number of entries written in one round. The rest follow in later rounds. */
   private static final int MAX_WRITES_PER_ROUND = 100;
 
   private final SwitchContext context;
   private final NetworkView view;
 
-  /** The rounds of the latest losses, by port. */
+  /** The rounds in which each port was last lost. */
   private final Map<Integer, Deque<Integer>> losses = new HashMap<>();
 
-  /** Since when ports are damped, by the wall clock. */
+  /** The wall-clock time at which each port was damped. */
   private final Map<Integer, Long> damped = new HashMap<>();
 
   private int round;
@@ -45,7 +45,10 @@ final class FlapDamping {
     this.view = context.network().view();
   }
 
-  /** Starts a mastership: what the master before has damped has to be calm for this one. */
+  /**
+   * Starts a mastership. Ports that the previous master damped stay damped until this master has
+   * seen them stable.
+   */
   void start() {
     losses.clear();
     damped.clear();
@@ -82,7 +85,7 @@ final class FlapDamping {
             .isPresent();
   }
 
-  /** Ends a round of probes, and repeats the writes that have failed. */
+  /** Ends a probe round, and retries the writes that have failed. */
   void round() {
     round++;
     writes = 0;

@@ -23,21 +23,27 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the discovery of all switches shares: the key and the settled ports. Thread-safe. */
+/**
+ * Holds the link discovery state that all switches share: the key that signs probes, and the
+ * settled ports. A port is settled when it has been probed long enough to know whether it has a
+ * link. Thread-safe.
+ */
 public final class LinkDiscovery implements DiscoveredPorts {
-  /** Configuration key of the secret that signs probes; the first replica creates it. */
+  /**
+   * The configuration key of the secret that signs probes. The first replica creates the secret.
+   */
   public static final String KEY = "discovery.key";
 
-  /** Time from a port's first probe until it counts as an edge port if no link was found there. */
+  /** The time from a port's first probe until it counts as an edge port, if no link is found. */
   static final Duration SETTLING = Duration.ofSeconds(1);
 
-  /** Time between two probes over a known link, unless there are very many. */
+  /** The time between two probes over a known link. It is longer in very large networks. */
   static final Duration HEARTBEAT = Duration.ofMillis(300);
 
-  /** Maximum for the whole cluster. */
+  /** The maximum number of heartbeats in the whole cluster per probe interval. */
   private static final int HEARTBEATS_PER_INTERVAL = 10_000;
 
-  /** About so many ports of the whole network are probed in an interval. */
+  /** The approximate number of ports in the whole network that are probed in one interval. */
   private static final int PORTS_PER_INTERVAL = 3000;
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkDiscovery.class);
@@ -56,8 +62,11 @@ public final class LinkDiscovery implements DiscoveredPorts {
   private final WarningLimiter warnings = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
   /**
-   * @param random source of the key; must be secure outside of tests
-   * @param interval time between two probes of a port; a link that misses three is removed
+   * Creates the shared state of link discovery.
+   *
+   * @param random the source of the key, which must be secure except in tests
+   * @param interval the time between two probes of a port. A link that misses three probes is
+   *     removed.
    */
   public LinkDiscovery(Network network, Clock clock, RandomGenerator random, Duration interval) {
     this.network = network;
@@ -67,8 +76,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns whether this replica is master of the switch and its probes left the port long enough
-   * ago that a link would have been found: a settled port without a link is an edge port.
+   * Returns whether this replica is the switch's master and has probed the port long enough to find
+   * a link. A settled port without a link is an edge port.
    */
   @Override
   public boolean isSettled(ConnectPoint port) {
@@ -76,8 +85,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns whether this replica is master of the switch and the links that end at the port cross
-   * an unmanaged switch.
+   * Returns whether this replica is the switch's master and the port's links cross an unmanaged
+   * switch.
    */
   @Override
   public boolean isShared(ConnectPoint port) {
@@ -90,7 +99,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
     return version.get();
   }
 
-  /** Follows the replicated network; called on the threads that apply it. */
+  /** Handles a change of the replicated network state. Called on the apply threads. */
   public void onEvent(NetworkEvent event) {
     if (event instanceof NetworkEvent.SwitchChanged changed) {
       boolean present = changed.change() == NetworkEvent.Change.PUT;
@@ -99,7 +108,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
       boolean present = changed.change() == NetworkEvent.Change.PUT;
       trackSince(upSince, changed.port().connectPoint(), present && changed.port().up());
     } else if (event instanceof NetworkEvent.PartitionRestored) {
-      // A port may have gone down and up since; nobody can tell.
+      // The snapshot does not show whether a port went down and came up again meanwhile.
       connectedSince.clear();
       upSince.clear();
       Topology topology = network.view().topology();
@@ -117,8 +126,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns whether the cluster has known the port to be up, and its switch connected, for so long
-   * that the switch's master would have found a link there.
+   * Returns whether the port has been up, and its switch connected, long enough for the switch's
+   * master to have found any link.
    */
   boolean isLongKnown(ConnectPoint port) {
     Long connected = connectedSince.get(port.dpid());
@@ -128,7 +137,10 @@ public final class LinkDiscovery implements DiscoveredPorts {
         && clock.millis() - Math.max(connected, up) >= SETTLING.toMillis();
   }
 
-  /** Returns the codec with the cluster's key once that is known here; proposes one if need be. */
+  /**
+   * Returns the probe codec, or empty if the cluster's key is not known yet. If there is no key, it
+   * proposes one.
+   */
   Optional<ProbeCodec> codec() {
     Optional<String> key = Optional.ofNullable(network.view().configuration().get(KEY));
     if (key.isEmpty() && proposing.compareAndSet(false, true)) {
@@ -150,8 +162,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns the time between two probes over a known link, on which all replicas agree. It grows
-   * with the network, up to the interval; then the rounds are the only probes.
+   * Returns the time between two probes over a known link. All replicas compute the same value. It
+   * grows with the network, up to the probe interval, at which point there are no extra heartbeats.
    */
   Duration heartbeat() {
     Topology topology = network.view().topology();
@@ -160,7 +172,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
     return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
   }
 
-  /** Returns how many intervals a round of probes takes: one, unless there are very many ports. */
+  /** Returns how many intervals a probe round takes. It is one, except in very large networks. */
   int intervalsPerRound() {
     return 1 + network.view().topology().ports().size() / PORTS_PER_INTERVAL;
   }
@@ -170,7 +182,9 @@ public final class LinkDiscovery implements DiscoveredPorts {
     return heartbeat().compareTo(interval) < 0;
   }
 
-  /** Takes a port out of use; unlike {@link #unsettle}, remembers whether its cable is direct. */
+  /**
+   * Takes a port out of use. Unlike {@link #unsettle}, it remembers whether the cable is direct.
+   */
   boolean suspend(ConnectPoint port) {
     boolean wasSettled = settled.remove(port);
     changed(wasSettled);

@@ -17,19 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The links that end at one switch, as its master sees them. Counts probe rounds instead of reading
- * a clock: a link not seen for three rounds is removed, each direction separately, and a new master
- * starts counting from zero. A busy switch or replica may not have sent or passed on the probes, so
- * one of them must be confirmed first; without that, the link stays for ten rounds. Confined to the
+ * Tracks the links that end at one switch, while this replica is its master. Confined to the
  * switch's event loop.
  *
- * <p>A link that only BDDP shows crosses unmanaged switches, or a managed one that is not
- * programmed yet. It counts if the port has received no LLDP for three rounds, and BDDP in two.
- * Some unmanaged switches forward LLDP too: only a direct probe shows that a port is at the end of
- * a direct cable.
+ * <p>A link is removed if no probe has arrived over it for three rounds. Each direction is handled
+ * separately. Rounds are counted instead of time, and a new master starts from zero. A busy switch
+ * or replica may have failed to send the probes, so the other switch must first confirm that it
+ * sent one. Without that confirmation, the link stays for ten rounds.
  *
- * <p>An overloaded link loses most probes. While its port receives other traffic, it therefore
- * stays for up to thirty rounds without a probe, and its cable still counts as direct.
+ * <p>A link that is seen only by BDDP crosses an unmanaged switch, or a managed switch that has no
+ * rules yet. It is accepted if the port has received BDDP in two rounds, and no LLDP for three.
+ * Some unmanaged switches forward LLDP too, so only a direct probe proves a direct cable.
+ *
+ * <p>An overloaded link loses most probes. So while its port receives other traffic, a link stays
+ * for up to thirty rounds without a probe, and its cable still counts as direct.
  */
 final class LinkSightings {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSightings.class);
@@ -44,14 +45,14 @@ final class LinkSightings {
   private final ProbeRequests requests;
   private final Predicate<DatapathId> hasMaster;
 
-  // The rounds in which a link was last seen, and in which ports last received such probes.
+  // The last round in which each link was seen, and in which each port received each kind of probe.
   private final Map<Link, Integer> seen = new HashMap<>();
   private final Map<Integer, Integer> lldp = new HashMap<>();
   private final Map<Integer, Integer> direct = new HashMap<>();
 
   private final Map<Link, Indirect> indirect = new HashMap<>();
 
-  /** The round in which a probe over a missing link was confirmed to have left. */
+  /** The round in which the other switch confirmed that it sent a probe over a missing link. */
   private final Map<Link, Integer> probed = new HashMap<>();
 
   /** The round in which the port of a link last received traffic, but no probe. */
@@ -60,11 +61,13 @@ final class LinkSightings {
   private final Set<NetworkCommand> inFlight = new HashSet<>();
   private int round;
 
-  /** The rounds in which BDDP showed a link. */
+  /** The last round in which BDDP arrived over a link, and the number of such rounds. */
   private record Indirect(int lastRound, int rounds) {}
 
   /**
-   * @param hasMaster whether a switch has a master, as far as is known here
+   * Creates the link tracking of one switch.
+   *
+   * @param hasMaster returns whether a switch has a master, according to this replica's view
    */
   LinkSightings(
       SwitchContext context,
@@ -81,7 +84,7 @@ final class LinkSightings {
     return context.network().view().topology();
   }
 
-  /** Starts a mastership: every known link gets its full time again. */
+  /** Starts a mastership. The timeout of every known link starts again. */
   void reset() {
     seen.clear();
     probed.clear();
@@ -93,7 +96,9 @@ final class LinkSightings {
   }
 
   /**
-   * @param usable false if the link must not be used, although it works
+   * Records that a probe has arrived over a link.
+   *
+   * @param usable false if the link must not be used although it works
    */
   void seen(Link link, Probe.Kind kind, boolean usable) {
     if (kind == Probe.Kind.DIRECT) {
@@ -118,15 +123,15 @@ final class LinkSightings {
     }
   }
 
-  /** Notes that a link loses its probes while its port receives other traffic. */
+  /** Records that a link loses its probes while its port receives other traffic. */
   void congested(Link link) {
     congested.put(link, round);
     direct.replace(link.to().port(), round);
   }
 
   /**
-   * Ends a round of probes. A switch that is disconnected or has no master sends none, although its
-   * cables may still carry traffic: its links stay until a port goes down.
+   * Ends a probe round, and removes the links that have timed out. A switch without a master sends
+   * no probes, but may still forward traffic, so its links stay until a port goes down.
    */
   void round() {
     round++;
@@ -151,7 +156,10 @@ final class LinkSightings {
     congested.keySet().retainAll(incoming);
   }
 
-  /** Returns whether a link must go; asks for the evidence in time. */
+  /**
+   * Returns whether a link must be removed. Shortly before the timeout, it asks the other switch to
+   * send a probe and confirm it.
+   */
   private boolean isLost(Link link) {
     int last = seen.computeIfAbsent(link, unseen -> round - 1);
     if (congested.containsKey(link) && !isExpired(congested.get(link))) {
@@ -159,13 +167,15 @@ final class LinkSightings {
     }
     int confirmed = probed.getOrDefault(link, last);
     if (confirmed > last) {
-      return isExpired(last) && round - confirmed > 1; // the probe has had a whole round
+      // The confirmed probe has had a whole round to arrive.
+      return isExpired(last) && round - confirmed > 1;
     } else if (round - last >= ROUNDS_MISSED - 1) {
-      // The echo shows that what this switch sends gets through, too.
+      // The echo proves that messages from this switch reach this replica.
       context.whenDone(
           requests.send(link.from()).thenCompose(sent -> context.channel().echo()),
           echoed -> {
-            if (seen.getOrDefault(link, round) == last) { // else the probe has arrived
+            if (seen.getOrDefault(link, round) == last) {
+              // The probe has not arrived meanwhile.
               probed.put(link, round);
             }
           },
@@ -178,12 +188,12 @@ final class LinkSightings {
     return round - lastRound > ROUNDS_MISSED;
   }
 
-  /** Notes that a probe, perhaps an old one, arrived over an unknown link. */
+  /** Records that the port may have a link, so that it does not settle as an edge port yet. */
   void markUndecided(Link link) {
     indirect.put(link, new Indirect(round, 0));
   }
 
-  /** Removes a link whose cable is still there, so that its port stays undecided for a while. */
+  /** Removes a link whose cable is still plugged in. Its port stays undecided for a while. */
   void withdraw(Link link, String why) {
     markUndecided(link);
     if (isKnown(link) && propose(new NetworkCommand.RemoveLink(link))) {
@@ -191,12 +201,12 @@ final class LinkSightings {
     }
   }
 
-  /** Returns whether BDDP that arrived on the port may still turn out to show a link. */
+  /** Returns whether probes that arrived on the port may still turn out to come from a link. */
   boolean isUndecided(ConnectPoint port) {
     return indirect.keySet().stream().anyMatch(link -> link.to().equals(port) && !isKnown(link));
   }
 
-  /** Removes all links that start or end at the port; the other end reports the way here. */
+  /** Removes all links that start or end at a port that has gone down. */
   void portDown(ConnectPoint port) {
     lldp.remove(port.port());
     direct.remove(port.port());
@@ -236,8 +246,8 @@ final class LinkSightings {
   }
 
   /**
-   * Submits a command, unless the same is in flight; if it fails, the next probe or round proposes
-   * it again.
+   * Submits a command, unless the same command is in flight. If it fails, the next probe or round
+   * proposes it again.
    */
   private boolean propose(NetworkCommand command) {
     if (!inFlight.add(command)) {

@@ -23,26 +23,27 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Notices quickly that a link into one switch carries nothing. A late heartbeat is only a
- * suspicion: a replica, a switch or a control channel may be slow. The verdict needs evidence, each
- * step of which waits for the one before, however long that takes (ADR 44):
+ * Quickly detects that a link into one switch has stopped carrying traffic. A late heartbeat is not
+ * enough, because a replica, a switch or a control channel may just be slow. So a late heartbeat
+ * starts an investigation, in which each step waits for the previous one (ADR 44):
  *
  * <ol>
- *   <li>A <i>loopback</i>, a probe sent through this switch's own table, comes back: probes that
- *       arrive here do reach this replica.
- *   <li>The other switch confirms that it has sent several probes. Each has a loopback beside it,
- *       since a flooded switch drops packet-ins.
- *   <li>They get time to cross the link, and a last loopback comes back.
- *   <li>The port has not counted a packet meanwhile: a congested link loses probes, too.
+ *   <li>A <i>loopback</i> probe is sent through this switch's own flow table. Its return proves
+ *       that probes which arrive at the switch reach this replica.
+ *   <li>The other switch confirms that it has sent several probes. A loopback is sent with each of
+ *       them, because an overloaded switch drops packet-ins.
+ *   <li>The probes get time to cross the link, and a last loopback must return.
+ *   <li>The port's packet counter must not have grown, because a congested link loses probes too.
  * </ol>
  *
- * <p>Any probe over the link ends the inquiry. Confined to the switch's event loop.
+ * <p>Any probe that arrives over the link ends the investigation. Confined to the switch's event
+ * loop.
  */
 final class LinkWatch {
   private static final int PROBES = 5;
   private static final Duration SPACING = Duration.ofMillis(30);
 
-  /** Bounds of the time that a probe gets to cross; between them, what the last one took. */
+  /** A probe gets as long to cross the link as the last one took, within these bounds. */
   private static final long MIN_CROSSING_MILLIS = 100;
 
   private static final long MAX_CROSSING_MILLIS = 1000;
@@ -55,14 +56,17 @@ final class LinkWatch {
   private final Consumer<Link> congested;
   private final Map<Link, Watched> watched = new HashMap<>();
 
-  /** Loopbacks under way, by the time that they carry. */
+  /** The loopbacks in flight, by their timestamp. */
   private final Map<Long, CompletableFuture<Void>> loopbacks = new HashMap<>();
 
   private long lastLoopback;
 
   /**
-   * @param silent gets a link that carries nothing, and whether it did in this mastership
-   * @param congested gets a link that loses its probes, but carries other traffic
+   * Creates the watch for the links into one switch.
+   *
+   * @param silent receives a link that carries no traffic, and whether the link has worked during
+   *     this mastership
+   * @param congested receives a link that loses its probes, but carries other traffic
    */
   LinkWatch(
       SwitchContext context,
@@ -77,7 +81,7 @@ final class LinkWatch {
     this.congested = congested;
   }
 
-  /** Expects probes over a link from now on, unless it does already. */
+  /** Starts to expect probes over a link, unless it is already watched. */
   void watch(Link link) {
     watched.computeIfAbsent(link, Watched::new);
   }
@@ -116,14 +120,17 @@ final class LinkWatch {
     return back;
   }
 
-  /** A link, which has one timer or one step of an inquiry pending at any time. */
+  /** A watched link. It always has exactly one timer or one step of an investigation pending. */
   private final class Watched {
     private final Link link;
     private final Backoff backoff = new Backoff(LinkDiscovery.HEARTBEAT, Duration.ofSeconds(2));
     private long heardMillis = context.clock().millis();
     private long crossingMillis = MIN_CROSSING_MILLIS;
 
-    /** Grows with a false suspicion, then fades: inquiries would slow a busy machine further. */
+    /**
+     * Extra time before the next investigation. It grows after a false alarm and then decays,
+     * because investigations would slow a busy machine down even more.
+     */
     private long slackMillis;
 
     private boolean everHeard;
@@ -148,7 +155,10 @@ final class LinkWatch {
       backoff.reset();
     }
 
-    /** Heartbeats are LLDP, which most unmanaged switches drop. */
+    /**
+     * Returns the expected time between probes. Heartbeats are LLDP, which most unmanaged switches
+     * drop, so a link across such a switch sees only the probe rounds.
+     */
     private Duration period() {
       return everHeard && !carriesLldp
           ? discovery.interval.multipliedBy(discovery.intervalsPerRound())
@@ -178,7 +188,10 @@ final class LinkWatch {
       requestProbes(new ArrayList<>());
     }
 
-    /** Returns the port's count of packets; -1 if it has none, or if hosts may add to it. */
+    /**
+     * Returns the port's count of received packets. It is -1 if the port has no counter, or if
+     * hosts share the link and may increase it.
+     */
     private CompletableFuture<Long> received() {
       if (discovery.isShared(link.to())) {
         return CompletableFuture.completedFuture(-1L);

@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The wire format of probes: an LLDP data unit (IEEE 802.1AB, 8.2) whose chassis and port TLVs are
- * for people and third-party tools. Vantage itself reads an organisationally specific TLV, signed
- * with HMAC-SHA256 by the cluster's key. Thread-safe.
+ * Encodes and decodes probes. A probe is an LLDP data unit (IEEE 802.1AB, section 8.2). Its chassis
+ * and port TLVs are only for people and other tools. Vantage reads the following organisationally
+ * specific TLV, which is signed with the cluster's key (HMAC-SHA256). Thread-safe.
  *
  * <pre>
  * 127 | length | OUI 56:41:4e | subtype 1 | version 1 | cluster 8 | datapath 8 | port 4 |
@@ -55,8 +55,10 @@ final class ProbeCodec {
   private final byte[] cluster;
 
   /**
+   * Creates a codec.
+   *
    * @param key a result of {@link #newKey}
-   * @throws IllegalArgumentException if it is not such a key
+   * @throws IllegalArgumentException if the key is invalid
    */
   ProbeCodec(String key) {
     byte[] bytes = HexFormat.of().parseHex(key);
@@ -65,7 +67,7 @@ final class ProbeCodec {
     cluster = Arrays.copyOf(Hashing.sha256().hashBytes(bytes).asBytes(), CLUSTER_BYTES);
   }
 
-  /** Returns a new key in hexadecimal digits; {@code random} must be secure. */
+  /** Returns a new key in hexadecimal digits. {@code random} must be secure. */
   static String newKey(RandomGenerator random) {
     byte[] bytes = new byte[KEY_BYTES];
     random.nextBytes(bytes);
@@ -73,7 +75,9 @@ final class ProbeCodec {
   }
 
   /**
-   * @param address address of the port by which the probe leaves
+   * Returns the packet-out that sends a probe.
+   *
+   * @param address the address of the port by which the probe leaves
    */
   PacketOut packetOut(Probe probe, MacAddress address, int port) {
     List<Action> output = List.of(new Action.Output(port));
@@ -101,10 +105,11 @@ final class ProbeCodec {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  /** Decodes a frame of link discovery; empty if it is no probe of this cluster. */
+  /** Decodes a link discovery frame. Returns empty if it is not a probe of this cluster. */
   Optional<Probe> decode(byte[] frame) {
     byte[] unit = Arrays.copyOfRange(frame, EthernetHeader.LENGTH, frame.length);
-    int start = Bytes.indexOf(unit, TLV_PREFIX); // the texts before it do not contain these bytes
+    // The text TLVs before ours cannot contain these bytes.
+    int start = Bytes.indexOf(unit, TLV_PREFIX);
     int end = start + SIGNED_BYTES;
     if (start < 0 || unit.length < end + SIGNATURE_BYTES) {
       return Optional.empty();

@@ -12,9 +12,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Has the master of a switch, on whichever replica, probe one of its ports. Thread-safe. */
+/**
+ * Asks the master of a switch, which may be another replica, to probe one of its ports.
+ * Thread-safe.
+ */
 public final class ProbeRequests {
-  /** How long a step of an inquiry into a link may take. */
+  /** The timeout of each step of a link investigation. */
   static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private static final String SUBJECT = "probe";
@@ -27,9 +30,9 @@ public final class ProbeRequests {
   private final Function<DatapathId, Optional<ReplicaId>> masters;
 
   /**
-   * Starts to answer the others immediately.
+   * Starts to answer requests from other replicas immediately.
    *
-   * @param local finds the discovery of a switch that is connected to this replica
+   * @param local returns the discovery of a switch that is connected to this replica
    */
   public ProbeRequests(
       ClusterMessaging messaging,
@@ -49,7 +52,10 @@ public final class ProbeRequests {
         });
   }
 
-  /** Completes when the switch has confirmed that the probes are sent; fails otherwise. */
+  /**
+   * Requests probes from a port. The future completes when the switch has confirmed that it sent
+   * them, and fails otherwise.
+   */
   CompletableFuture<Void> send(ConnectPoint port) {
     byte[] message = ProbeRequest.CODEC.encode(new ProbeRequest(port));
     return masters

@@ -24,9 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Link discovery at one switch while this replica is its master: sends probes out of every up port
- * in rounds, and heartbeats over links in between, and evaluates those that arrive. Confined to the
- * switch's event loop.
+ * Runs link discovery on one switch while this replica is its master. It sends probes out of every
+ * port in rounds, sends heartbeats over known links between the rounds, and processes the probes
+ * that arrive. Confined to the switch's event loop.
  */
 public final class SwitchDiscovery {
   private static final List<Duration> MORE_PROBES =
@@ -38,7 +38,10 @@ public final class SwitchDiscovery {
   private static final Duration RETRY = Duration.ofMillis(50);
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
-  /** A port whose link is gone goes on for so many heartbeats, so that it is back at once. */
+  /**
+   * A port keeps sending this many heartbeats after its link is gone, so that the link is found
+   * quickly if it returns.
+   */
   private static final int HEARTBEATS_WITHOUT_LINK = 200;
 
   private final SwitchContext context;
@@ -51,13 +54,16 @@ public final class SwitchDiscovery {
   /** Number of heartbeats left, by port. */
   private final Map<Integer, Integer> heartbeatsLeft = new HashMap<>();
 
-  /** The ports whose direct link has fallen silent, and has not been heard since. */
+  /** The ports whose direct link has gone silent, and has not returned yet. */
   private final Set<Integer> silent = new HashSet<>();
 
   private int masterships;
   private long intervals;
 
-  /** What this round has yet to probe: thousands of ports fill the outbound queue. */
+  /**
+   * The ports that this round still has to probe. Thousands of probes at once would fill the
+   * outbound queue.
+   */
   private final Queue<UpPort> due = new ArrayDeque<>();
 
   /** A port, from when it comes up until it goes down. */
@@ -70,7 +76,9 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * @param hasMaster whether a switch has a master, as far as is known here
+   * Creates link discovery for one switch.
+   *
+   * @param hasMaster returns whether a switch has a master, according to this replica's view
    */
   public SwitchDiscovery(
       SwitchContext context,
@@ -87,8 +95,8 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * Starts a mastership. Ports that the cluster has known for long enough were probed by the
-   * previous master, so they count as settled.
+   * Starts a mastership. Ports that have been up for long enough count as settled, because the
+   * previous master has probed them.
    */
   public void start(Collection<Port> present) {
     sightings.reset();
@@ -130,7 +138,8 @@ public final class SwitchDiscovery {
     }
     UpPort up = new UpPort(port);
     ports.put(port.number(), up);
-    if (port.number() == PortNumbers.LOCAL) { // no link can end there
+    if (port.number() == PortNumbers.LOCAL) {
+      // No link can end at the LOCAL port.
       discovery.settle(port.connectPoint());
     } else {
       context.run(() -> begin(up));
@@ -149,7 +158,7 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** Takes a packet-in of link discovery, perhaps one of another controller. */
+  /** Processes an LLDP or BDDP packet-in, which may come from another controller. */
   public void packetIn(PacketIn packet) {
     if (context.isMaster()) {
       discovery
@@ -169,7 +178,8 @@ public final class SwitchDiscovery {
     long age = context.clock().millis() - probe.sentMillis();
     Link link = new Link(probe.from(), to);
     UpPort up = ports.get(to.port());
-    if (up == null || probe.from().equals(to)) { // it came back to the port that sent it
+    if (up == null || probe.from().equals(to)) {
+      // The port is down, or the probe returned to the port that sent it.
       return;
     }
     if (Math.abs(age) > CLOCK_TOLERANCE.toMillis() && !sightings.isKnown(link)) {
@@ -188,7 +198,7 @@ public final class SwitchDiscovery {
       if (damped) {
         suspend(up);
       }
-      // A second managed port was plugged into the unmanaged switch: broadcasts would circle.
+      // A second managed port was plugged into the unmanaged switch, so broadcasts could loop.
       if (discovery.isShared(to) && sightings.isUndecided(to)) {
         discovery.unsettle(to);
         settle(up);
@@ -199,7 +209,8 @@ public final class SwitchDiscovery {
   private void onSilentLink(Link link, boolean wasHeard) {
     sightings.withdraw(link, "carries no traffic");
     UpPort up = ports.get(link.to().port());
-    if (up != null && !discovery.isShared(link.to())) { // else its hosts would be cut off
+    if (up != null && !discovery.isShared(link.to())) {
+      // Suspending a shared port would cut off its hosts.
       silent.add(up.port.number());
       suspend(up);
     }
@@ -208,19 +219,23 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** Keeps a port whose link is withdrawn from passing for an edge: broadcasts would circle. */
+  /**
+   * Keeps a port whose link was withdrawn from becoming an edge port, because broadcasts could then
+   * loop.
+   */
   private void suspend(UpPort up) {
     if (discovery.suspend(up.port.connectPoint())) {
       context.after(RETRY.multipliedBy(4), () -> settle(up));
     }
   }
 
-  /** Sends LLDP over known links, and all probes where a link may come back. */
+  /** Sends LLDP over known links, and all kinds of probes out of ports whose link may return. */
   private void sendHeartbeats(int mastership) {
     if (mastership != masterships || !context.isMaster()) {
       return;
     }
-    // All switches at the same moment: waking a thread costs more than a probe, here and there.
+    // All switches send at the same moment, because waking a thread costs more than sending a
+    // probe.
     long period = discovery.heartbeat().toMillis();
     long next = period - (context.clock().millis() + period / 4) % period + period / 4;
     context.after(Duration.ofMillis(next), () -> sendHeartbeats(mastership));
@@ -243,7 +258,7 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** Probes a port, and returns whether the switch has confirmed that; thread-safe. */
+  /** Probes a port, and returns whether the switch has confirmed that. Thread-safe. */
   CompletableFuture<Boolean> probeNow(int port) {
     CompletableFuture<Boolean> sent = new CompletableFuture<>();
     context.run(
@@ -261,7 +276,10 @@ public final class SwitchDiscovery {
     return sent;
   }
 
-  /** Without the key, probes can be neither sent nor checked, so all links stay as they are. */
+  /**
+   * Runs a probe round. Without the key, probes can be neither sent nor checked, so all links then
+   * stay as they are.
+   */
   private void round() {
     if (context.isMaster() && discovery.codec().isPresent()) {
       // Switches take turns.
@@ -276,7 +294,7 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** Probes as many ports as the queue has room for, and the others soon. */
+  /** Probes as many ports as the outbound queue has room for, and schedules the rest. */
   private void probe() {
     if (!context.isMaster()) {
       due.clear();
@@ -289,7 +307,10 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** The time counts only from the first probe that leaves: the key may not be known yet. */
+  /**
+   * Starts to probe a port that has come up. The settling time starts with the first probe that is
+   * sent, which may be late if the key is not known yet.
+   */
   private void begin(UpPort up) {
     if (send(up)) {
       MORE_PROBES.forEach(delay -> context.after(delay, () -> send(up)));
@@ -299,7 +320,10 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** A port joined with other managed ports would bring back the frames that hosts are sent. */
+  /**
+   * Settles a port, or tries again later if it may still have a link. Treating such a port as an
+   * edge port would make flooded frames loop.
+   */
   private void settle(UpPort up) {
     if (isStillUp(up)
         && (damping.isDamped(up.port.number())
@@ -312,7 +336,8 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * A silent link may return at any moment. If its ports were edge ports then, floods would loop.
+   * Returns whether the port's link has recently gone silent. It may return at any moment, and
+   * floods would loop if its ports were edge ports by then.
    */
   private boolean hasLostItsLink(UpPort up) {
     return silent.contains(up.port.number()) && heartbeatsLeft.containsKey(up.port.number());
@@ -322,13 +347,16 @@ public final class SwitchDiscovery {
     return context.isMaster() && ports.get(up.port.number()) == up;
   }
 
-  /** Returns false if not all probes could be sent. */
+  /** Sends all kinds of probes out of a port. Returns false if some could not be sent. */
   private boolean send(UpPort up) {
     List<SwitchMessage> probes = isStillUp(up) ? probes(up.port.number(), ALL_KINDS) : List.of();
     return !probes.isEmpty() && probes.stream().allMatch(context.channel()::send);
   }
 
-  /** Returns none if the port is down or LOCAL, or the key is not known. */
+  /**
+   * Returns the probes for a port. There are none if the port is down or LOCAL, or if the key is
+   * not known.
+   */
   private List<SwitchMessage> probes(int number, List<Probe.Kind> kinds) {
     UpPort up = ports.get(number);
     Optional<ProbeCodec> codec =

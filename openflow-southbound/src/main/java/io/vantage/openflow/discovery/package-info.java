@@ -1,5 +1,5 @@
 /**
- * Link discovery: signed LLDP and BDDP probes leave every port of the switches that this replica is
- * master of; a probe that arrives at another switch proves a link.
+ * Discovers the links between switches. The master of each switch sends signed LLDP and BDDP probes
+ * out of every port. A probe that arrives at another switch proves that there is a link.
  */
 package io.vantage.openflow.discovery;

@@ -17,29 +17,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Watches whether a switch answers the barriers behind changes. If it lists the last change of a
- * batch and still does not confirm it, or lets the deadline pass, it is asked in another way. One
- * that confirms nothing even so loses its connection. Confined to the switch's event loop.
+ * Detects a switch that does not answer barriers. That is assumed if a barrier times out, or if the
+ * switch already lists the last change of a batch that it has not confirmed. Batches are then
+ * confirmed by another request. If that fails too, the connection is closed. Confined to the
+ * switch's event loop.
  */
 final class Barriers {
-  /** For a confirmation that is on its way. */
+  /** The time allowed for a confirmation that may already be on its way. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final SwitchContext context;
 
-  /** The last message of each batch that is not confirmed, by the number of the batch. */
+  /** The last message of each unconfirmed batch, by batch number. */
   private final NavigableMap<Long, SwitchMessage> unconfirmed = new TreeMap<>();
 
   private long sent;
 
-  /** The number of the first batch after a deadline has passed, until one is confirmed. */
+  /** The number of the first batch sent after a timeout. It is reset by a confirmation. */
   private long firstBatchAfterTimeout = Long.MAX_VALUE;
 
   Barriers(SwitchContext context) {
     this.context = context;
   }
 
-  /** See {@link SwitchChannel#sendAndConfirm}. */
+  /** Sends a batch, as {@link SwitchChannel#sendAndConfirm} does. */
   CompletableFuture<Map<Integer, SwitchError>> send(List<SwitchMessage> batch) {
     long number = sent++;
     unconfirmed.put(number, Iterables.getLast(batch));
@@ -68,7 +69,7 @@ final class Barriers {
     }
   }
 
-  /** Takes the rules that the switch has just listed. */
+  /** Checks the unconfirmed batches against the rules that the switch has just listed. */
   void listed(Map<FlowKey, FlowRule> rules) {
     unconfirmed.forEach(
         (number, last) -> {

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rules that every switch has: discovery probes and packets that no rule forwards go to the
- * controller; packets that no rule of an earlier stage matches continue to the next stage, after
- * that of segments without a priority tag.
+ * Defines the rules that every switch has. They send discovery probes and unmatched packets to the
+ * controller. On a switch with stages, they also pass unmatched packets from each stage to the
+ * next, and remove priority tags in the segments stage.
  */
 public final class BaseRules {
   public static final String OWNER = StateKey.CORE;
@@ -37,7 +37,7 @@ public final class BaseRules {
       rules.add(toController(sw.id()).table(sw.table(Stage.FORWARDING)).priority(0).build());
     }
     if (sw.hasStages()) {
-      // Such a tag names no VLAN, so all later rules may take the frame for untagged.
+      // A priority tag has no VLAN ID, so later rules can treat the frame as untagged.
       rules.add(
           toNextStage(sw, Stage.SEGMENTS)
               .priority(1)

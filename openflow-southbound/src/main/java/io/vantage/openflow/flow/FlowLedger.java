@@ -31,21 +31,23 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks each rule, group and meter on its way to the switch, by {@link FlowKey} or {@link
- * Resource.Key}. Sequence numbers count confirmations, so that what a switch shows is compared only
- * with what was settled before it was asked. Confined to the switch's event loop.
+ * Tracks which rules, groups and meters must be sent to a switch, which are in flight, and which
+ * the switch has answered (settled). Confined to the switch's event loop.
  *
  * <pre>{@code
- * touch --> pending --take--> in flight --settle--> settled
- *              ^                  |                    |
- *              +-----notSent------+-------repair-------+
+ * markPending --> pending --take--> in flight --settle--> settled
+ *                    ^                  |                    |
+ *                    +-----notSent------+-------repair-------+
  * }</pre>
+ *
+ * <p>Every confirmation gets a sequence number. This way, statistics are compared only with entries
+ * that were settled before the statistics were requested.
  */
 final class FlowLedger {
-  /** In place of the revision of what was deleted. */
+  /** The pseudo-revision of an entry that the switch does not have. */
   static final long DELETED = -1;
 
-  /** In place of the revision of what is there, with whatever content. */
+  /** The pseudo-revision of an entry that the switch has, with unknown content. */
   static final long PRESENT = 0;
 
   private final DatapathId dpid;
@@ -55,12 +57,12 @@ final class FlowLedger {
   private final RuleQueue rules = new RuleQueue();
   private final Set<Resource.Key> resources = new HashSet<>();
 
-  /** Since when, in milliseconds. */
+  /** The time at which each key in flight was sent, in milliseconds. */
   private final Map<DesiredKey, Long> inFlight = new HashMap<>();
 
   private final Map<DesiredKey, Settled> settled = new HashMap<>();
 
-  /** In flight, in the form for an earlier egress. */
+  /** The keys in flight that were built for an earlier {@link Egress}. */
   private final Set<DesiredKey> outdated = new HashSet<>();
 
   private Egress egress = Egress.NONE;
@@ -69,16 +71,15 @@ final class FlowLedger {
   /**
    * A settled rule, group or meter.
    *
-   * @param revision the one that was sent; else {@link #DELETED} or {@link #PRESENT}
-   * @param sentMillis when it was sent; 0 if that is unknown
+   * @param revision the revision that was sent, or {@link #DELETED} or {@link #PRESENT}
+   * @param sentMillis when it was sent, or 0 if that is unknown
    */
   private record Settled(long revision, long sequence, long sentMillis) {}
 
   /**
-   * A change and its reason.
+   * A message to the switch, with the desired entry that caused it.
    *
-   * @param entry the desired entry that it fulfils; empty if the network does not know the key, or
-   *     no report is due
+   * @param entry empty if the key is not in the desired state, or if no report is needed
    */
   record Change(
       DesiredKey key,
@@ -89,7 +90,7 @@ final class FlowLedger {
       return command == Command.DELETE;
     }
 
-    /** Returns whether rules that were refused may now find the group or meter that they need. */
+    /** Returns whether this adds a group or meter that refused rules may have been missing. */
     boolean mayUnblockRules() {
       return key instanceof Resource.Key
           && !removes()
@@ -103,7 +104,9 @@ final class FlowLedger {
   }
 
   /**
-   * @param hasUpcomingRules whether rules have changed that will be touched soon
+   * Creates an empty ledger.
+   *
+   * @param hasUpcomingRules returns whether rules have changed that are not marked as pending yet
    */
   FlowLedger(DatapathId dpid, NetworkView view, Clock clock, BooleanSupplier hasUpcomingRules) {
     this.clock = clock;
@@ -112,7 +115,7 @@ final class FlowLedger {
     this.hasUpcomingRules = hasUpcomingRules;
   }
 
-  /** Marks a key as pending; if it is in flight, its turn comes after that. */
+  /** Marks a key as pending. If it is in flight, it is sent again after the answer. */
   void markPending(DesiredKey key) {
     if (key instanceof FlowKey rule) {
       rules.add(rule, view.flow(rule).map(entry -> entry.rule().owner()).orElse(""));
@@ -127,12 +130,12 @@ final class FlowLedger {
     markPending(key);
   }
 
-  /** Returns a rule as the switch gets it. */
+  /** Returns a rule in the form in which it is sent to the switch. */
   FlowRule onSwitch(FlowRule rule) {
     return Cookies.replicated(egress.apply(rule));
   }
 
-  /** Returns the desired groups and meters as the switch gets them. */
+  /** Returns the desired groups and meters in the form in which they are sent to the switch. */
   List<Resource> desiredResources() {
     return Resource.on(dpid, view, egress);
   }
@@ -141,7 +144,9 @@ final class FlowLedger {
     return !egress.ports().isEmpty();
   }
 
-  /** Marks the rules and groups as pending that the egress, as it is desired now, changes. */
+  /**
+   * Reads the desired {@link Egress}, and marks the rules and groups that it changes as pending.
+   */
   void followEgress() {
     Egress before = egress;
     egress = Egress.of(view, dpid);
@@ -166,7 +171,7 @@ final class FlowLedger {
     }
   }
 
-  /** Has what is pending now confirmed before anything that follows, whoever owns it. */
+  /** Makes sure that the pending rules are sent before any later ones, whatever their owners. */
   void keepOrder() {
     rules.keepOrder();
   }
@@ -180,10 +185,11 @@ final class FlowLedger {
   }
 
   /**
-   * Takes pending keys and returns what to send for them, at most this many changes. Groups and
-   * meters are written first, and everything else waits until they are confirmed. Then come rules,
-   * as {@link RuleQueue} orders them. Groups and meters are removed last, since a switch deletes
-   * the rules that refer to them.
+   * Takes pending keys, and returns at most {@code max} changes to send for them.
+   *
+   * <p>Groups and meters are written first, and everything else waits until they are confirmed.
+   * Rules come next, in the order of the {@link RuleQueue}. Groups and meters are removed last,
+   * because a switch deletes the rules that refer to them.
    */
   List<Change> take(int max) {
     if (inFlight.keySet().stream().anyMatch(Resource.Key.class::isInstance)) {
@@ -208,12 +214,16 @@ final class FlowLedger {
             .filter(each -> resources.contains(each.key()))
             .filter(each -> !isSettled(each.key(), each.entry().revision()))
             .toList();
-    resources.clear(); // the others are gone, or as desired
+    // All other groups and meters are gone, or already as desired.
+    resources.clear();
     pending.forEach(each -> resources.add(each.key()));
     return pending;
   }
 
-  /** What others refer to is written before them, and removed after them. */
+  /**
+   * Takes pending groups and meters. A group is written before the groups that refer to it, and
+   * removed after them.
+   */
   private List<Change> takeResources(List<Resource> pending, boolean removed, int max) {
     List<Resource> due = pending.stream().filter(each -> each.isRemoved() == removed).toList();
     Set<Resource.Key> keys = due.stream().map(Resource::key).collect(toSet());
@@ -226,7 +236,7 @@ final class FlowLedger {
                         ? !needed.contains(each.key())
                         : Collections.disjoint(each.needs(), keys))
             .toList();
-    // If there is none, they form a circle, which the switch refuses.
+    // If none is ready, the groups refer to each other in a cycle, which the switch will refuse.
     return (next.isEmpty() ? due : next).stream().limit(max).map(this::change).toList();
   }
 
@@ -285,9 +295,9 @@ final class FlowLedger {
   }
 
   /**
-   * Takes the switch's answer to a change.
+   * Processes the switch's answer to a change.
    *
-   * @return whether to report it; false if the change will be tried in another way
+   * @return whether to report the answer. It is false if the change will be retried in another way.
    */
   boolean answered(Change change, Optional<SwitchError> error) {
     DesiredKey key = change.key();
@@ -297,7 +307,8 @@ final class FlowLedger {
     boolean isGone = change.command() == Command.MODIFY && kind == Kind.NOT_FOUND;
     if (exists || isGone) {
       settle(key, exists ? PRESENT : DELETED);
-      markPending(key); // next, it is modified instead of added, or the reverse
+      // Retry with MODIFY instead of ADD, or the other way round.
+      markPending(key);
       return false;
     }
     if (change.removes()) {
@@ -315,7 +326,7 @@ final class FlowLedger {
     markPending(key);
   }
 
-  /** Records that the switch has this revision, or none if it is {@link #DELETED}. */
+  /** Records the revision that the switch has, or {@link #DELETED} if it has none. */
   void settle(DesiredKey key, long revision) {
     long sentMillis = Objects.requireNonNullElse(inFlight.remove(key), 0L);
     settled.put(key, new Settled(revision, ++sequence, sentMillis));
@@ -327,10 +338,10 @@ final class FlowLedger {
   }
 
   /**
-   * Takes a rule out of the queue that the switch has listed, unless it was sent since {@code
-   * then}.
+   * Removes a rule from the queue because the switch has listed it, unless the rule was sent after
+   * sequence number {@code then}.
    *
-   * @return whether it need not be sent
+   * @return whether the rule was removed
    */
   boolean skip(FlowKey key, long then) {
     boolean skips = rules.contains(key) && !rules.isStrict() && isUnsentSince(key, then);
@@ -341,10 +352,10 @@ final class FlowLedger {
   }
 
   /**
-   * Returns whether a timeout of a rule can have passed since it was last sent. Allows for a switch
-   * whose clock is coarse or fast.
+   * Returns whether a rule's timeout may have passed since the rule was last sent. It allows for a
+   * switch whose clock is coarse or fast.
    *
-   * @param seconds 0 if the rule has no such timeout
+   * @param seconds the timeout, or 0 if the rule has none
    */
   boolean mayHaveExpired(FlowKey key, int seconds) {
     long sentMillis = settled.containsKey(key) ? settled.get(key).sentMillis() : 0;
@@ -357,12 +368,15 @@ final class FlowLedger {
     return known != null && known.revision() == revision;
   }
 
-  /** Returns the number of confirmations so far, for {@link #isUnchangedSince}. */
+  /** Returns the current sequence number, which is the number of confirmations so far. */
   long sequence() {
     return sequence;
   }
 
-  /** Returns whether the key has been left alone since {@code then}, and still is. */
+  /**
+   * Returns whether the key is not pending, and has not been sent since sequence number {@code
+   * then}.
+   */
   boolean isUnchangedSince(DesiredKey key, long then) {
     boolean waits = key instanceof FlowKey rule ? rules.contains(rule) : resources.contains(key);
     return !waits && isUnsentSince(key, then);
@@ -373,7 +387,9 @@ final class FlowLedger {
     return !isInFlight(key) && (known == null || known.sequence() <= then);
   }
 
-  /** Forgets deletions that are confirmed by statistics requested after {@code then}. */
+  /**
+   * Forgets the deletions up to sequence number {@code then}, because newer statistics cover them.
+   */
   void prune(long then) {
     settled.values().removeIf(last -> last.revision() == DELETED && last.sequence() <= then);
   }

@@ -33,13 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Programs the desired rules, groups and meters of one switch while this replica is its master, and
- * reports to the network what became of them. Confined to the switch's event loop, except for
+ * Installs the desired rules, groups and meters on one switch while this replica is its master, and
+ * reports the results to the replicated state. Confined to the switch's event loop, except for
  * {@link #onEvent}.
  *
- * <p>Works on keys, not on events: a changed key is looked up in the view, and its desired state at
- * that time is sent. Only one message per key is in flight, so a reply always belongs to the newest
- * one. Messages go in batches that each end with a barrier, as fast as the switch handles them; a
+ * <p>An event only marks a key as changed. The key's desired state is read from the view when it is
+ * sent. Only one message per key is in flight, so a reply always belongs to the newest message.
+ *
+ * <p>Messages are sent in batches that end with a barrier, as fast as the switch handles them. A
  * batch that is not confirmed is sent again after a pause.
  */
 public final class FlowProgrammer {
@@ -56,7 +57,7 @@ public final class FlowProgrammer {
   private final FlowWindow window;
   private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
-  /** What has changed in the network, in the order of the changes, on which policies rely. */
+  /** The keys that have changed, in order. Policies rely on this order. */
   private final Queue<DesiredKey> changed = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean egressChanged = new AtomicBoolean();
@@ -65,6 +66,8 @@ public final class FlowProgrammer {
   private boolean pausing;
 
   /**
+   * Creates the programmer of one switch.
+   *
    * @param refusedAsSlave called when the switch refuses a message because it considers this
    *     replica a slave
    */
@@ -81,14 +84,15 @@ public final class FlowProgrammer {
   }
 
   /**
-   * Starts a mastership: sends what is not known to be on the switch, and all groups and meters,
-   * since a switch is not asked for their contents.
+   * Starts a mastership. It sends all rules that are not confirmed. It also sends all groups and
+   * meters, because their contents are never read from the switch.
    */
   void start() {
     ledger.clear();
     repairBackoff.clear();
     ledger.desiredResources().forEach(each -> ledger.markPending(each.key()));
-    // A switch deletes the rules of a group with it, and the last master may have left such rules.
+    // A switch deletes the rules that use a group together with the group. The previous master may
+    // have left rules that still use an egress group that is being removed.
     boolean rewrites = Egress.isShrinking(view, dpid);
     view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewrites).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
@@ -99,14 +103,14 @@ public final class FlowProgrammer {
     proceed();
   }
 
-  /** Ends a mastership: the answers to what is under way no longer matter. */
+  /** Ends a mastership. Answers to messages in flight are ignored from now on. */
   void stop() {
     outbox.clear();
     changed.clear();
     ledger.clear();
   }
 
-  /** Takes a change of the replicated network; thread-safe. */
+  /** Handles a change of the replicated network state. Thread-safe. */
   public void onEvent(NetworkEvent event) {
     if (!context.isMaster()) {
       return;
@@ -135,12 +139,12 @@ public final class FlowProgrammer {
     }
   }
 
-  /** Returns whether the switch still has to be told, or has just been told. */
+  /** Returns whether the switch has not confirmed the entry's latest change yet. */
   static boolean isPending(DesiredEntry entry) {
     return entry.state() == FlowState.PENDING_ADD || entry.state() == FlowState.PENDING_REMOVE;
   }
 
-  /** Sends what is pending soon: one task serves many events. */
+  /** Schedules the sending of pending changes. One task serves many events. */
   void wake() {
     if (wakeScheduled.compareAndSet(false, true)) {
       context.run(this::processChanges);
@@ -151,14 +155,16 @@ public final class FlowProgrammer {
     wakeScheduled.set(false);
     List<DesiredKey> keys = Stream.generate(changed::poll).takeWhile(Objects::nonNull).toList();
     if (egressChanged.getAndSet(false)) {
-      ledger.followEgress(); // first: a confirmation of what follows then covers this, too
+      // This comes first, so that the confirmation of a later change implies that the egress change
+      // is installed too.
+      ledger.followEgress();
     }
     keys.forEach(repairBackoff::forget);
     keys.forEach(ledger::markPending);
     proceed();
   }
 
-  /** Reports that a rule is gone, so that it is no longer desired. */
+  /** Reports that a rule has expired, which removes it from the desired state. */
   void expired(FlowEntry entry) {
     FlowKey key = entry.rule().key();
     ledger.settle(key, FlowLedger.DELETED);
@@ -167,10 +173,10 @@ public final class FlowProgrammer {
   }
 
   /**
-   * Takes note that the switch lacks what it has confirmed. If repairs have not helped, that is
-   * reported as a failure, until it is {@link #found}.
+   * Records that the switch has lost an entry that it had confirmed. If repairs have not helped,
+   * the entry is reported as failed until it is {@link #found}.
    *
-   * @param how it went missing, for the user
+   * @param how how it was lost, as text for the user
    */
   void missed(DesiredKey key, DesiredEntry entry, String how) {
     if (repairBackoff.isBackingOff(key) && repairBackoff.setLost(key, true)) {
@@ -181,12 +187,12 @@ public final class FlowProgrammer {
     }
   }
 
-  /** Returns whether the switch has confirmed an entry, whether or not it has kept it. */
+  /** Returns whether the switch has confirmed an entry, even if it has lost the entry since. */
   static boolean isConfirmed(DesiredEntry entry) {
     return entry.state() == FlowState.ADDED || entry.cause() == FailureCause.NOT_KEPT;
   }
 
-  /** Reports that the switch lists something as it is desired. */
+  /** Reports that the switch lists an entry in its desired form. */
   void found(DesiredKey key, DesiredEntry entry) {
     repairBackoff.setLost(key, false);
     ledger.seen(key, entry.revision());
@@ -194,14 +200,16 @@ public final class FlowProgrammer {
     outbox.flushThrottled();
   }
 
-  /** Writes or removes something again, unless only the report on it is still to be committed. */
+  /** Sends a pending entry again, unless its report is just waiting to be committed. */
   void finish(DesiredKey key) {
     if (!outbox.contains(key)) {
       ledger.repair(key);
     }
   }
 
-  /** Acts on the result of a comparison: writes rules again, after removing others. */
+  /**
+   * Applies the result of a comparison: removes the unwanted rules, and rewrites the wrong ones.
+   */
   void repair(List<FlowKey> wrong, List<FlowKey> unwanted) {
     unwanted.forEach(ledger::markPending);
     wrong.forEach(ledger::repair);
@@ -215,7 +223,7 @@ public final class FlowProgrammer {
     proceed();
   }
 
-  /** Sends what is pending, as far as there is room. */
+  /** Sends as many pending changes as the window allows. */
   void proceed() {
     while (context.isMaster() && !pausing && ledger.hasPending()) {
       if (context.channel().isCongested()) {
@@ -282,17 +290,22 @@ public final class FlowProgrammer {
     }
   }
 
-  /** Reports an answer, unless the network knows it and no earlier one is on its way there. */
+  /**
+   * Reports the switch's answer, unless the view already shows the same result and no other report
+   * for the key is waiting.
+   */
   private void report(FlowLedger.Change change, DesiredEntry entry, Optional<SwitchError> error) {
     DesiredKey key = change.key();
     long revision = entry.revision();
     if (change.removes()) {
-      // The switch refuses to delete only what it refused to add, so it is not there.
+      // A switch refuses to delete only what it would refuse to add, so the entry is gone either
+      // way.
       outbox.put(Report.removed(key, revision));
       return;
     }
     if (error.isPresent() && repairBackoff.isLost(key)) {
-      repairBackoff.setLost(key, false); // now there is a better reason
+      // The error is a more useful reason than "not kept".
+      repairBackoff.setLost(key, false);
     } else if (repairBackoff.isLost(key)) {
       return;
     }
@@ -313,8 +326,8 @@ public final class FlowProgrammer {
   }
 
   /**
-   * Retries rules that may have been refused because a group or meter was missing, also those of
-   * which the refusal is not committed yet.
+   * Retries the rules that may have been refused because a group or meter was missing. This
+   * includes rules whose refusal is not committed yet.
    */
   private void retryRefused() {
     for (FlowEntry entry : view.flows(dpid)) {

@@ -35,17 +35,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the programming of one switch with mastership, and periodically compares the
- * desired rules with those on the switch. A switch that has not had a master yet is compared
- * immediately. Others were compared by the master before, and a new leader has more urgent work
- * than reading all rules of all its switches. Confined to the switch's event loop.
+ * Periodically compares the desired rules with the rules on one switch, and repairs the
+ * differences. It also starts and stops the {@link FlowProgrammer} when mastership changes.
+ * Confined to the switch's event loop.
  *
- * <p>A switch may come with rules of ours that this cluster does not know: those of another
- * cluster, or of this one before it lost its data. They carry traffic, so they stay until every
- * switch has had time to connect and links are known. The first to be deleted are those that take
- * packets into the network: the next packet then goes to the controller, which learns its sender
- * and sets up its path. Those further along the path that new rules have not replaced by then are
- * deleted last.
+ * <p>A switch that has not had a master yet is compared immediately. Other switches wait for the
+ * next interval, because the previous master has compared them, and a new leader has more urgent
+ * work.
+ *
+ * <p>A switch may have leftover Vantage rules that this cluster does not know, for example from
+ * another cluster, or from before this cluster lost its data. Leftovers still carry traffic, so
+ * they stay until all switches have had time to connect and the links are known. Ingress rules are
+ * deleted first. The next packet of each flow then goes to the controller, which learns the sender
+ * and installs a new path. The remaining leftovers are deleted last.
  */
 public final class FlowReconciler {
   /** Time between two comparisons of a switch that answers fast. */
@@ -53,10 +55,10 @@ public final class FlowReconciler {
 
   private static final Logger LOG = LoggerFactory.getLogger(FlowReconciler.class);
 
-  /** A switch that has been served for so long was compared by its master. */
+  /** A switch that has had a master for this long has been compared at least once. */
   private static final int COMPARED_SECONDS = 3;
 
-  /** About so many rules does a replica read in an interval, from all its switches together. */
+  /** The approximate number of rules that a replica reads per interval, from all its switches. */
   public static final int RULES_PER_INTERVAL = 50_000;
 
   /** Open vSwitch waits up to 8 s between attempts to connect. */
@@ -90,7 +92,7 @@ public final class FlowReconciler {
   private boolean again;
   private int intervalsToSkip;
 
-  /** The switch has its turn in one of so many intervals. */
+  /** The switch is compared once in this many intervals. */
   private int intervalsPerComparison = 1;
 
   private long intervals;
@@ -106,12 +108,19 @@ public final class FlowReconciler {
     context.every(dpid, INTERVAL, this::onInterval);
   }
 
-  /** Makes the switches take turns if this replica has last found so many rules on all of them. */
+  /**
+   * Compares the switch less often if there are many rules.
+   *
+   * @param rules the number of rules that this replica last read from all its switches
+   */
   public void share(long rules) {
     intervalsPerComparison = (int) (1 + rules / RULES_PER_INTERVAL);
   }
 
-  /** Leaves a slow switch alone for as long as it took to answer, so that it can do its work. */
+  /**
+   * Starts the periodic comparison. After a slow reply, it pauses for as long as the reply took, so
+   * that the switch has time for other work.
+   */
   private void onInterval() {
     if (busy) {
       intervalsToSkip++;
@@ -126,10 +135,10 @@ public final class FlowReconciler {
   }
 
   /**
-   * Counts how long switches have been served; must be called every second.
+   * Counts how long the switch and the network have had masters. Call it every second.
    *
    * @param served whether the switch has a master
-   * @param networkServed whether every partition has a leader and every known switch a master
+   * @param networkServed whether every partition has a leader, and every known switch has a master
    */
   public void tick(boolean served, boolean networkServed) {
     if (served) {
@@ -143,7 +152,7 @@ public final class FlowReconciler {
     }
   }
 
-  /** Returns whether the rule takes packets that do not come from another switch. */
+  /** Returns whether the rule matches packets from a port that is not linked to another switch. */
   private boolean isIngressRule(FlowKey key) {
     return key.match()
         .get(Field.IN_PORT)
@@ -157,10 +166,12 @@ public final class FlowReconciler {
   public void start() {
     epoch++;
     busy = false;
-    intervalsToSkip = 0; // they also count while another replica is master
+    // Intervals to skip may have been counted while another replica was the master.
+    intervalsToSkip = 0;
     compared = ledger.sequence();
     programmer.start();
-    // The master before may have been rewriting rules for the egress, which leaves no trace.
+    // The previous master may have been rewriting rules for the egress, which the replicated state
+    // does not show.
     if (servedSeconds < COMPARED_SECONDS || ledger.hasEgress()) {
       reconcile();
     }
@@ -174,7 +185,7 @@ public final class FlowReconciler {
     foundMemory.set(0);
   }
 
-  /** Returns about how much memory a listed rule takes. */
+  /** Returns the approximate memory that a listed rule takes. */
   private static long bytes(FlowCounters listed) {
     int parts = listed.rule().match().fields().size() + listed.rule().actions().size();
     return 200
@@ -182,12 +193,12 @@ public final class FlowReconciler {
         + 100L * (listed.unknownFields().size() + listed.unknownActions().size());
   }
 
-  /** Returns the rules last found on the switch, if this replica is its master; thread-safe. */
+  /** Returns the rules last read from the switch, if this replica is its master. Thread-safe. */
   public Optional<List<FlowCounters>> found() {
     return found;
   }
 
-  /** Takes the switch's report that a rule is gone. */
+  /** Handles a flow-removed message. */
   public void flowRemoved(FlowRemoved removed) {
     if (!context.isMaster() || !Cookies.isReplicated(removed.cookie())) {
       return;
@@ -212,11 +223,13 @@ public final class FlowReconciler {
       refill();
     } else if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE
         && !repairBackoff.isBackingOff(key)) {
-      reconcile(); // others have deleted the group, and its rules with it
+      // Somebody else has deleted the group, and its rules with it.
+      reconcile();
     } else {
       programmer.missed(
           key, entry.get(), "it is removed again and again (" + removed.reason() + ")");
-      if (repairBackoff.allows(key)) { // else a comparison will do it
+      if (repairBackoff.allows(key)) {
+        // If the back-off delays the repair, a later comparison makes it.
         ledger.repair(key);
         programmer.wake();
       }
@@ -224,9 +237,9 @@ public final class FlowReconciler {
   }
 
   /**
-   * Writes all rules again after somebody has emptied a table, as {@code ovs-ofctl del-flows} does.
-   * The back-off of single rules does not apply, because the switch is useless without its base
-   * rules, and unsafe with them but without its access list. Refills are spaced out instead.
+   * Writes all rules again after somebody has emptied a table, for example with {@code ovs-ofctl
+   * del-flows}. The back-off of single rules does not apply, because a switch is useless without
+   * its base rules, and unsafe without its access list. Instead, refills have a minimum interval.
    */
   private void refill() {
     if (refillDue) {
@@ -244,7 +257,10 @@ public final class FlowReconciler {
         });
   }
 
-  /** Returns false if the rule has been replaced since, or is being removed anyway. */
+  /**
+   * Returns whether the message is about the current rule, and not about one that has been replaced
+   * or is being removed.
+   */
   private boolean isCurrentRule(FlowRemoved removed, FlowEntry entry, FlowKey key) {
     boolean onSwitch =
         FlowProgrammer.isConfirmed(entry)
@@ -252,7 +268,7 @@ public final class FlowReconciler {
     return onSwitch && Cookies.replicated(entry.rule()).cookie() == removed.cookie();
   }
 
-  /** Compares now, or after the current comparison. */
+  /** Starts a comparison now, or after the current one. */
   public void reconcile() {
     if (!context.isMaster()) {
       return;
@@ -263,11 +279,15 @@ public final class FlowReconciler {
     }
     busy = true;
     again = false;
-    long since = ledger.sequence(); // what is written from here on is left out
+    // Entries that are written from now on are left out of the comparison.
+    long since = ledger.sequence();
     compareIds(true, since, () -> compareIds(false, since, () -> compareRules(since)));
   }
 
-  /** A switch without groups or meters may refuse to list them; its rules are compared anyway. */
+  /**
+   * Compares the groups or the meters, and then continues. If the switch refuses to list them, its
+   * rules are still compared.
+   */
   private void compareIds(boolean groups, long since, Runnable then) {
     SwitchChannel channel = context.channel();
     boolean hasNone = (groups ? view.groups(dpid) : view.meters(dpid)).isEmpty();
@@ -283,10 +303,12 @@ public final class FlowReconciler {
   }
 
   /**
-   * Writes groups or meters again that the switch should have but does not list, and those that it
-   * refused: there may be room for them now, or what they refer to. Their contents are not
-   * compared. A switch does not tell who owns them, so those that are not in the desired state
-   * stay.
+   * Rewrites the groups or meters that the switch should have but does not list. Refused ones are
+   * retried too, because there may be room for them now, or the groups that they refer to may exist
+   * now.
+   *
+   * <p>Their contents are not compared. Unknown groups and meters stay, because a switch does not
+   * record who owns them.
    */
   private void compareIds(boolean groups, Set<Integer> listed, long since) {
     for (Resource each : ledger.desiredResources()) {
@@ -321,11 +343,11 @@ public final class FlowReconciler {
   }
 
   /**
-   * Compares the desired rules with flow statistics, and repairs what differs. It ignores rules
-   * that have been dealt with since the statistics were requested, and rules on the switch without
-   * the tag of replicated ones.
+   * Compares the desired rules with the flow statistics, and repairs the differences. It ignores
+   * rules that have changed since the statistics were requested, and rules whose cookie is not that
+   * of a replicated rule.
    *
-   * @param since {@link FlowLedger#sequence} when the statistics were requested
+   * @param since the value of {@link FlowLedger#sequence} when the statistics were requested
    */
   private void compareRules(List<FlowCounters> listed, long since) {
     found = Optional.of(listed);
@@ -351,7 +373,8 @@ public final class FlowReconciler {
         if (installed == null
             && FlowProgrammer.isConfirmed(entry)
             && ledger.isUnchangedSince(key, since)) {
-          missing.add(entry); // and it has not expired
+          // The rule has not just been found to be expired.
+          missing.add(entry);
         }
       } else if (isDone(entry, installed) && ledger.skip(key, since)) {
         programmer.found(key, entry);
@@ -363,7 +386,7 @@ public final class FlowReconciler {
             unwanted.add(key);
           }
         });
-    // Unwanted rules may be the missing ones, adapted by the switch.
+    // An unwanted rule may be a missing rule that the switch has stored in a different form.
     if (unwanted.isEmpty()) {
       missing.forEach(entry -> programmer.missed(entry.rule().key(), entry, UNLISTED));
     }
@@ -376,16 +399,18 @@ public final class FlowReconciler {
   }
 
   /**
-   * Deals with a desired rule as it was found, or not, on the switch. A missing one with a timeout
-   * counts as expired (its FLOW_REMOVED may have been lost during a change of master), unless it is
-   * too young for that, or the switch is blank: then it was restarted or emptied, and the rule is
-   * written again like all others. A rule that was refused is left alone, unless it is there, or
-   * was refused for want of room or of a port, which there may be now.
+   * Compares one desired rule with the installed one, which is null if it is missing.
    *
-   * @param switchIsEmpty whether none of our rules is left but those written since the latest
-   *     comparison
-   * @param wrong receives rules that are missing or differ
-   * @param unwanted receives rules that are no longer desired as they are
+   * <p>A missing rule with a timeout counts as expired, because its flow-removed message may have
+   * been lost during a change of master. It is written again instead if it is too young to have
+   * expired, or if the switch is empty and so was restarted or cleared.
+   *
+   * <p>A rejected rule is retried only if the table was full or a port was missing.
+   *
+   * @param switchIsEmpty whether the switch has no replicated rules, except those written since the
+   *     last comparison
+   * @param wrong receives the rules that are missing or differ
+   * @param unwanted receives the rules that must be removed
    */
   private void compareRule(
       FlowEntry entry,
@@ -401,7 +426,8 @@ public final class FlowReconciler {
       if (entry.state() == FlowState.ADDED && !repairBackoff.isLost(key)) {
         ledger.seen(key, entry.revision());
       } else {
-        programmer.found(key, entry); // it stays now, or a former master has reported late
+        // The switch now keeps the rule, or a former master reported a failure late.
+        programmer.found(key, entry);
       }
     } else if (FlowProgrammer.isConfirmed(entry)) {
       if (installed == null
@@ -413,9 +439,11 @@ public final class FlowReconciler {
         wrong.add(key);
       }
     } else if (installed != null && Cookies.isReplicated(installed.cookie())) {
-      unwanted.add(key); // the version before the refused one
+      // The switch still has the version before the rejected one.
+      unwanted.add(key);
     } else if (rule.hasTimeout()) {
-      programmer.expired(entry); // the next packet asks for it again, if its flow still exists
+      // If the flow still exists, its next packet requests the rule again.
+      programmer.expired(entry);
     } else if (entry.cause() == FailureCause.REJECTED_TEMPORARILY) {
       wrong.add(key);
     }
@@ -426,7 +454,10 @@ public final class FlowReconciler {
         && ledger.onSwitch(rule).withoutOwner().equals(installed.withoutOwner());
   }
 
-  /** Returns whether a rule need not be written; writing one with a timeout restarts that. */
+  /**
+   * Returns whether a pending rule is already installed and need not be written. A rule with a
+   * timeout is always written, because that restarts the timeout.
+   */
   private boolean isDone(FlowEntry entry, FlowRule installed) {
     FlowRule rule = entry.rule();
     return entry.state() == FlowState.PENDING_ADD
@@ -434,7 +465,10 @@ public final class FlowReconciler {
         && isAsDesired(rule, installed);
   }
 
-  /** Asks the switch and goes on, with or without a reply, unless mastership has changed. */
+  /**
+   * Waits for statistics and then continues, even if the request fails. Does nothing if mastership
+   * has changed meanwhile.
+   */
   private <T> void read(CompletionStage<T> request, Consumer<T> answered, Runnable then) {
     int started = epoch;
     context.whenDone(

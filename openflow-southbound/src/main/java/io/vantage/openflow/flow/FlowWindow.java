@@ -3,10 +3,12 @@ package io.vantage.openflow.flow;
 import java.time.Clock;
 
 /**
- * Limits the rules, groups or meters in flight to a switch to about as many as it installs in half
- * a second: some 25 for hardware, a thousand for Open vSwitch. So confirmations arrive in time, and
- * other requests do not wait for long. Like TCP's, the window grows while confirmations are fast
- * and shrinks when they are slow. Confined to the switch's event loop.
+ * Limits the number of changes in flight to a switch to what the switch installs in about half a
+ * second. That is about 25 for hardware, and 1,000 for Open vSwitch. This way, confirmations arrive
+ * in time, and other requests do not wait long.
+ *
+ * <p>Like a TCP congestion window, the limit grows while confirmations are fast, and shrinks when
+ * they are slow. Confined to the switch's event loop.
  */
 final class FlowWindow {
   private static final int INITIAL_SIZE = 32;
@@ -16,12 +18,15 @@ final class FlowWindow {
   /** Batches per window, so that the switch has work while a confirmation is on its way. */
   private static final int BATCHES = 4;
 
-  /** Some switches work through all that they have read, and then confirm it at once. */
+  /**
+   * Confirmations this close together count as one burst. Some switches process everything that
+   * they have read, and then confirm it all at once.
+   */
   private static final int BURST_MILLIS = 10;
 
   private static final int TARGET_MILLIS = 500;
 
-  /** After such a pause the window starts small again (as in RFC 5681, section 4.1). */
+  /** After this idle time, the window starts small again (as in RFC 5681, section 4.1). */
   private static final int IDLE_MILLIS = 1000;
 
   private final Clock clock;
@@ -29,7 +34,7 @@ final class FlowWindow {
   private int inFlight;
   private long confirmedAt;
 
-  /** Since when the switch worked on the rules whose confirmations have just arrived together. */
+  /** The time at which the switch started to work on the current burst. */
   private long burstSince;
 
   private int burst;
@@ -38,7 +43,7 @@ final class FlowWindow {
     this.clock = clock;
   }
 
-  /** Returns the maximum size of the next batch; 0 if it must wait. */
+  /** Returns the maximum size of the next batch, or 0 if it must wait. */
   int room() {
     if (inFlight == 0 && clock.millis() - confirmedAt > IDLE_MILLIS) {
       limit = Math.min(limit, INITIAL_SIZE);
@@ -68,7 +73,8 @@ final class FlowWindow {
     long fits = (long) TARGET_MILLIS * burst / Math.max(1, now - burstSince);
     if (fits > limit) {
       limit = (int) Math.min(Math.min(fits, MAX_SIZE), 2L * limit);
-    } else if (rules >= limit / BATCHES) { // otherwise it had too little to do
+    } else if (rules >= limit / BATCHES) {
+      // A smaller batch says nothing about the switch's speed.
       limit = (int) Math.max(MIN_SIZE, (limit + fits) / 2);
     }
   }

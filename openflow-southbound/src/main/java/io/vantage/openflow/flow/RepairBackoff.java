@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Paces the repairs of each rule, group and meter of a switch, whatever has asked for them. The
- * first two are made at once; further ones wait 1, 4, 16 s and so on, up to five minutes. Each
- * comparison that finds nothing to repair takes one step back. Confined to the switch's event loop.
+ * Slows down repeated repairs of the same rule, group or meter. The first two repairs are made at
+ * once. Further ones wait 1, 4, 16 seconds and so on, up to five minutes. Each comparison that
+ * finds nothing to repair shortens the wait by one step. Confined to the switch's event loop.
  */
 final class RepairBackoff {
   private static final int IMMEDIATE_REPAIRS = 2;
   private static final long MAX_MILLIS = 300_000;
   private static final int MAX_STEPS = 7;
 
-  /** A comparison so soon after a fault does not show that the repair has lasted. */
+  /** A comparison within this time after a fault does not prove that the repair has lasted. */
   private static final long STABLE_MILLIS = 4_000;
 
   private final Clock clock;
@@ -51,15 +51,15 @@ final class RepairBackoff {
     return true;
   }
 
-  /** Returns whether the repairs that are made at once have been in vain. */
+  /** Returns whether the immediate repairs of a key are used up. */
   boolean isBackingOff(DesiredKey key) {
     return repairs.containsKey(key) && repairs.get(key).steps >= IMMEDIATE_REPAIRS;
   }
 
   /**
-   * Records that the switch does not keep a key, or does so again.
+   * Records whether the switch keeps losing an entry.
    *
-   * @return whether that is news
+   * @return whether this changes what was recorded
    */
   boolean setLost(DesiredKey key, boolean lost) {
     boolean changed = isLost(key) != lost;
@@ -67,15 +67,18 @@ final class RepairBackoff {
     return changed;
   }
 
-  /** Returns whether the switch has to list the key before its confirmation is believed. */
+  /**
+   * Returns whether the switch keeps losing an entry. Its confirmation is then not trusted until
+   * the switch lists the entry.
+   */
   boolean isLost(DesiredKey key) {
     return repairs.containsKey(key) && repairs.get(key).lost;
   }
 
   /**
-   * Ends a comparison.
+   * Shortens the back-off of stable keys. Call it after each comparison.
    *
-   * @param compared whether a key was compared in it
+   * @param compared returns whether a key was part of the comparison
    */
   void decay(Predicate<DesiredKey> compared) {
     repairs.forEach(
@@ -90,7 +93,7 @@ final class RepairBackoff {
     repairs.values().removeIf(history -> history.steps <= 0 && !history.lost);
   }
 
-  /** Must be called when what is desired for a key has changed. */
+  /** Forgets the repairs of a key. Call it when the desired entry has changed. */
   void forget(DesiredKey key) {
     repairs.remove(key);
   }
@@ -99,7 +102,7 @@ final class RepairBackoff {
     repairs.clear();
   }
 
-  /** A clock that was set back must not hold up repairs. */
+  /** Returns the absolute difference, so that a clock that was set back does not delay repairs. */
   private long millisSince(long then) {
     return Math.abs(clock.millis() - then);
   }

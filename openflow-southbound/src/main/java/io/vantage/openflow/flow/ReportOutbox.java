@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports to be committed to the replicated network: the newest per key of the {@link FlowLedger},
- * in batches, with one batch in flight, retried until it is committed. Bounded by the number of
- * keys. Confined to the switch's event loop.
+ * Commits the reports on rules, groups and meters to the replicated state. It keeps only the newest
+ * report for each key, so its size is limited by the number of keys. Reports are sent in batches,
+ * one batch at a time, and retried until they are committed. Confined to the switch's event loop.
  */
 final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
@@ -31,7 +31,7 @@ final class ReportOutbox {
 
   private final SwitchContext context;
 
-  /** The newest of each key that is not committed yet. */
+  /** The newest uncommitted report for each key. */
   private final Map<DesiredKey, Report<DesiredKey>> waiting = new LinkedHashMap<>();
 
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
@@ -44,7 +44,7 @@ final class ReportOutbox {
     this.context = context;
   }
 
-  /** Adds a report; {@link #flush} sends it. */
+  /** Adds a report. Call {@link #flush} to send it. */
   void put(Report<DesiredKey> report) {
     waiting.put(report.key(), report);
   }
@@ -54,15 +54,15 @@ final class ReportOutbox {
     return waiting.containsKey(key);
   }
 
-  /** Sends waiting reports; if a batch is in flight, they follow once it is committed. */
+  /** Sends the waiting reports. If a batch is in flight, they follow when it is committed. */
   void flush() {
     urgent = true;
     send();
   }
 
   /**
-   * Sends waiting reports immediately if this was not called recently, else together with those of
-   * the next quarter of a second: for rules that live for seconds only and come by the hundred.
+   * Sends the waiting reports, but at most four times a second. This suits short-lived rules, which
+   * come in large numbers.
    */
   void flushThrottled() {
     if (!throttling) {
@@ -118,7 +118,7 @@ final class ReportOutbox {
     return new Report<>(key, same.revision(), same.state(), same.cause(), same.reason());
   }
 
-  /** Drops waiting reports: another replica is master now and sends its own. */
+  /** Drops the waiting reports, because the new master sends its own. */
   void clear() {
     waiting.clear();
   }
@@ -126,7 +126,8 @@ final class ReportOutbox {
   private void committed(List<Report<DesiredKey>> batch) {
     backoff.reset();
     busy = false;
-    for (Report<DesiredKey> report : batch) { // there may be a newer one, even if it says the same
+    for (Report<DesiredKey> report : batch) {
+      // Compare by identity, because a newer report may be equal to the committed one.
       waiting.computeIfPresent(report.key(), (key, now) -> now == report ? null : now);
     }
     if (urgent || !throttling) {

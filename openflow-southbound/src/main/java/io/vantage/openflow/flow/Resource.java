@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A desired group or meter, to which rules may refer.
+ * A desired group or meter, which rules may refer to.
  *
- * @param needs the groups to which it refers, if it is a group
+ * @param needs the other groups that a group refers to
  */
 record Resource(
     Key key, DesiredEntry entry, Set<Key> needs, Function<Command, SwitchMessage> message) {
@@ -54,7 +54,7 @@ record Resource(
         command -> new SwitchMessage.MeterMod(command, meter));
   }
 
-  /** Returns all that are desired on a switch. */
+  /** Returns all desired groups and meters of a switch. */
   static List<Resource> on(DatapathId dpid, NetworkView view, Egress egress) {
     List<Resource> all = new ArrayList<>();
     view.groups(dpid).forEach(entry -> all.add(of(entry, egress)));
@@ -62,7 +62,7 @@ record Resource(
     return all;
   }
 
-  /** Returns whether it has to go from the switch. */
+  /** Returns whether the group or meter must be removed from the switch. */
   boolean isRemoved() {
     return entry.state() == FlowState.PENDING_REMOVE;
   }

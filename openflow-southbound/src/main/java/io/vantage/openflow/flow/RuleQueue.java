@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The rules that wait to be sent to a switch, in order of arrival. An owner with a few of them does
- * not wait for one with many: it gets up to half of each batch. The rules of one owner keep their
- * order, on which policies rely. Confined to the switch's event loop.
+ * Queues the rules that wait to be sent to a switch. The rules of each owner stay in order, because
+ * policies rely on that. Owners with few waiting rules get up to half of each batch, so that they
+ * do not wait behind an owner with thousands. Confined to the switch's event loop.
  */
 final class RuleQueue {
   private static final int SMALL_OWNER_LIMIT = 32;
@@ -23,7 +23,7 @@ final class RuleQueue {
   private final Multiset<String> waiting = HashMultiset.create();
   private boolean strict;
 
-  /** Adds a rule, which keeps its place if it has one. */
+  /** Adds a rule. If it is already queued, it keeps its position. */
   void add(FlowKey key, String owner) {
     waiting.remove(owners.put(key, owner));
     waiting.add(owner);
@@ -39,7 +39,7 @@ final class RuleQueue {
     strict = !isEmpty();
   }
 
-  /** Returns whether the order of all rules matters, not only that of each owner's. */
+  /** Returns whether all rules must stay in order, even those of different owners. */
   boolean isStrict() {
     return strict;
   }
@@ -52,7 +52,7 @@ final class RuleQueue {
     return owners.isEmpty();
   }
 
-  /** Removes and returns at most so many rules, of those that are ready. */
+  /** Removes and returns at most {@code max} of the rules that are ready. */
   List<FlowKey> take(int max, Predicate<FlowKey> ready) {
     List<FlowKey> taken = new ArrayList<>();
     Set<String> smallOwners =

@@ -1,5 +1,5 @@
 /**
- * Flow programming: installs the desired flow rules, groups and meters on the switches that this
- * replica is master of, confirms them, and keeps comparing and repairing.
+ * Installs the desired flow rules, groups and meters on the switches that this replica is master
+ * of. It also compares them with the switches periodically, and repairs differences.
  */
 package io.vantage.openflow.flow;

@@ -14,13 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What rules do: actions (OpenFlow 1.3, section A.2.5; 1.0, 5.2.4) and instructions (A.2.4). */
+/**
+ * Encodes and decodes actions (OpenFlow 1.3, section A.2.5, and 1.0, section 5.2.4) and
+ * instructions (OpenFlow 1.3, section A.2.4).
+ */
 final class Actions {
   private static final int OUTPUT = 0;
   private static final int SET_FIELD = 25;
   private static final int EXPERIMENTER = 0xffff;
 
-  /** In OpenFlow 1.0. */
+  /** An action type of OpenFlow 1.0. */
   private static final int STRIP_VLAN = 3;
 
   private static final int GOTO_TABLE = 1;
@@ -31,7 +34,7 @@ final class Actions {
 
   private Actions() {}
 
-  /** Appends what a rule does: its instructions, or in OpenFlow 1.0 its actions. */
+  /** Appends a rule's instructions, or its actions in OpenFlow 1.0. */
   static void writeInstructions(FlowRule rule, boolean v10, ByteBuf out) {
     if (v10) {
       write(rule.actions(), true, out);
@@ -54,8 +57,8 @@ final class Actions {
   /**
    * Reads what {@link #writeInstructions} writes, up to the end of {@code in}.
    *
-   * @param match of the rule; in OpenFlow 1.0, only it distinguishes TCP ports from UDP ports
-   * @param skipped gets the reason for each instruction or action that cannot be expressed
+   * @param match the rule's match. OpenFlow 1.0 needs it to tell TCP ports from UDP ports.
+   * @param skipped receives the reason for each instruction or action that Vantage cannot express
    */
   static void readInstructions(
       ByteBuf in,
@@ -84,8 +87,10 @@ final class Actions {
   }
 
   /**
-   * @param v10 whether this is OpenFlow 1.0
-   * @throws UnsupportedOperationException if this version has no such action
+   * Appends a list of actions.
+   *
+   * @param v10 whether to write OpenFlow 1.0
+   * @throws UnsupportedOperationException if the version lacks one of the actions
    */
   static void write(List<Action> actions, boolean v10, ByteBuf out) {
     for (int i = 0; i < actions.size(); i++) {
@@ -96,7 +101,7 @@ final class Actions {
       } else if (!v10) {
         ActionType<?> type = ActionType.of(actions.get(i));
         int number = type.numberOf(actions.get(i));
-        // A number of 16 bits comes before its padding.
+        // A 16-bit argument goes into the upper half, followed by padding.
         out.writeShort(type.code()).writeShort(8).writeInt(number << -type.bits());
       } else if (actions.get(i) instanceof Action.PopVlan) {
         out.writeShort(STRIP_VLAN).writeShort(8).writeInt(0);
@@ -151,7 +156,7 @@ final class Actions {
     return actions;
   }
 
-  /** Reads what follows the type of an action or instruction: its length, and then its body. */
+  /** Reads the length of an action or instruction, and returns its body. */
   private static ByteBuf readBody(String what, int type, ByteBuf in) {
     int length = in.readUnsignedShort();
     if (length < 8) {

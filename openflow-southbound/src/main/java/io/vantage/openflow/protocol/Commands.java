@@ -24,7 +24,10 @@ import io.vantage.southbound.SwitchMessage.PortMod;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages that change a switch: the controller writes them, emulated switches read them. */
+/**
+ * Encodes and decodes the messages that change a switch. The controller writes them, and emulated
+ * switches read them.
+ */
 public final class Commands {
   private static final int ADD = 0;
   private static final int DELETE = 3;
@@ -45,8 +48,8 @@ public final class Commands {
   /**
    * Appends a message.
    *
-   * @throws UnsupportedOperationException if this version cannot express it; says what and why, and
-   *     nothing was appended
+   * @throws UnsupportedOperationException if the version cannot express the message. Nothing is
+   *     appended then.
    */
   public static void write(OpenFlowVersion version, SwitchMessage message, int xid, ByteBuf out) {
     boolean v10 = version == OpenFlowVersion.OF_1_0;
@@ -132,9 +135,10 @@ public final class Commands {
   }
 
   /**
-   * Writes all but the instructions.
+   * Writes a flow-mod without its instructions.
    *
-   * @param command in the low byte; above it the table, which OpenFlow 1.0 does not have
+   * @param command the command in the low byte, and the table in the next byte. OpenFlow 1.0 has no
+   *     table.
    */
   private static void write(
       FlowRule rule, long mask, int command, boolean notify, boolean v10, ByteBuf out) {

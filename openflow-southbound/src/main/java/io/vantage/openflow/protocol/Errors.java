@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads and writes OFPT_ERROR (OpenFlow 1.3, section A.4.4; 1.0, section 5.4.4), and names its type
- * and code.
+ * Encodes and decodes OFPT_ERROR, and translates its type and code into names (OpenFlow 1.3,
+ * section A.4.4, and 1.0, section 5.4.4).
  */
 public final class Errors {
-  /** Type of an error that no switch sent: the protocol version cannot express the message. */
+  /** The type of an error that Vantage creates itself, if the version cannot express a message. */
   private static final int NOT_EXPRESSIBLE = -1;
 
   private static final int HELLO_FAILED = 0;
@@ -24,7 +24,7 @@ public final class Errors {
   private static final int QUOTE_OFFSET = 12;
   private static final int QUOTED_BYTES = 64;
 
-  /** In each line: an error type, the prefix of its codes, and their names from 0 on. */
+  /** The error names. Each line has a type, the prefix of its codes, and the codes from 0 on. */
   private static final List<String[]> NAMES_13 =
       table(
           """
@@ -85,7 +85,9 @@ public final class Errors {
     return text.lines().map(line -> line.split(" +")).toList();
   }
 
-  /** Returns an error of OpenFlow 1.3 by the name of its code, {@code OFPGMFC_GROUP_EXISTS}. */
+  /**
+   * Returns an OpenFlow 1.3 error by the name of its code, such as {@code OFPGMFC_GROUP_EXISTS}.
+   */
   public static SwitchError named(String code) {
     return Optional.ofNullable(BY_CODE.get(code)).orElseThrow();
   }
@@ -99,8 +101,8 @@ public final class Errors {
   }
 
   /**
-   * Appends the answer to a refused message. It quotes nothing of a hello, all of a packet-out, and
-   * the beginning of any other message.
+   * Appends the error for a refused message. The error quotes nothing of a hello, all of a
+   * packet-out, and the beginning of any other message.
    */
   public static void write(SwitchError error, ByteBuf request, ByteBuf out) {
     int limit =
@@ -117,7 +119,7 @@ public final class Errors {
     out.writeBytes(request, request.readerIndex(), quoted);
   }
 
-  /** Returns an error in place of the switch's refusal, for a message that could not be sent. */
+  /** Returns the error for a message that could not be encoded for the switch. */
   public static SwitchError notExpressible(RuntimeException reason) {
     return new SwitchError(NOT_EXPRESSIBLE, 0, reason.getMessage(), Kind.OTHER);
   }

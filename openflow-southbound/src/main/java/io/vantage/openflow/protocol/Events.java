@@ -10,7 +10,10 @@ import io.vantage.model.PacketIn;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchListener.FlowRemoved;
 
-/** What switches report about packets and rules: they write it, and the controller reads it. */
+/**
+ * Encodes and decodes packet-in and flow-removed messages. The controller reads them, and emulated
+ * switches write them.
+ */
 public final class Events {
   /** Offset of the data in OpenFlow 1.0, and of the match in 1.3. */
   private static final int DATA_10 = 18;
@@ -35,7 +38,7 @@ public final class Events {
     MessageType.finish(start, out.writeBytes(packet.data()));
   }
 
-  /** Reads a packet-in; allocates nothing but the result, because there may be very many. */
+  /** Reads a packet-in. It allocates only the result, because packet-ins are very frequent. */
   public static PacketIn packetIn(ByteBuf frame, DatapathId dpid) {
     int start = frame.readerIndex();
     if (MessageType.isVersion10(frame)) {
@@ -69,7 +72,7 @@ public final class Events {
 
   // ---- flow-removed (OpenFlow 1.3, section A.4.2; 1.0, section 5.4.2)
 
-  /** Writes a flow-removed; durations and timeouts are 0. */
+  /** Writes a flow-removed message, with all durations and timeouts set to 0. */
   public static void write(OpenFlowVersion version, FlowRemoved removed, ByteBuf out) {
     boolean v10 = version == OpenFlowVersion.OF_1_0;
     FlowKey key = removed.key();
@@ -86,8 +89,10 @@ public final class Events {
   }
 
   /**
-   * @throws InexpressibleException if {@link Match} cannot express the rule's match
-   * @throws IllegalArgumentException likewise
+   * Reads a flow-removed message.
+   *
+   * @throws InexpressibleException if the match has a field that Vantage does not know
+   * @throws IllegalArgumentException if {@link Match} does not allow the combination of fields
    */
   public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId dpid) {
     ByteBuf in = MessageType.body(frame);
@@ -96,7 +101,8 @@ public final class Events {
     long cookie = in.readLong();
     int priority = in.readUnsignedShort();
     int code = in.readUnsignedByte();
-    FlowRemoved.Reason[] known = FlowRemoved.Reason.values(); // later versions have more
+    // Later versions have more reasons.
+    FlowRemoved.Reason[] known = FlowRemoved.Reason.values();
     FlowRemoved.Reason reason = code < known.length ? known[code] : FlowRemoved.Reason.DELETE;
     int table = in.readUnsignedByte();
     in.skipBytes(28);

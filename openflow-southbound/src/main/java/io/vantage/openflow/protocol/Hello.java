@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Version negotiation (OpenFlow 1.3, section 6.3.1). The sender is still unknown, may speak any
- * version, and may send anything.
+ * Negotiates the OpenFlow version (OpenFlow 1.3, section 6.3.1). The peer is still unknown at this
+ * point, so it may use any version and send anything.
  */
 public final class Hello {
   private static final int BITMAP = 1;
@@ -15,10 +15,9 @@ public final class Hello {
   private Hello() {}
 
   /**
-   * Returns the newest version that both sides speak: from the peer's version bitmap if it sent
-   * one, otherwise the older of our newest version and the version in its header.
-   *
-   * @return empty if there is none
+   * Returns the newest version that both sides support, or empty if there is none. It uses the
+   * peer's version bitmap. Without a bitmap, it takes the lower of our newest version and the
+   * version in the header.
    */
   public static Optional<OpenFlowVersion> negotiate(ByteBuf frame) {
     int bitmap = bitmap(frame);
@@ -41,7 +40,8 @@ public final class Hello {
       int type = frame.getUnsignedShort(at);
       int length = frame.getUnsignedShort(at + 2);
       if (length < 4) {
-        return 0; // no elements: OpenFlow 1.0 allows any content
+        // The body has no elements. OpenFlow 1.0 allows any content there.
+        return 0;
       }
       if (type == BITMAP && length >= 8 && at + 8 <= end) {
         return frame.getInt(at + 4);

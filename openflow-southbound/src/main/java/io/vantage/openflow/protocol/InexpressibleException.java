@@ -3,17 +3,19 @@ package io.vantage.openflow.protocol;
 import java.util.function.Consumer;
 
 /**
- * Thrown if Vantage's records cannot express what a message says, such as another controller's
- * extensions. Cheap: it has no stack trace.
+ * Thrown if Vantage's records cannot express a part of a message, such as another controller's
+ * extensions. It has no stack trace, so that it is cheap to throw.
  */
 public final class InexpressibleException extends RuntimeException {
-  /** For readers that must not skip any part of a message. */
+  /** The handler of skipped parts for readers that must not skip anything. */
   static final Consumer<RuntimeException> STRICT =
       part -> {
         throw part;
       };
 
-  /** Reads a part of a message; if it cannot be expressed, passes the reason on instead. */
+  /**
+   * Reads a part of a message. If the part cannot be expressed, the reason goes to {@code skipped}.
+   */
   static void tolerate(Consumer<RuntimeException> skipped, Runnable reading) {
     try {
       reading.run();

@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The ofp_match of OpenFlow 1.0 (section 5.2.3): 40 bytes, with one wildcard bit per field and six
- * per address. What a place means depends on the Ethernet type and the protocol.
+ * Encodes and decodes the ofp_match of OpenFlow 1.0 (section 5.2.3). It has 40 bytes, with one
+ * wildcard bit per field and six per IP address. Some positions hold different fields, depending on
+ * the Ethernet type and the IP protocol.
  */
 final class Match10 {
   private static final int BYTES = 40;
 
-  /** Every field wildcarded; a fully wildcarded address is written as 32, not 63. */
+  /** The wildcards that match everything. A fully wildcarded address is written as 32, not 63. */
   private static final int ALL = 0x3820ff;
 
   private static final int NO_VLAN = 0xffff;
@@ -24,6 +25,8 @@ final class Match10 {
   private Match10() {}
 
   /**
+   * Appends a match.
+   *
    * @throws UnsupportedOperationException if OpenFlow 1.0 cannot match one of the fields
    */
   static void write(Match match, ByteBuf out) {
@@ -52,12 +55,18 @@ final class Match10 {
     return place.bytes() == Integer.BYTES ? 63 : 1;
   }
 
-  /** Switches ignore the priority of untagged packets; Open vSwitch reports it as 0. */
+  /**
+   * Returns whether the field is the VLAN priority of untagged packets. Switches ignore it, and
+   * Open vSwitch reports it as 0.
+   */
   private static boolean isOfNoTag(Field field, List<MatchField> fields) {
     return field == Field.VLAN_PCP && fields.contains(MatchField.UNTAGGED);
   }
 
-  /** Of IPv6, OpenFlow 1.0 can match only the Ethernet type. */
+  /**
+   * Returns whether the field is inside an IPv6 packet. OpenFlow 1.0 can match only the Ethernet
+   * type of such packets.
+   */
   private static boolean isOfIpv6(Field field, List<MatchField> fields) {
     return field.protocol().number() != 0 && fields.contains(MatchField.IPV6);
   }

@@ -4,9 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.vantage.model.OpenFlowVersion;
 
 /**
- * The type numbers of OpenFlow messages (1.3, section A.1; also used for 1.0 here), and the other
- * fields of their header. A frame is one whole message, readable from its header on; reading leaves
- * its indices unchanged and retains nothing of it.
+ * Defines the OpenFlow message types, and reads and writes message headers (OpenFlow 1.3, section
+ * A.1). The numbers of version 1.3 are also used for 1.0, and translated on the wire.
+ *
+ * <p>A frame is a buffer with one whole message. Reading a frame does not change its indices, and
+ * keeps no reference to it.
  */
 public final class MessageType {
   public static final int HELLO = 0;
@@ -24,7 +26,7 @@ public final class MessageType {
   public static final int PACKET_OUT = 13;
   public static final int FLOW_MOD = 14;
 
-  /** Not in OpenFlow 1.0, like roles and meters; there, {@link #PORT_MOD} has this number. */
+  /** OpenFlow 1.0 has no groups, and uses this number for {@link #PORT_MOD}. */
   public static final int GROUP_MOD = 15;
 
   public static final int PORT_MOD = 16;
@@ -42,7 +44,7 @@ public final class MessageType {
   /** Length in bytes of the header that every message starts with. */
   public static final int HEADER_BYTES = 8;
 
-  /** In OpenFlow 1.0, the types above {@link #PORT_MOD} have lower numbers by this. */
+  /** In OpenFlow 1.0, the types above {@link #PORT_MOD} are lower by this amount. */
   private static final int TYPE_OFFSET_10 = 2;
 
   private MessageType() {}
@@ -71,12 +73,12 @@ public final class MessageType {
     return frame.getInt(frame.readerIndex() + 4);
   }
 
-  /** Returns whether a frame is of OpenFlow 1.0. */
+  /** Returns whether a frame uses OpenFlow 1.0. */
   static boolean isVersion10(ByteBuf frame) {
     return version(frame) == OpenFlowVersion.OF_1_0.wire();
   }
 
-  /** Returns the body of a frame, with indices of its own. */
+  /** Returns the body of a frame, with independent indices. */
   static ByteBuf body(ByteBuf frame) {
     return frame.slice().skipBytes(HEADER_BYTES);
   }
@@ -86,7 +88,7 @@ public final class MessageType {
     finish(begin(version, type, xid, out), out);
   }
 
-  /** Starts a message whose length {@link #finish} fills in; returns where it starts. */
+  /** Starts a message and returns its start index. {@link #finish} fills in the length. */
   static int begin(OpenFlowVersion version, int type, int xid, ByteBuf out) {
     int start = out.writerIndex();
     boolean lower = type > GROUP_MOD && version == OpenFlowVersion.OF_1_0;

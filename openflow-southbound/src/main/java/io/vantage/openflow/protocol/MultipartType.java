@@ -23,12 +23,13 @@ import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731
 import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.multipart.reply.multipart.reply.body.multipart.reply.desc._case.MultipartReplyDesc;
 
 /**
- * The multipart messages, one row for each type (OpenFlow 1.3, section A.3.5; 1.0, section 5.3.5).
- * Requests ask for everything. Durations, errors and counters that Vantage does not read are
- * written as 0.
+ * A type of multipart message, with its encoding (OpenFlow 1.3, section A.3.5, and 1.0, section
+ * 5.3.5). Requests always ask for all items. Fields that Vantage does not read are written as 0.
  *
- * @param number type in both versions; 1.0 lacks groups, meters and port descriptions
- * @param all what stands for all ports, groups or meters in the request; 0 if nothing does
+ * @param number the type number in both versions. OpenFlow 1.0 lacks groups, meters and port
+ *     descriptions.
+ * @param all the wildcard for all ports, groups or meters in a request, or 0 if the request has
+ *     none
  * @param <T> an item of the reply
  */
 public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> writer) {
@@ -47,7 +48,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   private static final int ALL_TABLES = 0xff;
 
-  /** Length above which a part is full; its last item may exceed it. */
+  /** A part of a reply is full at this length. Its last item may exceed it. */
   private static final int FULL_BYTES = 60_000;
 
   /** Flag of a part that is followed by more. */
@@ -57,10 +58,10 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   private static final int PORT_BYTES = 64;
   private static final int COUNT_BYTES = 16;
 
-  /** Less than that is padding. */
+  /** Fewer remaining bytes than this are padding. */
   private static final int MIN_ITEM_BYTES = 24;
 
-  /** Of a rule's parts that cannot be expressed, so many are named. */
+  /** The maximum number of unsupported fields or actions that are listed for a rule. */
   private static final int MAX_UNKNOWN = 4;
 
   /** Reads all items of a reply. */
@@ -117,8 +118,8 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   /**
-   * Reads one part of a reply. Rules with extensions of other controllers are not {@linkplain
-   * FlowCounters#isComplete complete}; items that make no sense at all are omitted.
+   * Reads one part of a reply. Rules that use extensions of other controllers are marked as not
+   * {@linkplain FlowCounters#isComplete complete}. Invalid items are omitted.
    */
   public List<T> read(ByteBuf frame, DatapathId dpid) {
     if (of(frame) != number) {
@@ -188,7 +189,8 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   private static List<Port> ports(ByteBuf frame, DatapathId dpid) {
-    // Some switches append properties, as in later versions, which the library cannot read.
+    // Some switches append port properties, as in later OpenFlow versions. OpenFlowJava cannot read
+    // them.
     int ports = (frame.readableBytes() - HEADER_BYTES) / PORT_BYTES;
     ByteBuf known = frame.slice(frame.readerIndex(), HEADER_BYTES + ports * PORT_BYTES);
     var reply = body(known, MultipartReplyPortDescCase.class).getMultipartReplyPortDesc();
@@ -296,7 +298,10 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return 40 + COUNT_BYTES * entry.parts().size();
   }
 
-  /** Groups and meters end alike: the total, a duration, and a count for each bucket or band. */
+  /**
+   * Writes the common end of group and meter statistics: the total, a duration, and a count for
+   * each bucket or band.
+   */
   private static void writeCounts(EntryCounters entry, ByteBuf out) {
     out.writeLong(entry.total().packets()).writeLong(entry.total().bytes()).writeZero(8);
     entry.parts().forEach(part -> out.writeLong(part.packets()).writeLong(part.bytes()));

@@ -7,8 +7,8 @@ import org.opendaylight.yangtools.yang.binding.DataObject;
 import org.opendaylight.yangtools.yang.common.Uint8;
 
 /**
- * OpenFlowJava as a reader. Its registry is a plain map: filled once, before this class is visible
- * to any thread, and only read afterwards.
+ * Reads messages with the OpenFlowJava library. The library's registry is not synchronized, but it
+ * is safe to share, because it is filled during class initialization and only read afterwards.
  */
 final class OpenFlowJavaReader {
   private static final DeserializationFactory READER = new DeserializationFactory(registry());
@@ -22,9 +22,9 @@ final class OpenFlowJavaReader {
   }
 
   /**
-   * Reads a message; leaves the frame's indices unchanged.
+   * Reads a message, and leaves the frame's indices unchanged.
    *
-   * @throws RuntimeException if the frame is malformed or not of this type
+   * @throws RuntimeException if the frame is malformed or has another type
    */
   static <T extends DataObject> T read(ByteBuf frame, Class<T> type) {
     ByteBuf in = frame.slice();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The match of OpenFlow 1.3, a list of OXM TLVs (section A.2.3). As the section requires, bits
- * outside a mask are zero.
+ * Encodes and decodes the match of OpenFlow 1.3, which is a list of OXM TLVs (section A.2.3). Bits
+ * outside a mask are written as zero, as the specification requires.
  */
 final class Oxm {
   private static final int BASIC_CLASS = 0x8000;
@@ -64,10 +64,10 @@ final class Oxm {
   }
 
   /**
-   * Returns the ingress port in the OXMs between two indices; skips all other fields, which may be
-   * unknown: Open vSwitch adds its registers to packet-ins.
+   * Returns the ingress port from the OXMs between two indices. All other fields are skipped,
+   * because they may be unknown. For example, Open vSwitch adds its registers to packet-ins.
    *
-   * @return -1 if there is none (packets never arrive on port -1)
+   * @return -1 if there is no ingress port
    */
   static int inPort(ByteBuf in, int from, int end) {
     for (int at = from; at + 8 <= end; at += 4 + in.getUnsignedByte(at + 3)) {
@@ -88,17 +88,17 @@ final class Oxm {
   }
 
   /**
-   * Reads an ofp_match with its padding.
+   * Reads an ofp_match with its padding. The reader index moves past the match even if it is not
+   * supported.
    *
-   * @throws InexpressibleException if it has a field that {@link Field} lacks: without that, it
-   *     would be another match; the reader index moves past it in any case
-   * @throws IllegalArgumentException likewise, if {@link Match} cannot express it
+   * @throws InexpressibleException if the match has a field that {@link Field} lacks
+   * @throws IllegalArgumentException if {@link Match} does not allow the combination of fields
    */
   static Match readMatch(ByteBuf in) {
     return readMatch(in, STRICT);
   }
 
-  /** Does the same, but passes on why it skips a field, instead of throwing that. */
+  /** Reads an ofp_match, but skips unsupported fields and passes the reasons to {@code skipped}. */
   static Match readMatch(ByteBuf in, Consumer<RuntimeException> skipped) {
     int start = in.readerIndex();
     int length = length(in, start);
@@ -114,7 +114,7 @@ final class Oxm {
     return new Match(read);
   }
 
-  /** Reads one OXM; throws exceptions as {@link #readMatch} does. */
+  /** Reads one OXM. It throws the same exceptions as {@link #readMatch}. */
   static MatchField read(ByteBuf in) {
     int oxmClass = in.readUnsignedShort();
     int codeAndMask = in.readUnsignedByte();

@@ -3,7 +3,8 @@ package io.vantage.openflow.protocol;
 import io.vantage.model.PortNumbers;
 
 /**
- * Converts OpenFlow 1.0's 16-bit port numbers; reserved ones are the low halves of those of 1.3.
+ * Converts between the 16-bit port numbers of OpenFlow 1.0 and the 32-bit numbers of 1.3. A
+ * reserved port in 1.0 is the low half of its number in 1.3.
  */
 public final class PortNumbers10 {
   private static final int MAX = 0xff00;

@@ -17,8 +17,8 @@ import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731
 import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.PortStatusMessage;
 
 /**
- * The messages that describe a switch and its ports, and set up a connection. Switches' own are
- * read by OpenFlowJava, which knows oddities of old ones.
+ * Encodes and decodes the messages that set up a connection: features, configuration, roles and
+ * ports. Features and ports are read with OpenFlowJava, which handles the quirks of old switches.
  */
 public final class Setup {
   private static final int WHOLE_PACKET = 0xffff;
@@ -27,7 +27,7 @@ public final class Setup {
   private static final int DOWN = 1;
   private static final int LIVE = 4;
 
-  /** Feature of a port in OpenFlow 1.0. */
+  /** A port feature flag of OpenFlow 1.0. */
   private static final int SPEED_10_GB = 0x40;
 
   private Setup() {}
@@ -36,14 +36,17 @@ public final class Setup {
    * An OFPT_FEATURES_REPLY message.
    *
    * @param auxiliary 0 for the main connection (OpenFlow 1.3)
-   * @param ports in OpenFlow 1.0; empty in 1.3
+   * @param ports the ports in OpenFlow 1.0. The list is empty in 1.3.
    */
   public record Features(DatapathId dpid, int tables, int auxiliary, List<Port> ports) {}
 
   /** An OFPT_PORT_STATUS message. */
   public record PortStatus(boolean removed, Port port) {}
 
-  /** Loads OpenFlowJava, which takes about a second: too long for the first switch to wait. */
+  /**
+   * Loads OpenFlowJava in advance. That takes about a second, which the first switch should not
+   * have to wait.
+   */
   public static void load() {
     DatapathId nobody = new DatapathId(0);
     Port port = new Port(nobody, 1, "", new MacAddress(0), true, 0);
@@ -56,7 +59,9 @@ public final class Setup {
     }
   }
 
-  /** Appends OFPT_SET_CONFIG: no reassembly, whole packets to the controller. */
+  /**
+   * Appends an OFPT_SET_CONFIG that turns reassembly off and requests whole packets in packet-ins.
+   */
   public static void writeSetConfig(OpenFlowVersion version, int xid, ByteBuf out) {
     int start = MessageType.begin(version, MessageType.SET_CONFIG, xid, out);
     MessageType.finish(start, out.writeShort(0).writeShort(WHOLE_PACKET));
@@ -83,6 +88,8 @@ public final class Setup {
   // ---- roles (OpenFlow 1.3, section A.3.9)
 
   /**
+   * Appends a role message.
+   *
    * @param type OFPT_ROLE_REQUEST or OFPT_ROLE_REPLY
    */
   public static void write(int type, RoleReply role, int xid, ByteBuf out) {
@@ -99,7 +106,7 @@ public final class Setup {
 
   // ---- ports (OpenFlow 1.3, section A.2.1; 1.0, section 5.2.1)
 
-  /** Writes that a port has changed. */
+  /** Appends a port-status message for a modified port. */
   public static void writeChanged(OpenFlowVersion version, Port port, ByteBuf out) {
     int start = MessageType.begin(version, MessageType.PORT_STATUS, 0, out);
     write(port, version == OpenFlowVersion.OF_1_0, out.writeByte(MODIFIED).writeZero(7));

@@ -22,9 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the replicas tell each other about two switches with one datapath ID: how the switch looks
- * that one of them serves, and the alarm. Nothing is committed; an alarm is repeated while the
- * second switch stays, and else expires. Thread-safe; never blocks.
+ * Exchanges information between replicas about switches with a duplicate datapath ID. A replica can
+ * ask the master to describe its switch, and can raise an alarm on all replicas.
+ *
+ * <p>Nothing is committed to the log. An alarm is repeated while the second switch stays connected,
+ * and expires otherwise. Thread-safe, and never blocks.
  */
 public final class DuplicateDpids {
   private static final Logger LOG = LoggerFactory.getLogger(DuplicateDpids.class);
@@ -34,20 +36,20 @@ public final class DuplicateDpids {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REPEAT = Duration.ofSeconds(3);
 
-  /** By then, a switch that was turned away has connected again and was recognised. */
+  /** An alarm lasts this long, so that a refused switch has time to reconnect and renew it. */
   private static final Duration LINGER = Duration.ofSeconds(15);
 
   /**
-   * A switch as one connection shows it.
+   * A description of the switch that a master serves.
    *
-   * @param hasRules whether it lists replicated rules; empty if that is unknown
+   * @param hasRules whether the switch lists replicated rules, or empty if that is unknown
    */
   public record ServedSwitch(
       String address, SwitchFingerprint fingerprint, Optional<Boolean> hasRules) {}
 
   private record DpidMessage(DatapathId dpid, String text) {}
 
-  /** Not loaded at the start. */
+  /** Holds the codec, so that it is created on first use and not at start-up. */
   private static final class Messages {
     static final RecordCodec CODEC = RecordCodec.forMessages(ServedSwitch.class, DpidMessage.class);
   }
@@ -57,7 +59,7 @@ public final class DuplicateDpids {
     volatile String text = "";
     volatile long untilMillis;
 
-    /** Connections that this replica keeps waiting. */
+    /** The number of refused connections that this replica keeps open. */
     final AtomicInteger held = new AtomicInteger();
   }
 
@@ -69,9 +71,9 @@ public final class DuplicateDpids {
   private final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
 
   /**
-   * Starts to answer others immediately.
+   * Starts to answer requests from other replicas immediately.
    *
-   * @param servedSwitch returns the look of a switch; fails unless this replica is its master
+   * @param servedSwitch describes a switch, and fails unless this replica is its master
    * @param relayedAddresses see {@link SwitchRelays#relayedAddress}
    */
   public DuplicateDpids(
@@ -101,7 +103,7 @@ public final class DuplicateDpids {
     timers.every(REPEAT, this::repeat);
   }
 
-  /** Returns how long a second switch is kept waiting, time after time. */
+  /** Returns the back-off for how long a refused switch is kept waiting. */
   public static Backoff backoff() {
     return new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(1));
   }
@@ -125,17 +127,17 @@ public final class DuplicateDpids {
         .thenApply(response -> Messages.CODEC.decode(response, type));
   }
 
-  /** Asks the master of a switch how it looks. */
+  /** Asks the master of a switch to describe it. */
   public CompletableFuture<ServedSwitch> describe(DatapathId dpid, ReplicaId master) {
     return send(master, DESCRIBE, new DpidMessage(dpid, ""), ServedSwitch.class);
   }
 
-  /** Returns the address of the switch whose connection to this replica is lent, if one is. */
+  /** Returns the switch's address if this replica relays its connection to another replica. */
   public Optional<String> relayedAddress(DatapathId dpid) {
     return relayedAddresses.apply(dpid);
   }
 
-  /** Returns the address of a switch, which for a borrowed connection only the lender knows. */
+  /** Returns the address of a switch. For a relayed connection, it asks the relaying replica. */
   public CompletableFuture<String> address(SwitchChannel channel) {
     Optional<ReplicaId> relay = reachability.relay(channel.dpid());
     return !channel.isRelayed() || relay.isEmpty()
@@ -145,7 +147,7 @@ public final class DuplicateDpids {
                 (it, error) -> it == null || it.text().isEmpty() ? channel.address() : it.text());
   }
 
-  /** Returns how long to keep the next second switch waiting. */
+  /** Returns how long to keep the next refused switch with this datapath ID waiting. */
   public Duration nextHold(DatapathId dpid) {
     Backoff backoff = renew(dpid).backoff;
     synchronized (backoff) {
@@ -153,7 +155,7 @@ public final class DuplicateDpids {
     }
   }
 
-  /** Raises the alarm at all replicas, until a while after the second switch is gone. */
+  /** Raises the alarm on all replicas. It lasts until a while after the second switch is gone. */
   public void raise(DatapathId dpid, String servedSwitch, String other, CompletableFuture<?> gone) {
     String text =
         "two switches have this datapath ID: the one at %s is controlled, the one at %s is not"

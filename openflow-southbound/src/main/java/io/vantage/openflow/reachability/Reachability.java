@@ -23,17 +23,22 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Tracks which replicas have their own connection to which switch, and their round trips. Every
- * replica reports all of its connections to the others: immediately when they change, though at
- * most every {@link #MIN_REPORT_INTERVAL}, and at least every {@link #INTERVAL}, which makes up for
- * lost messages. The reply reports those of the other replica, for one that has just started. The
- * last report of a replica is kept when it dies. Thread-safe; never blocks.
+ * Tracks which replicas are directly connected to which switches, with the round-trip times.
+ * Thread-safe, and never blocks.
+ *
+ * <p>Every replica reports all its connections to the others when they change, but at most once per
+ * {@link #MIN_REPORT_INTERVAL}. It also reports every {@link #INTERVAL}, which makes up for lost
+ * messages. The response contains the receiver's own connections, so a replica that has just
+ * started learns them at once. The last report of a dead replica is kept.
  */
 public final class Reachability {
-  /** How often {@link #broadcast} reports everything. */
+  /** The time between two calls of {@link #broadcast}. */
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
-  /** For every 250 switches, since a report lists them all. */
+  /**
+   * The minimum time between two reports. It is added again for every 250 switches, because each
+   * report lists all of them.
+   */
   private static final Duration MIN_REPORT_INTERVAL = Duration.ofMillis(50);
 
   private static final String SUBJECT = "reachability";
@@ -45,17 +50,19 @@ public final class Reachability {
   private static final long UNMEASURED = -1;
 
   /**
-   * A connection.
+   * A direct connection between a replica and a switch.
    *
-   * @param nanos round-trip time
-   * @param relayed to another replica, which serves the switch through it
+   * @param nanos the round-trip time
+   * @param relayed whether the connection is relayed to another replica
    */
   private record ConnectionInfo(long nanos, boolean relayed) {
     boolean isMeasured() {
       return nanos >= 0;
     }
 
-    /** Returns what others need to know at once; the round trip changes all the time. */
+    /**
+     * Returns the part whose changes are reported at once. The round-trip time changes too often.
+     */
     ConnectionInfo withoutRtt() {
       return new ConnectionInfo(isMeasured() ? 0 : UNMEASURED, relayed);
     }
@@ -84,9 +91,9 @@ public final class Reachability {
   private boolean changed;
 
   /**
-   * Starts to listen to the others immediately.
+   * Starts to receive reports from other replicas immediately.
    *
-   * @param onChange called when other replicas reach a switch, or its first round trip is known
+   * @param onChange called when a switch's connections change, or a first round-trip time is known
    * @param connectedElsewhere called when a switch has connected to another replica
    */
   public Reachability(
@@ -110,9 +117,9 @@ public final class Reachability {
   }
 
   /**
-   * Adds a listener for the round trips from this replica, which must not block.
+   * Adds listeners for the round-trip times from this replica. They must not block.
    *
-   * @param measured receives all future ones, on the event loop of their switch
+   * @param measured receives each measurement, on the event loop of its switch
    * @param gone called when a switch is no longer connected
    */
   public void listen(BiConsumer<DatapathId, Duration> measured, Consumer<DatapathId> gone) {
@@ -126,7 +133,7 @@ public final class Reachability {
     }
   }
 
-  /** Takes a round trip from this replica, perhaps over a borrowed connection. */
+  /** Records a round-trip time from this replica, which may be over a relayed connection. */
   public void measured(DatapathId dpid, Duration rtt) {
     listeners.forEach(listener -> listener.measured().accept(dpid, rtt));
     ConnectionInfo before = own.get(dpid);
@@ -137,13 +144,15 @@ public final class Reachability {
     }
   }
 
-  /** Records whether a switch's connection to this replica is lent to another one from now on. */
+  /** Records whether this replica relays a switch's connection to another replica. */
   public void relayed(DatapathId dpid, boolean relayed) {
     own.computeIfPresent(dpid, (id, connection) -> new ConnectionInfo(connection.nanos(), relayed));
     change(dpid);
   }
 
-  /** Records that this replica no longer serves a switch, which stays while it is lent. */
+  /**
+   * Records that this replica no longer serves a switch. A connection that it relays stays listed.
+   */
   public void gone(DatapathId dpid) {
     listeners.forEach(listener -> listener.gone().accept(dpid));
     ConnectionInfo connection = own.get(dpid);
@@ -162,8 +171,8 @@ public final class Reachability {
   }
 
   /**
-   * Returns the replicas that a switch is connected to, in order; of dead ones, the last report
-   * counts.
+   * Returns the replicas that a switch is connected to, in order. This includes dead replicas whose
+   * last report had the switch.
    */
   public Set<ReplicaId> of(DatapathId dpid) {
     return connections(dpid).keySet();
@@ -179,13 +188,13 @@ public final class Reachability {
     return of(dpid).stream().filter(this::isSilent).toList();
   }
 
-  /** Returns the replica through whose connection another one serves the switch, if any. */
+  /** Returns the replica that relays the switch's connection to its master, if there is one. */
   public Optional<ReplicaId> relay(DatapathId dpid) {
     Set<ReplicaId> relays = Maps.filterValues(connections(dpid), ConnectionInfo::relayed).keySet();
     return relays.stream().filter(id -> !isSilent(id)).findFirst();
   }
 
-  /** Returns the round trips from the replicas that a switch is connected to, where known. */
+  /** Returns the known round-trip times from the replicas that a switch is connected to. */
   public Map<ReplicaId, Duration> roundTrips(DatapathId dpid) {
     return Maps.transformValues(
         Maps.filterValues(connections(dpid), ConnectionInfo::isMeasured),
@@ -197,10 +206,11 @@ public final class Reachability {
     return silent.contains(replica);
   }
 
-  /** Reports everything to the others; must be called every {@link #INTERVAL}. */
+  /** Reports all connections to the other replicas. Call it every {@link #INTERVAL}. */
   public void broadcast() {
     for (ReplicaId id : List.copyOf(known.keySet())) {
-      if (!cluster.ids().contains(id)) { // it was removed
+      if (!cluster.ids().contains(id)) {
+        // The replica was removed from the cluster.
         known.remove(id).keySet().forEach(onChange);
       }
     }
@@ -211,7 +221,8 @@ public final class Reachability {
           .request(id, SUBJECT, message, INTERVAL)
           .whenComplete(
               (response, error) -> {
-                if (error == null && !known.containsKey(id)) { // this replica has just started
+                if (error == null && !known.containsKey(id)) {
+                  // This replica has just started.
                   received(id, response);
                 }
                 heard(id, error == null);

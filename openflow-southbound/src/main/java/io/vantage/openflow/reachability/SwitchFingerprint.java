@@ -12,10 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What tells switches with the same datapath ID apart.
+ * The properties that distinguish two switches with the same datapath ID.
  *
- * @param model manufacturer, hardware and serial number; blank if unknown
- * @param addresses those of the first ports
+ * @param model the manufacturer, hardware and serial number, or blank if they are unknown
+ * @param addresses the MAC addresses of the first ports
  */
 public record SwitchFingerprint(String model, List<MacAddress> addresses, int ports) {
   private static final int MAX_ADDRESSES = 16;
@@ -40,12 +40,18 @@ public record SwitchFingerprint(String model, List<MacAddress> addresses, int po
     return listed.stream().anyMatch(each -> Cookies.isReplicated(each.rule().cookie()));
   }
 
-  /** Returns what is still certain after a port has changed: the addresses only if it is known. */
+  /**
+   * Returns the fingerprint after a port has changed. If the port's address is new, the ports are
+   * no longer part of the fingerprint.
+   */
   public SwitchFingerprint after(Port changed) {
     return addresses.contains(changed.mac()) ? this : new SwitchFingerprint(model, List.of(), 0);
   }
 
-  /** Returns whether these cannot be of one switch, even if ports have come and gone. */
+  /**
+   * Returns whether two fingerprints must belong to different switches, even if ports were added or
+   * removed.
+   */
   public boolean contradict(SwitchFingerprint other) {
     return (!model.isBlank() && !other.model.isBlank() && !model.equals(other.model))
         || (ports > 0 && other.ports > 0 && Collections.disjoint(addresses, other.addresses));

@@ -6,31 +6,32 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lends connections of switches between replicas, so that a leader can serve a switch that does not
- * know its address. A borrowed connection reaches the southbound side like any other; closing it
- * gives it back. Thread-safe.
+ * Opens relayed connections, so that a leader can control a switch that is connected only to other
+ * replicas. A relayed connection is announced to the switch listener like any other. Closing it
+ * ends the relay. Thread-safe.
  */
 public interface SwitchRelays {
-  /** No connection can be borrowed. */
+  /** The implementation that cannot open any relay. */
   SwitchRelays NONE =
       (dpid, relay) ->
           CompletableFuture.failedFuture(
               new UnsupportedOperationException("relays are not available"));
 
   /**
-   * Asks a replica for its connection to a switch, which it lends only to the leader of the
-   * switch's partition. A replica that asks itself takes back what it has lent.
+   * Asks a replica to relay its connection to a switch. It does so only for the leader of the
+   * switch's partition. If a replica asks itself, it stops relaying the connection and uses it
+   * directly.
    *
-   * @return completes when the relay has ended; fails if there is no such connection
+   * @return a future that completes when the relay ends, and fails if there is no such connection
    */
   CompletableFuture<Void> open(DatapathId dpid, ReplicaId via);
 
-  /** Returns whether switches are in their handshake with this replica. */
+  /** Returns whether any switch is in its handshake with this replica. */
   default boolean hasHandshakes() {
     return false;
   }
 
-  /** Returns the address of the switch whose connection to this replica is lent, if one is. */
+  /** Returns the switch's address if this replica relays its connection to another replica. */
   default Optional<String> relayedAddress(DatapathId dpid) {
     return Optional.empty();
   }

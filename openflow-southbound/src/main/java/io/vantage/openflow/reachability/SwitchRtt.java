@@ -6,17 +6,19 @@ import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Measures round-trip times from this replica to every connected switch, master or not. Echoes are
- * rare, because each one wakes the switch with all its bridges. Only after a reply that took a
- * different time than the one before do the next ones follow quickly, so that a lasting change
- * shows as soon as with frequent echoes. One echo is in flight per switch; failed ones are ignored.
- * Thread-safe.
+ * Measures the round-trip time from this replica to every connected switch, whether or not it is
+ * the master. Thread-safe.
+ *
+ * <p>Echo requests are sent rarely, because each one wakes up the switch process with all its
+ * bridges. If a measurement differs from the previous one, the next two follow quickly, so that a
+ * lasting change is confirmed soon. Each switch has one echo request in flight, and failed requests
+ * are ignored.
  */
 public final class SwitchRtt {
-  /** Limits the echoes of all switches together; near the limit, quick ones come on top. */
+  /** The maximum rate of regular echo requests to all switches together. */
   private static final int MAX_PER_SECOND = 1_000;
 
-  /** Number of samples after one that differs, and the part of the interval before each of them. */
+  /** The number of quick measurements after one that differs. */
   private static final int CONFIRMATIONS = 2;
 
   private static final double CONFIRMATION_SHARE = 0.1;
@@ -32,10 +34,13 @@ public final class SwitchRtt {
   private final IntSupplier switches;
 
   /**
-   * @param interval mean time between two echoes to a switch, unless there are too many switches
-   * @param random spreads the echoes; used from the event loops, one call at a time
-   * @param reachability receives all samples
-   * @param switches the number of those that are measured
+   * Creates the measurement for all switches.
+   *
+   * @param interval the mean time between two echo requests to a switch. It is extended if there
+   *     are many switches.
+   * @param random adds jitter. It is used from the event loops, one call at a time.
+   * @param reachability receives all measurements
+   * @param switches returns the number of connected switches
    */
   public SwitchRtt(
       Duration interval, RandomGenerator random, Reachability reachability, IntSupplier switches) {
@@ -50,7 +55,7 @@ public final class SwitchRtt {
     new Path(sw).after(0.5);
   }
 
-  /** The path to one switch; confined to its event loop. */
+  /** The measurements of one switch. Confined to its event loop. */
   private final class Path {
     private final SwitchContext context;
     private double before = Double.NaN;
@@ -60,7 +65,7 @@ public final class SwitchRtt {
       this.context = context;
     }
 
-    /** Sends the next echo after this part of the interval. */
+    /** Sends the next echo request after this share of the interval. */
     void after(double share) {
       context.after(jittered(share), this::sendEcho);
     }
@@ -86,7 +91,8 @@ public final class SwitchRtt {
   }
 
   /**
-   * Returns between 0.8 and 1.2 times {@code share} of the interval, or of what the limit allows.
+   * Returns {@code share} of the interval with 20 % of jitter, or a longer time if the rate limit
+   * requires it.
    */
   private Duration jittered(double share) {
     double factor;
@@ -94,7 +100,8 @@ public final class SwitchRtt {
       factor = 0.8 + 0.4 * random.nextDouble();
     }
     long minNanos = switches.getAsInt() * (1_000_000_000L / MAX_PER_SECOND);
-    // On a busy machine, every reply differs from the one before.
+    // At the rate limit there are no quick measurements, because on a busy machine every reply
+    // differs from the previous one.
     double nanos = minNanos > interval.toNanos() ? minNanos : interval.toNanos() * share;
     return Duration.ofNanos((long) (nanos * factor));
   }

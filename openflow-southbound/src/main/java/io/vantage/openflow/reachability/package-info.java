@@ -1,5 +1,5 @@
 /**
- * Which replica has its own connection to which switch, and at what round-trip time. A switch need
- * not know all replicas: one address is enough.
+ * Tracks which replicas are directly connected to which switches, and measures the round-trip
+ * times. A switch needs a connection to only one replica, because that replica can relay it.
  */
 package io.vantage.openflow.reachability;

@@ -24,19 +24,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this replica connected to the switches of the partitions that it leads. Confined to the
- * thread of the timers.
+ * timer thread.
  *
  * <ul>
- *   <li>Where a switch is not connected to this replica, it borrows the connection of the nearest
- *       replica that has one, and gives it back when it no longer leads the partition.
- *   <li>If there is none, it reports the switch as disconnected: one second after a connection was
- *       lost here, three seconds after becoming leader (the switch may be about to connect).
- *   <li>A switch that is served through a borrowed connection moves to a partition whose leader has
- *       its own, once that has been possible for ten seconds; a few at a time.
+ *   <li>If a switch is not connected to this replica, it opens a relay through the nearest replica
+ *       that has a connection. It closes the relay when it no longer leads the partition.
+ *   <li>If no replica has a connection, it reports the switch as disconnected. It waits one second
+ *       after losing a connection, or three seconds after becoming leader, because the switch may
+ *       be about to connect.
+ *   <li>A switch on a relayed connection is moved to a partition whose leader is directly connected
+ *       to it, once that has been possible for ten seconds. Only a few switches move at a time.
  * </ul>
  *
- * <p>Counts sweeps instead of reading a clock, so that a stalled replica does not declare all
- * switches gone.
+ * <p>It counts sweeps instead of reading a clock, so that a replica that was paused does not report
+ * all switches as disconnected.
  */
 public final class ConnectionKeeper {
   /** Time between two calls of {@link #sweep}. */
@@ -44,18 +45,23 @@ public final class ConnectionKeeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionKeeper.class);
 
-  // In sweeps.
   private static final int SWEEPS_AFTER_LOSS = 2;
   private static final int SWEEPS_AFTER_ELECTION = 6;
   private static final int SWEEPS_FOR_HANDSHAKE = 10;
 
-  /** By then, the next leader has requested the connection if it needs it. */
+  /** By this time, the next leader has requested the connection if it needs it. */
   private static final int SWEEPS_BEFORE_RELEASE = 4;
 
-  /** For so long, a connection must last to count as a success, and a better choice to hold. */
+  /**
+   * A connection must last this long to reset the back-off. A better partition must stay better for
+   * this long before the switch is moved.
+   */
   private static final int STABLE_SWEEPS = 20;
 
-  /** After this many consecutive failures, about three seconds, the switch counts as gone. */
+  /**
+   * After this many consecutive failures, which take about three seconds, the switch counts as
+   * disconnected.
+   */
   private static final int MAX_FAILURES = 6;
 
   private static final int MAX_MOVES = 3;
@@ -69,19 +75,21 @@ public final class ConnectionKeeper {
   private final SwitchLoop timers;
   private final Map<DatapathId, Watch> watches = new HashMap<>();
 
-  /** A switch while this replica leads its partition, or while it does not. */
+  /** The state of one switch. It is replaced when this replica gains or loses leadership. */
   private static final class Watch {
     final boolean leads;
 
-    /** Sweeps until the switch is reported as disconnected, or its connection given back. */
+    /** The sweeps left until the switch is reported as disconnected, or its relay is closed. */
     int sweepsLeft;
 
-    /** Sweeps in which another replica has had the switch and this one has not. */
+    /**
+     * The number of sweeps in which the switch was connected to another replica, but not this one.
+     */
     int missing;
 
     Attempts attempts = new Attempts();
 
-    /** Where the switch would have a leader with its own connection, and for how many sweeps. */
+    /** A partition whose leader is directly connected to the switch. */
     Optional<PartitionId> better = Optional.empty();
 
     int betterFor;
@@ -92,7 +100,7 @@ public final class ConnectionKeeper {
     }
   }
 
-  /** Consecutive attempts to borrow a connection. */
+  /** The consecutive attempts to open a relay. */
   private static final class Attempts {
     final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
     boolean waiting;
@@ -100,7 +108,9 @@ public final class ConnectionKeeper {
   }
 
   /**
-   * @param channels the connections to this replica, including borrowed ones
+   * Creates the keeper. Call {@link #sweep} periodically.
+   *
+   * @param channels returns a switch's connection to this replica, direct or relayed
    */
   public ConnectionKeeper(
       Network network,
@@ -121,7 +131,10 @@ public final class ConnectionKeeper {
     network.view().assignments().keySet().forEach(this::check);
   }
 
-  /** Borrows the connection of a switch if it is needed and missing here; call it on any news. */
+  /**
+   * Opens a relay if this replica must be the switch's master but has no connection. Call it
+   * whenever leadership or reachability changes.
+   */
   public void ensureConnected(DatapathId id) {
     if (channels.apply(id).isEmpty() && mastership.own(id).isPresent()) {
       openRelay(id, watch(id, true));
@@ -166,9 +179,9 @@ public final class ConnectionKeeper {
   }
 
   /**
-   * Tries to borrow a connection.
+   * Tries to open a relay.
    *
-   * @return false if none is available
+   * @return false if no replica can relay the switch
    */
   private boolean openRelay(DatapathId id, Watch watch) {
     Optional<ReplicaId> relay = nearest(id);
@@ -179,8 +192,9 @@ public final class ConnectionKeeper {
     if (watch.missing < SWEEPS_FOR_HANDSHAKE
         && relays.get().hasHandshakes()
         && !network.view().topology().connected().contains(id)) {
-      return true; // it is probably connecting here too; a loan would double the work of a busy
-      // replica
+      // The switch is probably connecting to this replica too, and a relay would double the work of
+      // a busy replica.
+      return true;
     }
     Attempts attempts = watch.attempts;
     if (!attempts.waiting) {
@@ -204,7 +218,10 @@ public final class ConnectionKeeper {
     return attempts.backoff.failures() <= MAX_FAILURES;
   }
 
-  /** Returns this replica itself if it has a connection, which it may have lent. */
+  /**
+   * Returns the nearest replica that is connected to the switch. That may be this replica, if it
+   * relays its connection to another one.
+   */
   private Optional<ReplicaId> nearest(DatapathId id) {
     ReplicaId local = mastership.cluster().local();
     Map<ReplicaId, Duration> roundTrips = reachability.roundTrips(id);

@@ -16,22 +16,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Finds out whether a connection that is not the master's is of the switch that the master serves,
- * or of another with its datapath ID. A difference counts once it is found twice in a row. A switch
- * that differs only in having none of the rules gets the alarm, but is not refused: simulators may
- * keep a table per connection. Confined to the switch's event loop.
+ * Checks whether a switch that is connected to this replica is the same one that the master serves,
+ * or another switch with the same datapath ID. A difference must be found twice in a row. Confined
+ * to the switch's event loop.
+ *
+ * <p>If the only difference is that the switch has none of the rules, the alarm is raised, but the
+ * switch is not refused. Some simulators keep a separate flow table for each connection.
  */
 public final class DuplicateDpidCheck {
-  /** A lent connection that is dead ends within two of these once its switch is back. */
+  /**
+   * The time between two checks. After a switch reconnects, its dead relayed connection ends within
+   * two intervals.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-  /** While nothing speaks for or against; the master lists the rules every five seconds. */
+  /**
+   * The maximum number of checks without a result. The master reads the rules every five seconds.
+   */
   private static final int MAX_CHECKS = 8;
 
-  /** Looks at a lent connection, within the first pause. */
+  /** The number of checks of a relayed connection during the first interval. */
   private static final int QUICK_CHECKS = 10;
 
-  /** More rules are not read for this. */
+  /** Rules are not compared if the switch has more than this many. */
   private static final int MAX_RULES = 1000;
 
   private enum Verdict {
@@ -50,7 +57,7 @@ public final class DuplicateDpidCheck {
   private boolean hasRules;
   private Optional<String> suspected = Optional.empty();
 
-  /** Ends the alarm about a switch that is not refused. */
+  /** Completing this future ends the alarm about a switch that is not refused. */
   private CompletableFuture<?> cleared = new CompletableFuture<>();
 
   private boolean alarmed;
@@ -67,7 +74,7 @@ public final class DuplicateDpidCheck {
     this.fingerprint = fingerprint;
   }
 
-  /** Must be called when the switch has connected, here or to another replica. */
+  /** Starts the checks. Call it when the switch has connected to this or another replica. */
   public void start() {
     if (checksLeft == 0 && !channel.isRelayed()) {
       context.after(CHECK_INTERVAL, this::check);
@@ -77,14 +84,16 @@ public final class DuplicateDpidCheck {
   }
 
   /**
-   * A switch has one connection to a replica: if a lent one still answers, this is another's. The
-   * leader cannot tell while it is taking the lent one over.
+   * Refuses this connection if this replica also relays a live connection with the same datapath
+   * ID. A switch has only one connection to each replica, so they must be two switches. The check
+   * is repeated, because the leader cannot answer while it is taking over the relay.
    */
   private void refuseIfRelayedOneAnswers(int attempts) {
     Optional<String> relayed = duplicates.relayedAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
     if (attempts == 0 || relayed.isEmpty() || leader.isEmpty()) {
-      return; // the regular looks decide
+      // The regular checks decide.
+      return;
     }
     Runnable again =
         () ->
@@ -115,15 +124,15 @@ public final class DuplicateDpidCheck {
         dpid, served, address, channel.refuse("another switch has its datapath id", hold));
   }
 
-  /** Must be called when the connection ends. */
+  /** Ends the alarm. Call it when the connection ends. */
   public void end() {
     cleared.complete(null);
   }
 
   /**
-   * Returns the look of the switch for other replicas, once it has shown that it is alive.
+   * Describes the switch for other replicas, after an echo has shown that it is alive.
    *
-   * @param listed the rules that were last found on it
+   * @param listed the rules that were last read from the switch
    */
   public CompletableFuture<ServedSwitch> describeConnection(Optional<List<FlowCounters>> listed) {
     Optional<Boolean> rules = listed.map(SwitchFingerprint::hasRules);
@@ -156,7 +165,8 @@ public final class DuplicateDpidCheck {
       conclude(Verdict.OTHER, served.address());
     } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MAX_RULES) {
       conclude(Verdict.SAME, "");
-    } else if (!mastership.cluster().isUpToDate()) { // there may be too many, for all it knows
+    } else if (!mastership.cluster().isUpToDate()) {
+      // This replica's view is behind, so the switch may have too many rules to read.
       context.after(CHECK_INTERVAL, this::check);
     } else if (!served.hasRules().orElse(false)) {
       conclude(Verdict.UNKNOWN, "");

@@ -14,19 +14,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which replica has to be the master of a switch, and which partition a new switch gets, by what is
- * currently known here. Thread-safe.
+ * Decides which replica must be the master of a switch, and which partition a new switch gets,
+ * according to this replica's view. Thread-safe.
  */
 public record Mastership(
     Cluster cluster, NetworkView view, Assignment assignment, Reachability reachability) {
-  /** Returns the leadership of the switch's partition; empty if the switch has none. */
+  /** Returns the leadership of the switch's partition, or empty if the switch has no partition. */
   public Optional<Leadership> leadership(DatapathId dpid) {
     return view.partitionOf(dpid).map(partition -> cluster.partition(partition).leadership());
   }
 
   /**
-   * Returns that leadership if this replica is the settled leader, and so has to be the master. A
-   * switch that the partition has released is served by the leader of the next one.
+   * Returns the leadership of the switch's partition if this replica is its settled leader, and so
+   * must be the master. It is empty if the partition has released the switch in a move.
    */
   Optional<Leadership> own(DatapathId dpid) {
     return leadership(dpid)
@@ -34,7 +34,10 @@ public record Mastership(
         .filter(now -> cluster.partition(now.partition()).leadsIn(now.term()));
   }
 
-  /** Returns the partition for a new switch; its leader reaches the switch, if not all do. */
+  /**
+   * Returns the partition for a new switch. If only some replicas are connected to the switch, it
+   * prefers a partition that one of them leads.
+   */
   PartitionId choose(DatapathId dpid) {
 
     Optional<PartitionId> near =
@@ -42,7 +45,10 @@ public record Mastership(
     return near.orElseGet(() -> choose(dpid, cluster.ids(), view.dataPartitions()));
   }
 
-  /** Returns the best partition whose leader reaches the switch; empty if statically assigned. */
+  /**
+   * Returns the best partition whose leader is directly connected to the switch. It is empty if the
+   * switch is assigned statically.
+   */
   Optional<PartitionId> near(DatapathId dpid) {
     Map<PartitionId, ReplicaId> near = new LinkedHashMap<>();
     for (PartitionId id : view.dataPartitions()) {

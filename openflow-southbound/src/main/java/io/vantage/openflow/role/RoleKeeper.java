@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this replica's role at one connected switch in line with the leadership of the switch's
+ * Keeps this replica's OpenFlow role on one switch in line with the leadership of the switch's
  * partition (OpenFlow 1.3, section 6.3.4). Confined to the switch's event loop.
  *
  * <pre>{@code
@@ -31,16 +31,17 @@ import org.slf4j.LoggerFactory;
  *       |-- MASTER, base + term ->|<-- SLAVE, last ID seen -|
  * }</pre>
  *
- * <p>Only the settled leader requests MASTER, with a generation ID that grows with the term. If the
- * switch has seen a newer ID (for example, because the cluster's data was wiped), the leader raises
- * the base by a committed command, and continues only if it still leads in the same term after that
- * commit, which a deposed leader never does. All others request SLAVE with the ID that the switch
- * reports, so a slave never makes a master stale. A replica that was master until just now delays
- * that a little: the switch demotes it by itself when the new master arrives, and until then
- * packets still reach a replica. At most one role transaction is in flight.
+ * <p>Only the settled leader requests MASTER, with a generation ID that grows with the Raft term.
+ * The switch may have seen a newer ID, for example because the cluster's data was wiped. The leader
+ * then raises the base with a committed command. It continues only if it still leads in the same
+ * term after that commit, which a deposed leader never does.
  *
- * <p>OpenFlow 1.0 has no roles, and some switches refuse or ignore them: mastership is then
- * leadership.
+ * <p>All other replicas request SLAVE with the ID that the switch reports, so a slave never makes
+ * the master's ID stale. A former master delays this request a little, so that packets still reach
+ * a replica until the new master arrives. At most one role request is in flight.
+ *
+ * <p>OpenFlow 1.0 has no roles, and some switches refuse or ignore role requests. The leader then
+ * acts as the master without a confirmation.
  */
 public final class RoleKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
@@ -55,7 +56,9 @@ public final class RoleKeeper {
   /** How long a former master waits for the next one before it requests SLAVE. */
   private static final Duration DEMOTION_DELAY = Duration.ofSeconds(1);
 
-  /** A role that the switch has confirmed this many times in a row, for two minutes, is safe. */
+  /**
+   * The dispute back-off is reset after this many successful verifications, which take two minutes.
+   */
   private static final int STABLE_VERIFICATIONS = 24;
 
   private final SwitchContext context;
@@ -66,13 +69,18 @@ public final class RoleKeeper {
   private final Runnable unmastered;
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
 
-  /** For a role that another controller takes again and again, such as one of another cluster. */
+  /**
+   * The back-off for when another controller, such as another cluster, keeps taking the master
+   * role.
+   */
   private final Backoff disputes = new Backoff(Duration.ofMillis(50), Duration.ofMinutes(1));
 
   /** The leadership in which the switch has confirmed this replica as its master. */
   private Optional<Leadership> master = Optional.empty();
 
-  /** The leadership in which this replica has to be master; otherwise it has to be a slave. */
+  /**
+   * The leadership in which this replica must be the master. If it is empty, it must be a slave.
+   */
   private Optional<Leadership> goal = Optional.empty();
 
   private Role held = Role.EQUAL;
@@ -87,9 +95,12 @@ public final class RoleKeeper {
   private int raises;
 
   /**
-   * @param mastered gets the leadership for which the switch has confirmed this replica as master
-   * @param unmastered called when this replica is no longer the master, or not yet again in a new
-   *     term
+   * Creates the role keeper of one switch.
+   *
+   * @param mastered receives the leadership for which the switch has confirmed this replica as
+   *     master
+   * @param unmastered called when mastership ends, also if this replica becomes master again in a
+   *     new term
    */
   public RoleKeeper(
       SwitchContext context,
@@ -106,7 +117,9 @@ public final class RoleKeeper {
     context.every(VERIFICATION, this::verify);
   }
 
-  /** Updates the role; call it on connection and whenever leadership or assignment has changed. */
+  /**
+   * Updates the role. Call it after connecting, and whenever leadership or assignment has changed.
+   */
   public void reconsider() {
     Optional<Leadership> now = mastership.own(dpid);
     if (!now.equals(master)) {
@@ -144,7 +157,9 @@ public final class RoleKeeper {
     }
   }
 
-  /** Asks for the role: a switch does not tell a master that another controller has taken it. */
+  /**
+   * Checks the role, because a switch does not notify a master when another controller takes over.
+   */
   private void verify() {
     if (master.isPresent() && !roleless && !busy) {
       context.whenDone(
@@ -160,7 +175,7 @@ public final class RoleKeeper {
     }
   }
 
-  /** Returns whether the switch sends its packets to all replicas, since it has no slaves. */
+  /** Returns whether the switch lacks the slave role, and so sends its packets to all replicas. */
   public boolean isWithoutSlaves() {
     return roleless || slaveless;
   }
@@ -170,7 +185,7 @@ public final class RoleKeeper {
     return master.isPresent() && !isWithoutSlaves();
   }
 
-  /** Ends the mastership, if there is one; must be called when the connection ends. */
+  /** Ends the mastership, if there is one. Call it when the connection ends. */
   public void end() {
     if (master.isPresent()) {
       master = Optional.empty();
@@ -186,7 +201,8 @@ public final class RoleKeeper {
       context.whenDone(reply, then, this::failed);
       return;
     }
-    // A switch that is only slow does not answer the barrier behind the request either.
+    // Find out whether the switch ignores role requests. A switch that is only slow does not answer
+    // the barrier after the request either.
     CompletableFuture<?> barrier = context.channel().sendAndConfirm(List.of());
     CompletableFuture<Boolean> ignored =
         reply.handle(
@@ -224,7 +240,8 @@ public final class RoleKeeper {
     long generation = generation(own);
     if (!isCurrent(own)) {
       done();
-    } else if (reported != UNDEFINED && reported - generation > 0) { // the IDs wrap around
+    } else if (reported != UNDEFINED && reported - generation > 0) {
+      // The signed difference allows the IDs to wrap around.
       raise(reported);
     } else {
       request(Role.MASTER, generation, reply -> claimed(own, reply));
@@ -245,7 +262,10 @@ public final class RoleKeeper {
     }
   }
 
-  /** A majority commits this: a deposed leader gets here, but not past the check that follows. */
+  /**
+   * Raises the generation base above the switch's ID. This needs a commit by a majority, so a
+   * deposed leader notices that it is deposed before it uses the new ID.
+   */
   private void raise(long reported) {
     String id = Long.toUnsignedString(reported);
     if (++raises > MAX_RAISES) {
@@ -293,7 +313,8 @@ public final class RoleKeeper {
         Role.SLAVE,
         reported == UNDEFINED ? generation(leadership.get()) : reported,
         reply -> {
-          held = Role.SLAVE; // whatever a switch without slaves answers
+          // This holds even if a switch without a slave role answers with another role.
+          held = Role.SLAVE;
           slaveless = reply.role() != Role.SLAVE;
           backoff.reset();
           done();
@@ -309,7 +330,10 @@ public final class RoleKeeper {
     mastered.accept(own);
   }
 
-  /** Grows with the term; the base lifts it above what the switch has seen. */
+  /**
+   * Returns the generation ID for a term. The base lifts it above the IDs that the switch has seen
+   * before.
+   */
   private long generation(Leadership leadership) {
     return context.network().view().generationBase(dpid) + leadership.term();
   }
@@ -335,7 +359,8 @@ public final class RoleKeeper {
     }
     Duration pause = backoff.next();
     if (refused && backoff.failures() == 1) {
-      reconsider(); // another replica was faster
+      // Another replica has changed the generation ID first.
+      reconsider();
     } else if (backoff.failures() > MAX_FAILURES) {
       context.channel().close("no role after " + MAX_FAILURES + " attempts: " + error.getMessage());
     } else {
@@ -350,7 +375,8 @@ public final class RoleKeeper {
     context.after(
         pause,
         () -> {
-          if (number == pauses) { // otherwise this pause has been cut short
+          if (number == pauses) {
+            // A newer pause has not replaced this one.
             pausing = false;
             reconsider();
           }

@@ -15,19 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns a switch that has no partition. If the choice depends on round trips, it first measures
- * its own and waits a little for those of the other replicas; if not all of them reach the switch,
- * it chooses a partition whose leader does. Confined to the switch's event loop.
+ * Assigns a new switch to a partition. If the choice depends on round-trip times, it first measures
+ * its own, and waits briefly for those of the other replicas. Confined to the switch's event loop.
  */
 final class SwitchAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchAssigner.class);
 
-  /** After this time, a switch is assigned by what is known, whichever replicas are silent. */
+  /** After this time, the switch is assigned with the measurements that are known. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   /**
-   * By then, every replica that is as near as this one, or nearer, has connected and measured; a
-   * farther one does not change the choice.
+   * By this time, all replicas that are at least as near as this one have connected and measured. A
+   * more distant replica would not change the choice.
    */
   private static final Duration MIN_WAIT = Duration.ofMillis(300);
 
@@ -40,7 +39,7 @@ final class SwitchAssigner {
   private final Mastership mastership;
   private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-  /** Whose round trips to the switch the choice waits for. */
+  /** Selects the replicas whose round-trip times are still awaited. */
   private Predicate<ReplicaId> awaited = any -> true;
 
   private boolean measuring;
@@ -53,8 +52,8 @@ final class SwitchAssigner {
   }
 
   /**
-   * Proposes an assignment unless there is one; the first that is committed wins. Must be called
-   * periodically, which repeats a proposal that has failed, less and less often.
+   * Proposes an assignment, unless the switch has one. The first committed proposal wins. Call it
+   * periodically, so that a failed proposal is retried with a back-off.
    */
   void assign() {
     if (proposed || context.network().view().partitionOf(dpid).isPresent()) {
@@ -68,7 +67,7 @@ final class SwitchAssigner {
     NetworkCommand choice = new NetworkCommand.AssignSwitch(dpid, mastership.choose(dpid));
     context.whenDone(
         context.network().submit(choice),
-        receipt -> proposed = false, // the assignment shows here at once, or a little later
+        receipt -> proposed = false, // the view shows the assignment now or soon
         error -> {
           LOG.warn("Switch {} could not be assigned: {}", dpid, error.toString());
           context.after(backoff.next(), () -> proposed = false);
@@ -92,7 +91,10 @@ final class SwitchAssigner {
     }
   }
 
-  /** Takes the shortest of a few round trips, since the switch is busy with its handshake. */
+  /**
+   * Measures the shortest of several round trips, because the switch is still busy with its
+   * handshake.
+   */
   private void echo(int left, Duration shortest) {
     if (left > 0) {
       context.whenDone(
@@ -108,7 +110,7 @@ final class SwitchAssigner {
     mastership.reachability().measured(dpid, shortest);
   }
 
-  /** Goes on waiting only for those that are left. */
+  /** Keeps waiting only for the given replicas. */
   private void await(Predicate<ReplicaId> left) {
     awaited = awaited.and(left);
     assign();

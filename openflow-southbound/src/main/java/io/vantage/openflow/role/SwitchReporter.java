@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a connected switch and its ports to the replicated network while this replica is its
- * master, and adds the rules that every switch has; otherwise only remembers the ports, so that a
- * new master can report all it knows. Confined to the switch's event loop.
+ * Reports a switch, its ports and its base rules to the replicated state while this replica is the
+ * master. Otherwise it only remembers the ports, so that it can report them when it becomes the
+ * master. Confined to the switch's event loop.
  *
- * <p>Compares what it knows with the local view and proposes the difference until both agree: the
- * next {@link #check} corrects a lost proposal or a stray DisconnectSwitch.
+ * <p>It compares what it knows with the local view, and proposes the difference until both agree.
+ * So the next {@link #check} corrects a lost proposal or an outdated DisconnectSwitch.
  */
 public final class SwitchReporter {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchReporter.class);
 
-  /** Maximum number of ports in one command; a switch may have ten thousand. */
+  /** The maximum number of ports in one command. A switch may have ten thousand. */
   private static final int PORTS_PER_COMMAND = 500;
 
   /** Maximum number of proposals in flight. */
@@ -60,13 +60,16 @@ public final class SwitchReporter {
     ports.forEach(port -> this.ports.put(port.number(), port));
   }
 
-  /** Starts a mastership: reports the switch with all ports. */
+  /** Starts a mastership, and reports the switch with all its ports. */
   public void start() {
     reportAll = true;
     check();
   }
 
-  /** Returns false if the switch has so many ports that this one is ignored. */
+  /**
+   * Records a new or changed port. Returns false if the port is ignored because the switch has too
+   * many.
+   */
   public boolean portChanged(Port port) {
     if (ports.size() >= SwitchChannel.MAX_PORTS && !ports.containsKey(port.number())) {
       return false;
@@ -83,7 +86,9 @@ public final class SwitchReporter {
     }
   }
 
-  /** One check serves all that was read together: it looks at every port. */
+  /**
+   * Schedules one check for all port changes that arrive together, because a check scans all ports.
+   */
   private void checkSoon() {
     if (!due) {
       due = true;
@@ -100,7 +105,7 @@ public final class SwitchReporter {
     return List.copyOf(ports.values());
   }
 
-  /** Proposes what the view lacks; must also be called periodically. */
+  /** Proposes the changes that the view lacks. It must also be called periodically. */
   public void check() {
     if (!context.isMaster() || busy) {
       return;
@@ -139,7 +144,8 @@ public final class SwitchReporter {
     boolean known = sw.equals(topology.switches().get(id));
     boolean large = ports.size() > PORTS_PER_COMMAND;
     if (!known || (reportAll && !large)) {
-      // The list replaces all ports; without one they stay as they were, until each is reported.
+      // A list of ports replaces all ports. An empty list keeps the old ports, which are then
+      // updated in parts.
       changes.add(new NetworkCommand.ConnectSwitch(sw, large ? List.of() : ports()));
     }
     List<FlowRule> missing = BaseRules.missing(context.network().view(), baseRules);

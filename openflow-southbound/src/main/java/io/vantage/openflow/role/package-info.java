@@ -1,6 +1,6 @@
 /**
- * Mastership: the leader of a switch's partition, and no other replica, is the switch's OpenFlow
- * master. Also what follows from it: assigning a new switch to a partition, reporting the switch
- * and its ports to the replicated network, and keeping a connection to it.
+ * Makes the leader of a switch's partition, and no other replica, the switch's OpenFlow master.
+ * This package also assigns new switches to partitions, reports switches and ports to the
+ * replicated state, and keeps the leader connected to its switches.
  */
 package io.vantage.openflow.role;

@@ -2,7 +2,7 @@ package io.vantage.openflow.session;
 
 import java.time.Duration;
 
-/** Exponential back-off between attempts. Confined to one thread. */
+/** Computes an exponential back-off between attempts. Confined to one thread. */
 public final class Backoff {
   private final Duration first;
   private final Duration longest;
@@ -13,7 +13,7 @@ public final class Backoff {
     this.longest = longest;
   }
 
-  /** Counts a failure and returns how long to wait; doubles each time. */
+  /** Counts a failure, and returns how long to wait. The time doubles with each failure. */
   public Duration next() {
     Duration pause = first.multipliedBy(1L << Math.min(failures, 20));
     failures++;

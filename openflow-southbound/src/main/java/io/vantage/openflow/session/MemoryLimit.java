@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Bounds the memory that all switches together can make a replica hold. When it is used up, whoever
- * holds most loses it, so that a greedy switch cannot crowd out the others. Thread-safe.
+ * Limits the memory that a replica holds for all switches together. When the limit is exceeded, the
+ * largest share is evicted, so that one switch cannot take the memory of the others. Thread-safe.
  */
 public final class MemoryLimit {
   private final long limitBytes;
@@ -27,7 +27,7 @@ public final class MemoryLimit {
   /**
    * Returns an empty share.
    *
-   * @param evicted called on any thread when the share was emptied; must free the memory soon
+   * @param evicted called on any thread when the share is evicted. It must free the memory soon.
    */
   public Share share(Runnable evicted) {
     return new Share(evicted);
@@ -52,7 +52,7 @@ public final class MemoryLimit {
     return evictedShares;
   }
 
-  /** What one reply, queue or list holds. */
+  /** The memory that one reply, queue or list holds. */
   public final class Share {
     private final Runnable evicted;
     private volatile long bytes;
@@ -61,7 +61,10 @@ public final class MemoryLimit {
       this.evicted = evicted;
     }
 
-    /** Records its size, which must be 0 in the end; takes no lock if that is unchanged. */
+    /**
+     * Records the current size. The owner must set it to 0 when it is done. No lock is taken if the
+     * size is unchanged.
+     */
     public void set(long now) {
       if (now != bytes) {
         resize(this, now).forEach(each -> each.evicted.run());

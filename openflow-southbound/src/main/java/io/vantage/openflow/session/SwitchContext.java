@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the parts of a switch's session share: its event loop, until the connection ends, and the
- * way to the switch and to the replicated network.
+ * Gives the parts of a switch's session access to its event loop, its channel and the replicated
+ * network. It ends with the connection.
  */
 public final class SwitchContext extends SwitchLoop {
   private static final Duration AWAIT_LIMIT = Duration.ofSeconds(2);
@@ -48,12 +48,12 @@ public final class SwitchContext extends SwitchLoop {
     master = now;
   }
 
-  /** Returns whether this replica is the switch's master; most parts rest while it is not. */
+  /** Returns whether this replica is the switch's master. */
   public boolean isMaster() {
     return master;
   }
 
-  /** Commits a command; completes when the local view shows its effect. */
+  /** Commits a command. The future completes when the local view shows its effect. */
   public CompletableFuture<Void> commit(NetworkCommand command) {
     return network.submit(command).thenCompose(receipt -> network.await(receipt, AWAIT_LIMIT));
   }

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks, timers and callbacks on one thread, and none of them after {@link #end}: on the event
- * loop of a switch while it is connected, or on the thread that looks after all switches.
- * Thread-safe; never blocks.
+ * Runs tasks, timers and callbacks on one thread, until {@link #end} is called. The thread is
+ * either the event loop of a switch, or the timer thread for all switches. Thread-safe, and never
+ * blocks.
  */
 public class SwitchLoop {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchLoop.class);
@@ -24,8 +24,10 @@ public class SwitchLoop {
   private volatile boolean ended;
 
   /**
-   * @param thread a single one
-   * @param owner named in the log if a task fails
+   * Creates a loop.
+   *
+   * @param thread an executor with a single thread
+   * @param owner the name to log if a task fails
    */
   public SwitchLoop(ScheduledExecutorService thread, String owner) {
     this.thread = thread;
@@ -50,13 +52,19 @@ public class SwitchLoop {
     every(interval, task);
   }
 
-  /** Does the same, but spreads the tasks of many switches over the interval. */
+  /**
+   * Runs a task periodically, with an offset that depends on the switch. This spreads the tasks of
+   * many switches over the interval.
+   */
   public void every(DatapathId dpid, Duration interval, Runnable task) {
     long offset = Math.floorMod(dpid.value() * 0x9e3779b97f4a7c15L, interval.toMillis());
     after(Duration.ofMillis(offset), () -> repeat(interval, task));
   }
 
-  /** Passes the outcome of a stage to the thread; of a failure, the root cause. */
+  /**
+   * Passes the result of a stage to a callback on the thread. A failure is passed as its root
+   * cause.
+   */
   public <T> void whenDone(
       CompletionStage<T> stage, Consumer<T> succeeded, Consumer<Throwable> failed) {
     var unused =
@@ -77,7 +85,7 @@ public class SwitchLoop {
     ended = true;
   }
 
-  /** Runs a task now, unless this has ended; whatever fails in it ends here. */
+  /** Runs a task now, unless the loop has ended. Exceptions are logged and not rethrown. */
   private void guarded(Runnable task) {
     if (!ended) {
       try {

@@ -1,6 +1,6 @@
 /**
- * What all parts of the southbound side use. All state kept for a switch is confined to that
- * switch's event loop; {@link io.vantage.openflow.session.SwitchLoop} brings timers and callbacks
+ * Helpers that all parts of the OpenFlow side use. All state for a switch is confined to that
+ * switch's event loop, and {@link io.vantage.openflow.session.SwitchLoop} runs timers and callbacks
  * there.
  */
 package io.vantage.openflow.session;

@@ -31,8 +31,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A switch with the faults of hardware, which come and go. It keeps the order of each connection,
- * and serves its connections in any order: what a former master has sent may come last.
+ * An in-memory switch with typical hardware faults that can be turned on and off. It keeps the
+ * order of messages on each connection, but serves its connections in random order. So a message
+ * from a former master may be processed last.
  */
 public class FaultySwitch extends PlainSwitch {
   private static final Duration PER_CHANGE = Duration.ofMillis(20);
@@ -40,20 +41,26 @@ public class FaultySwitch extends PlainSwitch {
   private static final Duration RULE_LIFE = Duration.ofMillis(30);
   private static final Duration ROLE_DEADLINE = Duration.ofSeconds(5);
 
-  /** What can be wrong. */
+  /** A fault that the switch can have. */
   public enum Defect {
-    /** Makes 50 changes a second; all else waits behind them. */
+    /** Makes 50 changes a second. All other messages wait behind them. */
     SLOW,
     LATE_BARRIERS,
     /** Reads nothing, but still sends. */
     DEAF,
-    /** Drops rules, groups and meters just after confirming them; reports some of the rules. */
+    /**
+     * Loses rules, groups and meters just after confirming them, and reports only some of the rules
+     * as removed.
+     */
     FORGETFUL
   }
 
   /** Watches who controls the switch. */
   public interface Witness {
-    /** Called on a replica's thread as it requests MASTER; the result is run if that is granted. */
+    /**
+     * Called on a replica's thread when it requests MASTER. The result runs if the request is
+     * granted.
+     */
     Runnable claims(SwitchListener replica);
 
     /** Called when the switch accepts a change. */
@@ -74,7 +81,9 @@ public class FaultySwitch extends PlainSwitch {
   private boolean busy;
 
   /**
-   * @param distance one-way delay to every replica
+   * Creates a switch without faults.
+   *
+   * @param distance the one-way delay to every replica
    */
   public FaultySwitch(
       ScheduledExecutorService time,
@@ -94,7 +103,7 @@ public class FaultySwitch extends PlainSwitch {
     time.execute(this::processRequests);
   }
 
-  /** Makes a port receive nothing although it is up, or ends that. */
+  /** Sets whether a port receives nothing although it is up. */
   public void silence(int port, boolean isSilent) {
     var unused = isSilent ? silent.add(port) : silent.remove(port);
   }

@@ -22,7 +22,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A replica's connection to the switch: half a millisecond each way, unless a subclass says so. */
+/**
+ * A replica's connection to a {@link PlainSwitch}. By default, the delay is half a millisecond each
+ * way.
+ */
 class PlainChannel implements SwitchChannel {
   private static final TimeUnit NANOS = TimeUnit.NANOSECONDS;
 
@@ -50,9 +53,9 @@ class PlainChannel implements SwitchChannel {
   }
 
   /**
-   * Runs a request at the switch and returns its answer.
+   * Runs a request on the switch, and returns its reply.
    *
-   * @param changes number of messages that it contains and that change the switch
+   * @param changes the number of messages in the request that change the switch
    */
   <T> CompletableFuture<T> ask(int changes, Supplier<T> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();

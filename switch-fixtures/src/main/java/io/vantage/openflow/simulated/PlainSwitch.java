@@ -37,8 +37,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An in-memory switch that speaks OpenFlow 1.3: flow table, roles with generation IDs, and ports
- * with cables to other switches, groups and meters.
+ * An in-memory OpenFlow 1.3 switch with a flow table, groups, meters, controller roles, and ports
+ * that can be wired to other switches.
  */
 public class PlainSwitch {
   record Cable(PlainSwitch peer, int port) {}
@@ -63,8 +63,10 @@ public class PlainSwitch {
   private final Map<Integer, Consumer<byte[]>> taps = new HashMap<>();
 
   /**
-   * @param time thread on which the switch works
-   * @param ports number of ports, which are all up
+   * Creates a switch.
+   *
+   * @param time the thread on which the switch runs
+   * @param ports the number of ports, which are all up
    */
   public PlainSwitch(ScheduledExecutorService time, long id, int ports) {
     this.time = time;
@@ -142,7 +144,7 @@ public class PlainSwitch {
     Optional.ofNullable(byListener.remove(listener)).ifPresent(channel -> channel.close("cut"));
   }
 
-  /** Loses its tables, roles and connections, and reconnects to the same controllers. */
+  /** Clears the tables, roles and connections, and reconnects to the same controllers. */
   public void restart() {
     List<PlainChannel> before = List.copyOf(byListener.values());
     before.forEach(channel -> disconnect(channel.listener));
@@ -155,7 +157,10 @@ public class PlainSwitch {
 
   // ---- requests
 
-  /** Runs a request as soon as the switch has made these and all earlier changes: at once. */
+  /**
+   * Runs a request after the switch has made its changes and all earlier ones. This class runs it
+   * at once.
+   */
   void inTurn(int changes, Runnable request) {
     request.run();
   }
@@ -285,7 +290,7 @@ public class PlainSwitch {
     return Optional.empty();
   }
 
-  /** Returns the IDs of groups or meters, as far as the switch tells them. */
+  /** Returns the IDs of the groups or meters that the switch lists. */
   List<Integer> listed(Map<Integer, ?> resources) {
     return List.copyOf(resources.keySet());
   }
@@ -312,7 +317,7 @@ public class PlainSwitch {
     }
   }
 
-  /** Receives a frame and sends it to the master, as the rules for probes demand. */
+  /** Receives a frame and sends it to the master, as the base rules do with probes. */
   public void receive(int port, byte[] frame) {
     if (port != PortNumbers.CONTROLLER && !ports.get(port).up()) {
       return;

@@ -1,5 +1,5 @@
 /**
- * Simulated switches, without a network or OpenFlow: they implement the southbound interface. What
- * they know of their controllers, other switches in Java share.
+ * In-memory switches for tests and fault injection. They implement {@link
+ * io.vantage.southbound.SwitchChannel} directly, without sockets or OpenFlow encoding.
  */
 package io.vantage.openflow.simulated;

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The controllers that are connected to a switch, and their roles (OpenFlow 1.3, section 6.3).
- * Belongs to the thread of the switch.
+ * Tracks the controllers that are connected to a switch, and their roles (OpenFlow 1.3, section
+ * 6.3). Confined to the thread of the switch.
  *
  * @param <C> the switch's connection to a controller
  */
 public final class ControllerRoles<C> {
-  /** In the order of connecting. */
+  /** The roles, in the order in which the controllers connected. */
   private final Map<C, Role> roles = new LinkedHashMap<>();
 
-  /** Latest generation ID, also after its sender has gone; all ones until there is one. */
+  /** The latest generation ID, or -1 if there is none. It stays after its sender disconnects. */
   private long generation = -1;
 
-  /** Adds a controller, which is an equal at first. */
+  /** Adds a controller with the role EQUAL. */
   public void add(C controller) {
     roles.putIfAbsent(controller, Role.EQUAL);
   }
@@ -34,15 +34,15 @@ public final class ControllerRoles<C> {
     return roles.get(controller) == Role.SLAVE;
   }
 
-  /** Returns the controllers that are not slaves: only they hear of packets and removed rules. */
+  /** Returns the controllers that are not slaves. Only they receive asynchronous messages. */
   public List<C> listening() {
     return roles.keySet().stream().filter(each -> !isSlave(each)).toList();
   }
 
   /**
-   * Changes the role of a controller, and with it that of the master so far.
+   * Changes the role of a controller. A new master makes the previous master a slave.
    *
-   * @return its role now, with the latest generation ID
+   * @return the controller's new role, with the latest generation ID
    * @throws SwitchRefusedException if the generation ID is stale
    */
   public RoleReply change(C controller, RoleReply target) {
