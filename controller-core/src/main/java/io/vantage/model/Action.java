@@ -3,15 +3,15 @@ package io.vantage.model;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * An action on matching packets, applied in list order (OpenFlow 1.3, section A.2.5). Those with at
- * most one number have a row in {@link ActionType}, too.
+ * An action on matching packets (OpenFlow 1.3, section A.2.5). Actions are applied in list order.
+ * Actions with at most one numeric argument also have a row in {@link ActionType}.
  */
 public sealed interface Action {
   /**
-   * Sends the packet out of a port; see {@link PortNumbers} for reserved ones.
+   * Sends the packet out of a port. See {@link PortNumbers} for the reserved ports.
    *
-   * @param maxLength number of bytes sent if the port is {@link PortNumbers#CONTROLLER}; elsewhere
-   *     {@link #WHOLE_PACKET}, because a limit would mean nothing
+   * @param maxLength the number of bytes to send if the port is {@link PortNumbers#CONTROLLER}. For
+   *     other ports it is always {@link #WHOLE_PACKET}.
    */
   record Output(int port, int maxLength) implements Action {
     public static final int WHOLE_PACKET = 0xffff;
@@ -34,7 +34,7 @@ public sealed interface Action {
     }
   }
 
-  /** Overwrites a header field; a mask is not allowed here. */
+  /** Overwrites a header field. The value must not have a mask. */
   record SetField(MatchField field) implements Action {}
 
   /** Adds a VLAN tag of this Ethernet type, {@code 0x8100} or {@code 0x88a8}. */

@@ -10,11 +10,11 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * The actions with at most one number, one row each, from which the codec and the text form are
- * made.
+ * Describes an action that has at most one numeric argument. The OpenFlow codec and the text form
+ * are both derived from the table {@link #ALL}.
  *
- * @param code type in OpenFlow 1.3
- * @param bits width of the number; 0 if there is none
+ * @param code the action type in OpenFlow 1.3
+ * @param bits the width of the argument, or 0 if there is none
  */
 public record ActionType<A extends Action>(
     String name, int code, int bits, Class<A> type, IntFunction<A> maker, ToIntFunction<A> number) {
@@ -32,7 +32,7 @@ public record ActionType<A extends Action>(
     return ALL.stream().filter(each -> each.type.isInstance(action)).findFirst().orElseThrow();
   }
 
-  /** Returns the number of an action of this type. */
+  /** Returns the numeric argument of an action of this type. */
   public int numberOf(Action action) {
     return number.applyAsInt(type.cast(action));
   }

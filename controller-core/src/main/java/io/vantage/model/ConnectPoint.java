@@ -1,8 +1,8 @@
 package io.vantage.model;
 
-/** A port of a switch, the place where a link or host is attached. */
+/** A port of a switch, where a link or host is attached. */
 public record ConnectPoint(DatapathId dpid, int port) implements Comparable<ConnectPoint> {
-  /** Stands for no port; smaller than all that exist. */
+  /** A placeholder for no port. It sorts before all real ports. */
   public static final ConnectPoint NOWHERE = new ConnectPoint(new DatapathId(0), 0);
 
   @Override

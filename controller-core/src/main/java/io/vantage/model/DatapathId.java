@@ -30,7 +30,10 @@ public record DatapathId(long value) implements Comparable<DatapathId> {
     return Long.compareUnsigned(value, other.value);
   }
 
-  /** Written out, like {@link #hashCode}: the generated methods are slow until fully compiled. */
+  /**
+   * Implemented by hand, like {@link #hashCode}, because the generated methods are slow until the
+   * JIT has compiled them.
+   */
   @Override
   public boolean equals(Object other) {
     return other instanceof DatapathId id && id.value == value;

@@ -1,6 +1,6 @@
 package io.vantage.model;
 
-/** A desired flow rule, group or meter and its state on the switch; see {@link FlowEntry}. */
+/** A desired flow rule, group or meter with its state on the switch. See {@link FlowEntry}. */
 public interface DesiredEntry {
   FlowState state();
 

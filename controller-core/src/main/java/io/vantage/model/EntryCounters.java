@@ -3,10 +3,11 @@ package io.vantage.model;
 import java.util.List;
 
 /**
- * What a switch has counted for a group or meter. A counter that it does not support is -1.
+ * The counters of a group or meter. A counter that the switch does not support is -1.
  *
- * @param total what has entered it
- * @param parts what each bucket of a group has taken, or each band of a meter has dropped
+ * @param total the traffic that has entered the group or meter
+ * @param parts the traffic that each bucket of a group has taken, or each band of a meter has
+ *     dropped
  */
 public record EntryCounters(int id, Count total, List<Count> parts) {
   /** An amount of traffic. */
@@ -16,7 +17,7 @@ public record EntryCounters(int id, Count total, List<Count> parts) {
     parts = List.copyOf(parts);
   }
 
-  /** Returns those of a switch that counts nothing. */
+  /** Returns the counters of a switch that does not support them. */
   public static EntryCounters unsupported(int id) {
     Count unknown = new Count(-1, -1);
     return new EntryCounters(id, unknown, List.of(unknown));

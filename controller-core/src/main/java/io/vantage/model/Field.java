@@ -10,15 +10,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The fields of packets that rules match and set, one row each (OpenFlow 1.3, tables 11 and 12).
- * The codecs, the text form and emulated switches are made from these rows. Add new ones at the
- * end: stored data holds their position.
+ * The packet fields that rules can match and set (OpenFlow 1.3, tables 11 and 12). For example,
+ * {@code Field.TCP_DST.is(80)} is a condition in a match, or the value of a set-field action.
  *
- * <p>The columns: name, and other names that are understood; code in the OXM basic class; width in
- * bits; notation; the protocol whose header holds the field, and its first bit there; its
- * equivalent in OpenFlow 1.0.
+ * <p>The codecs, the text form and the emulated switches are all derived from this table. Add new
+ * fields at the end, because stored data refers to them by position. The columns are:
  *
- * <p>{@code Field.TCP_DST.is(80)} is a condition, and the value of a set-field action.
+ * <ol>
+ *   <li>the name, followed by its aliases
+ *   <li>the code in the OXM basic class
+ *   <li>the width in bits
+ *   <li>the notation
+ *   <li>the protocol whose header holds the field
+ *   <li>the field's first bit in that header
+ *   <li>the field's layout in OpenFlow 1.0
+ * </ol>
  */
 public enum Field {
   IN_PORT("in_port", 0, 32, Notation.PORT, Protocol.ANY, 0, in10(0, 4, 2, 0)),
@@ -27,15 +33,15 @@ public enum Field {
   ETH_SRC("eth_src dl_src", 4, 48, Notation.MAC, Protocol.ETHERNET, 48, in10(2, 6, 6, 4)),
   /** Ethernet type of the payload, after VLAN tags. */
   ETH_TYPE("eth_type dl_type", 5, 16, Notation.HEX, Protocol.ANY, 0, in10(4, 22, 2, 0)),
-  /** VLAN ID; {@code is(0)} means untagged, as in {@link Host#vlan}. */
+  /** The VLAN ID. {@code is(0)} means untagged, as in {@link Host#vlan}. */
   VLAN_VID("vlan_vid dl_vlan", 6, 13, Notation.VLAN, Protocol.VLAN, 4, in10(1, 18, 2, 1)),
   VLAN_PCP("vlan_pcp dl_vlan_pcp", 7, 3, Notation.NUMBER, Protocol.VLAN, 0, in10(20, 20, 1, 2)),
   IP_DSCP("ip_dscp", 8, 6, Notation.NUMBER, Protocol.IP, 8, in10(21, 24, 1, 8)),
   IP_PROTO("ip_proto nw_proto", 10, 8, Notation.NUMBER, Protocol.IP, 72, in10(5, 25, 1, 0)),
-  /** IPv4 or IPv6 source, by the family of the prefix. */
+  /** The IPv4 or IPv6 source address, depending on the family of the prefix. */
   IP_SRC(
       "ip_src nw_src ipv4_src ipv6_src", 11, 32, Notation.IP, Protocol.IP, 96, in10(8, 28, 4, 6)),
-  /** IPv4 or IPv6 destination, by the family of the prefix. */
+  /** The IPv4 or IPv6 destination address, depending on the family of the prefix. */
   IP_DST(
       "ip_dst nw_dst ipv4_dst ipv6_dst", 12, 32, Notation.IP, Protocol.IP, 128, in10(14, 32, 4, 7)),
   TCP_SRC("tcp_src", 13, 16, Notation.NUMBER, Protocol.TCP, 0, in10(6, 36, 2, 9)),
@@ -52,7 +58,9 @@ public enum Field {
   ICMPV6_TYPE("icmpv6_type", 29, 8, Notation.NUMBER, Protocol.ICMPV6, 0, Layout10.NONE),
   ICMPV6_CODE("icmpv6_code", 30, 8, Notation.NUMBER, Protocol.ICMPV6, 8, Layout10.NONE);
 
-  /** How values are written; only {@code BITS}, {@code MAC} and {@code IP} can have a mask. */
+  /**
+   * How values are written as text. Only {@code BITS}, {@code MAC} and {@code IP} can have a mask.
+   */
   enum Notation {
     PORT,
     NUMBER,
@@ -64,8 +72,8 @@ public enum Field {
   }
 
   /**
-   * The protocols whose headers hold fields. A match on a field needs a condition that says that
-   * packets have its header: on the Ethernet type, or for the last four on the IP protocol.
+   * The protocols whose headers hold fields. A match on a field must also select the field's
+   * protocol: by the Ethernet type for ARP and IP, and by the IP protocol for the last four.
    */
   public enum Protocol {
     ANY(0),
@@ -85,7 +93,9 @@ public enum Field {
       this.number = number;
     }
 
-    /** Returns the Ethernet type or IP protocol of packets with this header; 0 if all have it. */
+    /**
+     * Returns the protocol's Ethernet type or IP protocol number, or 0 if a match needs neither.
+     */
     public int number() {
       return number;
     }
@@ -97,12 +107,12 @@ public enum Field {
   }
 
   /**
-   * The place of a field in the match of OpenFlow 1.0 (section 5.2.3), shared by fields that never
-   * occur together.
+   * The layout of a field in an OpenFlow 1.0 match (section 5.2.3). Fields that never occur
+   * together share a position.
    *
-   * @param wildcard position of its first bit in the wildcards
-   * @param bytes length of its value; 0 if OpenFlow 1.0 does not have the field
-   * @param setter type of the action that sets it, or 0
+   * @param wildcard the position of its first bit in the wildcards
+   * @param bytes the length of its value, or 0 if OpenFlow 1.0 lacks the field
+   * @param setter the type of the action that sets it, or 0 if there is none
    */
   public record Layout10(int wildcard, int offset, int bytes, int setter) {
     static final Layout10 NONE = new Layout10(0, 0, 0, 0);
@@ -160,22 +170,22 @@ public enum Field {
     return new Layout10(wildcard, offset, bytes, setter);
   }
 
-  /** Returns the field with this name; understands the names of Open vSwitch, too. */
+  /** Returns the field with this name. The names of Open vSwitch are accepted too. */
   public static Optional<Field> named(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 
-  /** Returns the field with this code, below 128, in the OXM basic class. */
+  /** Returns the field with this code in the OXM basic class. The code must be below 128. */
   public static Optional<Field> coded(int oxm) {
     return Optional.ofNullable(BY_OXM[oxm]);
   }
 
-  /** Returns the code in the OXM basic class; IPv6 addresses have their own. */
+  /** Returns the code in the OXM basic class. IPv6 addresses have their own codes. */
   public int oxm(boolean ipv6) {
     return ipv6 ? oxm + TO_IPV6 : oxm;
   }
 
-  /** Returns the width in bits; IPv6 addresses have 128 instead. */
+  /** Returns the width in bits. For IP addresses, it is the width in IPv4. */
   public int width() {
     return width;
   }
@@ -188,7 +198,10 @@ public enum Field {
     return protocol;
   }
 
-  /** Returns the position of the first bit in the header of {@link #protocol}; of IP, in IPv4's. */
+  /**
+   * Returns the position of the first bit in the header of {@link #protocol}. For IP, this is the
+   * position in the IPv4 header.
+   */
   public int bit() {
     return bit;
   }
@@ -197,7 +210,10 @@ public enum Field {
     return layout10;
   }
 
-  /** Returns the name in OpenFlow 1.3; {@code ip_src} and {@code ip_dst} cover both families. */
+  /**
+   * Returns the name in OpenFlow 1.3, except that {@code ip_src} and {@code ip_dst} cover both IP
+   * versions.
+   */
   @Override
   public String toString() {
     return names[0];
@@ -208,7 +224,8 @@ public enum Field {
   /**
    * Returns the condition that the field has this value.
    *
-   * @throws IllegalArgumentException if the value does not fit, here and in the following methods
+   * @throws IllegalArgumentException if the value does not fit the field. The overloads do the
+   *     same.
    */
   public MatchField is(long value) {
     return is(
@@ -252,9 +269,9 @@ public enum Field {
   }
 
   /**
-   * Returns the condition whose {@link MatchField#text} this is.
+   * Parses a value in the format of {@link MatchField#text}, and returns the condition.
    *
-   * @throws IllegalArgumentException if the value is not valid for this field; the message says why
+   * @throws IllegalArgumentException if the value is not valid for this field
    */
   public MatchField parse(String text) {
     return switch (notation) {
@@ -274,9 +291,9 @@ public enum Field {
   }
 
   /**
-   * Parses a 64-bit number, decimal or hexadecimal, such as {@code 0x1f}.
+   * Parses an unsigned 64-bit number, either decimal or hexadecimal such as {@code 0x1f}.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the text is not such a number
    */
   public static long unsigned(String text) {
     try {
@@ -301,12 +318,13 @@ public enum Field {
   }
 
   /**
-   * Parses a number from 0 to {@code max}, decimal or hexadecimal, such as {@code 0x1f}.
+   * Parses a number from 0 to {@code max}, either decimal or hexadecimal such as {@code 0x1f}.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the text is not such a number
    */
   public static long number(String text, long max) {
-    // Octal for Java, but VLAN 010 is 10 and type 0800 is 0x0800.
+    // A leading zero is ambiguous. Java reads it as octal, but users mean 10 by VLAN 010, and
+    // 0x0800 by Ethernet type 0800.
     if (LEADING_ZERO.matcher(text).matches()) {
       throw new IllegalArgumentException(
           "'"

@@ -3,13 +3,13 @@ package io.vantage.model;
 import java.util.List;
 
 /**
- * What a flow rule has matched since the switch installed it (OpenFlow 1.3, section A.3.5.2).
+ * A flow rule as the switch lists it, with its counters (OpenFlow 1.3, section A.3.5.2).
  *
- * @param rule as it is on the switch: with another cookie than its owner chose, and without the
- *     owner, whom the switch does not know
- * @param unknownFields the conditions that {@code rule} lacks because Vantage cannot express them;
- *     only rules of others have any
- * @param unknownActions likewise, its instructions and actions, such as {@code experimenter action}
+ * @param rule the rule on the switch. It has the tagged cookie, and no owner.
+ * @param unknownFields the match fields that are missing from {@code rule} because Vantage cannot
+ *     express them. Only rules of other controllers have any.
+ * @param unknownActions the instructions and actions that are missing for the same reason, such as
+ *     {@code experimenter action}
  */
 public record FlowCounters(
     FlowRule rule,
@@ -27,7 +27,10 @@ public record FlowCounters(
     this(rule, packets, bytes, durationMillis, List.of(), List.of());
   }
 
-  /** Returns false if the rule is only fit to be shown: by its key, it would pass for another. */
+  /**
+   * Returns whether Vantage can express the whole rule. An incomplete rule may only be displayed,
+   * because its key could be mistaken for that of another rule.
+   */
   public boolean isComplete() {
     return unknownFields.isEmpty() && unknownActions.isEmpty();
   }

@@ -3,9 +3,10 @@ package io.vantage.model;
 /**
  * A desired flow rule and its state on the switch.
  *
- * @param revision number, counted per partition, of the last change to the desired rule; a
- *     confirmation applies only to the revision it was sent for
- * @param reason why, if {@code state} is {@link FlowState#FAILED}, else empty
+ * @param cause why the rule is {@link FlowState#FAILED}, or {@link FailureCause#NONE}
+ * @param reason the failure as text for users, or an empty string
+ * @param revision the number of the last change to the desired rule, counted per partition. A
+ *     confirmation applies only to the revision that was sent.
  */
 public record FlowEntry(
     FlowRule rule, FlowState state, FailureCause cause, String reason, long revision)

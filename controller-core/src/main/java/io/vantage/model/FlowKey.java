@@ -3,7 +3,7 @@ package io.vantage.model;
 import com.google.common.collect.Comparators;
 import java.util.Comparator;
 
-/** The identity of a flow rule: a switch holds at most one rule per key (OpenFlow 1.3, 6.4). */
+/** Identifies a flow rule. A switch holds at most one rule per key (OpenFlow 1.3, section 6.4). */
 public record FlowKey(DatapathId dpid, int table, int priority, Match match)
     implements DesiredKey, Comparable<FlowKey> {
   private static final Comparator<MatchField> FIELDS =
@@ -19,13 +19,19 @@ public record FlowKey(DatapathId dpid, int table, int priority, Match match)
           .thenComparingInt(FlowKey::priority)
           .thenComparing(key -> key.match.fields(), Comparators.lexicographical(FIELDS));
 
-  /** Any order would do: it keeps hash maps fast when a sender chooses keys that collide. */
+  /**
+   * Compares keys in an arbitrary but fixed order. Being comparable keeps hash maps fast if an
+   * attacker chooses keys with the same hash code.
+   */
   @Override
   public int compareTo(FlowKey other) {
     return ORDER.compare(this, other);
   }
 
-  /** Written out: the generated method is slow until fully compiled, as when a snapshot loads. */
+  /**
+   * Implemented by hand, because the generated method is slow until the JIT has compiled it, for
+   * example while a snapshot is loaded.
+   */
   @Override
   public int hashCode() {
     int hash = 1;

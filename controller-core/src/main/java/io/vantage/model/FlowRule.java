@@ -8,15 +8,18 @@ import java.util.OptionalInt;
 /**
  * A flow rule for one switch.
  *
- * @param table flow table, 0..254
- * @param priority 0..65535; the highest match wins
- * @param actions applied in order; an empty list drops the packet unless {@code gotoTable} is set
- * @param gotoTable table that processes the packet next; greater than {@code table}
- * @param meter meter that the packet passes first
- * @param cookie chosen by the owner; reported back in statistics and removals
- * @param idleTimeoutSeconds time without packets until removal; 0 for never, at most 65535
- * @param hardTimeoutSeconds time until removal; 0 for never, at most 65535
- * @param owner name of the app or user that requested it
+ * @param table the flow table, from 0 to 254
+ * @param priority from 0 to 65535. The matching rule with the highest priority wins.
+ * @param actions the actions, applied in order. An empty list drops the packet, unless {@code
+ *     gotoTable} is set.
+ * @param gotoTable the table that processes the packet next, which must be greater than {@code
+ *     table}
+ * @param meter the meter that the packet passes first
+ * @param cookie a number that the owner chooses. It is reported back in statistics and removals.
+ * @param idleTimeoutSeconds the time without packets until the rule is removed, at most 65535, or 0
+ *     for never
+ * @param hardTimeoutSeconds the time until the rule is removed, at most 65535, or 0 for never
+ * @param owner the name of the app or user that requested the rule
  */
 public record FlowRule(
     DatapathId dpid,
@@ -57,12 +60,12 @@ public record FlowRule(
     return toBuilder().cookie(value).build();
   }
 
-  /** Returns the rule as a switch reports it: it does not know the owner. */
+  /** Returns the rule without its owner, as a switch reports it. */
   public FlowRule withoutOwner() {
     return toBuilder().owner("").build();
   }
 
-  /** Returns a builder for a rule that differs from this one. */
+  /** Returns a builder that starts with the values of this rule. */
   public Builder toBuilder() {
     Builder same = on(dpid).table(table).priority(priority).match(match).actions(actions);
     same.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
@@ -76,7 +79,7 @@ public record FlowRule(
     return new Builder(dpid);
   }
 
-  /** Collects the parts of a rule; not thread-safe. */
+  /** Builds a flow rule. Not thread-safe. */
   public static final class Builder {
     private final DatapathId dpid;
     private int table;

@@ -18,6 +18,6 @@ public enum FlowState {
   ADDED,
   /** Removal committed, but not yet confirmed by the switch. */
   PENDING_REMOVE,
-  /** Refused by the switch; the entry has the reason. */
+  /** Rejected or not kept by the switch. The entry has the reason. */
   FAILED
 }

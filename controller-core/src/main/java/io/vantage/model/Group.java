@@ -10,9 +10,10 @@ public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, St
   }
 
   /**
-   * Returns the buckets that a frame takes: one for its connection, the first live one, or all.
+   * Returns the buckets that a frame takes, according to the group's type.
    *
-   * @param connection a hash of the frame's addresses and ports
+   * @param connection a hash of the frame's addresses and ports, which picks the bucket of a {@code
+   *     SELECT} group
    */
   public List<Bucket> bucketsFor(int connection, IntPredicate isLive) {
     return switch (type) {
@@ -41,7 +42,7 @@ public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, St
     return List.of();
   }
 
-  /** How the switch selects buckets, in the order of their numbers in OpenFlow. */
+  /** How the switch selects buckets. The constants are in the order of their OpenFlow numbers. */
   public enum Type {
     ALL,
     SELECT,
@@ -50,10 +51,11 @@ public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, St
   }
 
   /**
-   * A set of actions.
+   * A bucket of a group, with its actions.
    *
-   * @param weight share of packets in a {@code SELECT} group, else 0
-   * @param watchPort port without which the bucket is not taken, or {@link PortNumbers#ANY}
+   * @param weight the share of packets in a {@code SELECT} group, and 0 in other groups
+   * @param watchPort the port that must be live for the bucket to be used, or {@link
+   *     PortNumbers#ANY}
    */
   public record Bucket(int weight, int watchPort, List<Action> actions) {
     public Bucket {

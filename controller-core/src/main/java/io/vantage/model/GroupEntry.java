@@ -1,6 +1,6 @@
 package io.vantage.model;
 
-/** A desired group and its state on the switch; see {@link FlowEntry}. */
+/** A desired group and its state on the switch. See {@link FlowEntry}. */
 public record GroupEntry(
     Group group, FlowState state, FailureCause cause, String reason, long revision)
     implements DesiredEntry {}

@@ -8,11 +8,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An end system seen at an edge port.
+ * An end system that was seen at an edge port.
  *
- * @param vlan VLAN ID, or 0 if its frames are untagged
- * @param sinceMillis wall-clock time at which it was learned at this location; the latest location
- *     wins
+ * @param vlan the VLAN ID, or 0 if its frames are untagged
+ * @param sinceMillis the wall-clock time at which it was learned at this location. If it is seen at
+ *     several locations, the latest one wins.
  */
 public record Host(
     MacAddress mac, int vlan, Set<InetAddress> addresses, ConnectPoint location, long sinceMillis) {
@@ -23,12 +23,13 @@ public record Host(
   }
 
   /**
-   * Returns this host with further addresses, up to 32 in all; its own come first. The result is
-   * the same on every replica.
+   * Returns this host with additional addresses, up to 32 in total. It keeps all addresses that it
+   * already has. The result is the same on every replica.
    */
   public Host and(Set<InetAddress> others) {
     if (addresses.containsAll(others)) {
-      return this; // the usual case, on the apply thread
+      // This is the usual case, and must be fast because it runs on the apply thread.
+      return this;
     }
     Stream<InetAddress> added =
         Sets.difference(others, addresses).stream()
@@ -42,7 +43,7 @@ public record Host(
     return new Host(mac, vlan, all, location, sinceMillis);
   }
 
-  /** Returns this host as learned at another time. */
+  /** Returns this host with another time at which it was learned. */
   public Host since(long millis) {
     return new Host(mac, vlan, addresses, location, millis);
   }

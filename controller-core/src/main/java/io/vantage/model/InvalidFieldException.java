@@ -2,12 +2,14 @@ package io.vantage.model;
 
 import com.google.common.base.Strings;
 
-/** Thrown by the constructor of a record if its fields do not fit together. */
+/** Thrown by the constructor of a record if a field is invalid or conflicts with another field. */
 public final class InvalidFieldException extends IllegalArgumentException {
   private final String field;
 
   /**
-   * @param field name of the field for users of the API
+   * Creates the exception.
+   *
+   * @param field the name of the field in the API
    * @param rule what is wrong with the field
    */
   public InvalidFieldException(String field, String rule) {
@@ -18,7 +20,7 @@ public final class InvalidFieldException extends IllegalArgumentException {
   /**
    * Throws this exception unless a field is valid.
    *
-   * @param rule what is wrong with the field else; each {@code %s} stands for an argument
+   * @param rule the message, in which each {@code %s} stands for an argument
    */
   public static void checkField(boolean isValid, String field, String rule, Object... arguments) {
     if (!isValid) {

@@ -10,12 +10,12 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * An IPv4 or IPv6 address with a prefix length; a single address has length 32 or 128.
+ * An IPv4 or IPv6 address with a prefix length. A single address has the length 32 or 128.
  *
- * <p>Bits beyond the prefix are cleared, so that prefixes that cover the same addresses are equal:
- * {@code 10.0.0.1/24} is {@code 10.0.0.0/24}.
+ * <p>Bits beyond the prefix are cleared, so that prefixes with the same addresses are equal. For
+ * example, {@code 10.0.0.1/24} becomes {@code 10.0.0.0/24}.
  *
- * @param length number of significant leading bits, 0..32 or 0..128
+ * @param length the number of significant leading bits, from 0 to 32 or 128
  */
 public record IpPrefix(InetAddress address, int length) {
   public IpPrefix {
@@ -49,7 +49,7 @@ public record IpPrefix(InetAddress address, int length) {
 
   /**
    * Parses {@code 10.0.0.0/8}, {@code 10.0.0.0/255.0.0.0}, {@code 10.0.0.1} or the IPv6
-   * equivalents; never queries DNS.
+   * equivalents. It never queries DNS.
    *
    * @throws IllegalArgumentException if the text is none of these
    */

@@ -61,7 +61,7 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     return value == BROADCAST.value;
   }
 
-  /** Returns whether this is a multicast address; true for broadcast too. */
+  /** Returns whether this is a multicast or broadcast address. */
   public boolean isMulticast() {
     return (value >>> 40 & 1) == 1;
   }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Conditions that a packet must all meet; an empty match matches every packet.
+ * The conditions that a packet must meet to match a rule. An empty match matches every packet.
  *
- * <p>Invariants: at most one condition on each field, in the order of {@link Field}, and none that
- * matches anything, so that equal matches are equal records; and every field's prerequisite is
- * present (OpenFlow 1.3, table 12): {@code ip_dst}, for example, needs the {@code eth_type} of its
- * address family.
+ * <p>A match is normalized, so that equivalent matches are equal. Each field occurs at most once,
+ * in the order of {@link Field}, and conditions that match anything are dropped. The prerequisite
+ * of every field must be present (OpenFlow 1.3, table 12). For example, {@code ip_dst} needs the
+ * {@code eth_type} of its address family.
  */
 public record Match(List<MatchField> fields) {
   public static final Match ANY = new Match(List.of());
@@ -34,7 +34,10 @@ public record Match(List<MatchField> fields) {
     fields = redundant ? sorted.stream().filter(each -> !each.matchesAnything()).toList() : sorted;
   }
 
-  /** Copies nothing in the usual case: a snapshot has a match for each of its rules. */
+  /**
+   * Sorts the fields. It avoids a copy if they are already sorted, because loading a snapshot
+   * creates a match for every rule.
+   */
   private static List<MatchField> inOrder(List<MatchField> fields) {
     for (int i = 1; i < fields.size(); i++) {
       if (fields.get(i - 1).field().compareTo(fields.get(i).field()) > 0) {

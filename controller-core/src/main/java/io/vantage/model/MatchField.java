@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One condition on a packet, such as {@code ip_dst=10.0.0.0/8}, as {@link Field#is} makes them.
- * Only the bits set in the mask matter. The others are cleared in the value, so that fields that
- * match the same packets are equal; beyond the field's width, they are set in the mask.
+ * One condition on a packet, such as {@code ip_dst=10.0.0.0/8}. Create it with {@link Field#is}.
  *
- * @param high upper half of an IPv6 address, else 0
- * @param value as in an OXM TLV (OpenFlow 1.3, section A.2.3.7)
- * @param highMask mask of {@code high}; 0 unless this is an IPv6 address
- * @param mask -1 if all bits matter
+ * <p>Only the bits that are set in the mask matter. The other bits of the value are cleared, and
+ * the mask bits beyond the field's width are set, so that equivalent conditions are equal.
+ *
+ * @param high the upper half of an IPv6 address, and otherwise 0
+ * @param value the value as in an OXM TLV (OpenFlow 1.3, section A.2.3.7)
+ * @param highMask the mask of {@code high}, which is 0 unless this is an IPv6 address
+ * @param mask the mask of {@code value}, which is -1 if all bits matter
  */
 public record MatchField(Field field, long high, long value, long highMask, long mask) {
   public static final MatchField IPV4 = Field.ETH_TYPE.is(0x0800);
@@ -92,22 +93,22 @@ public record MatchField(Field field, long high, long value, long highMask, long
         && ((high ^ other.high) & highMask & other.highMask) == 0;
   }
 
-  /** Returns whether no bit matters; a {@link Match} omits such a field. */
+  /** Returns whether no bit matters. A {@link Match} omits such a field. */
   boolean matchesAnything() {
     return highMask == 0 && mask == beyond(field);
   }
 
-  /** Returns the value of a number, a port or a VLAN ID, which is 0 for untagged frames. */
+  /** Returns the value as a number, a port or a VLAN ID. The VLAN ID of untagged frames is 0. */
   public int number() {
     return (int) (field == Field.VLAN_VID ? value & 0xfff : value);
   }
 
-  /** Returns the value of {@link Field#ETH_SRC} and the like. */
+  /** Returns the value of a MAC address field, such as {@link Field#ETH_SRC}. */
   public MacAddress mac() {
     return new MacAddress(value);
   }
 
-  /** Returns the value of {@link Field#IP_SRC} and the like. */
+  /** Returns the value of an IP address field, such as {@link Field#IP_SRC}. */
   public IpPrefix prefix() {
     byte[] address =
         isIpv6()
@@ -118,8 +119,8 @@ public record MatchField(Field field, long high, long value, long highMask, long
   }
 
   /**
-   * Returns a condition that a match with this one lacks (OpenFlow 1.3, table 12); empty if {@code
-   * present} contains what it needs.
+   * Returns the prerequisite of this field (OpenFlow 1.3, table 12), if it is missing from {@code
+   * present}.
    */
   public Optional<MatchField> lacking(List<MatchField> present) {
     Protocol protocol = field.protocol();
@@ -142,7 +143,9 @@ public record MatchField(Field field, long high, long value, long highMask, long
         : number == field.protocol().number() && !isIpv6();
   }
 
-  /** Returns the value as text, such as {@code 80}; {@link Field#parse} reads it. */
+  /**
+   * Returns the value as text, such as {@code 80}, in the format that {@link Field#parse} reads.
+   */
   public String text() {
     return switch (field.notation()) {
       case PORT -> PortNumbers.text(number());
@@ -168,7 +171,10 @@ public record MatchField(Field field, long high, long value, long highMask, long
     return field + "=" + text();
   }
 
-  /** The same in every run, which an enum's own hash code is not: simulations must repeat. */
+  /**
+   * Returns a hash code that is the same in every run, so that simulations are repeatable. An
+   * enum's own hash code is not.
+   */
   @Override
   public int hashCode() {
     return 31 * Long.hashCode(31 * (31 * high + value) + (mask ^ highMask)) + field.ordinal();

@@ -1,10 +1,10 @@
 package io.vantage.model;
 
 /**
- * A meter with one drop band (OpenFlow 1.3, section 5.7). Not supported by OpenFlow 1.0.
+ * A meter with one drop band (OpenFlow 1.3, section 5.7). OpenFlow 1.0 does not support meters.
  *
- * @param rate limit in {@code unit}; the excess is dropped
- * @param burst allowed burst in kilobits or packets, 0 for none
+ * @param rate the limit in {@code unit}. Traffic above it is dropped.
+ * @param burst the allowed burst in kilobits or packets, or 0 for none
  */
 public record Meter(DatapathId dpid, int id, Unit unit, long rate, long burst, String owner) {
   /** The unit of {@link #rate}. */

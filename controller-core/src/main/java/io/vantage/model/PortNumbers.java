@@ -19,7 +19,7 @@ public final class PortNumbers {
   public static final int CONTROLLER = 0xfffffffd;
   public static final int LOCAL = 0xfffffffe;
 
-  /** No port: a wildcard in requests. */
+  /** The wildcard for any port in requests. */
   public static final int ANY = 0xffffffff;
 
   private static final ImmutableBiMap<Integer, String> NAMES =

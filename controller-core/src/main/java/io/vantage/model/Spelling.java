@@ -7,7 +7,7 @@ import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Suggests corrections for misspelt names. */
 public final class Spelling {
-  /** Longer words are no misspelt names. */
+  /** Longer words get no suggestion. */
   private static final int MAX_LENGTH = 100;
 
   /** Counts missing, extra, wrong and swapped letters. */
@@ -23,13 +23,14 @@ public final class Spelling {
     int maxDistance = Math.max(1, word.length() / 3);
     return candidates.stream()
         .filter(
-            candidate -> Math.abs(word.length() - candidate.length()) <= maxDistance) // is cheaper
+            // a cheap test first
+            candidate -> Math.abs(word.length() - candidate.length()) <= maxDistance)
         .filter(candidate -> TYPOS.apply(word, candidate) <= maxDistance)
-        .sorted() // so that it is the first of equally similar ones
+        .sorted() // the first name wins a tie
         .min(Comparator.comparingInt(candidate -> TYPOS.apply(word, candidate)));
   }
 
-  /** Returns the end of an error message: a suggestion, or else all candidates. */
+  /** Returns the end of an error message, with a suggestion or else with all candidates. */
   public static String hint(String word, Collection<String> candidates) {
     return closest(word, candidates)
         .map(near -> "; did you mean " + near + "?")

@@ -1,24 +1,29 @@
 package io.vantage.model;
 
 /**
- * The purpose of a flow table, in the order in which packets pass the tables. Each stage has its
- * own table because a packet matches only one rule per table: policies that shared a table would
- * hide each other. {@link SwitchInfo#table} returns the number of that table on a switch.
+ * The purpose of a flow table. Packets pass the stages in this order.
+ *
+ * <p>Each stage has its own table, because a packet matches only one rule per table, so policies
+ * that shared a table would hide each other. {@link SwitchInfo#table} returns the table number of a
+ * stage.
  */
 public enum Stage {
-  /** Which packets may pass. Also holds the rules that capture probes. */
+  /** Decides which packets may pass. It also holds the rules that capture discovery probes. */
   ACCESS,
-  /** How much traffic may pass. */
+  /** Limits how much traffic may pass. */
   LIMITS,
-  /** Which traffic is copied. */
+  /** Copies traffic to mirror ports. */
   MIRRORS,
-  /** Which segment a packet belongs to: at the edge it is tagged with the VLAN of its segment. */
+  /**
+   * Decides which segment a packet belongs to. At the edge, it tags the packet with the segment's
+   * VLAN.
+   */
   SEGMENTS,
   /**
-   * Which host serves packets for a virtual address, one that no host has. Follows the segments
-   * because packets leave for that host directly from here.
+   * Decides which host serves a virtual address. It comes after the segments, because packets are
+   * sent to that host directly from here.
    */
   SERVICES,
-  /** Where the packet goes. */
+  /** Decides where the packet goes. */
   FORWARDING
 }

@@ -1,7 +1,8 @@
 package io.vantage.model;
 
 /**
- * How a switch describes itself (OFPMP_DESC, OpenFlow 1.3 section A.3.5.1); empty if it does not.
+ * A switch's description of itself (OFPMP_DESC, OpenFlow 1.3, section A.3.5.1). The strings are
+ * empty if the switch sends none.
  */
 public record SwitchDescription(
     String manufacturer, String hardware, String software, String serialNumber, String datapath) {

@@ -29,8 +29,9 @@ public record SwitchInfo(
   }
 
   /**
-   * Returns whether groups and packet-outs can set the metadata of a frame and send it to the first
-   * table again. OpenFlow does not require that; Open vSwitch and the emulated switch can.
+   * Returns whether groups and packet-outs can set a frame's metadata and send it through the
+   * tables again. OpenFlow does not require this, but Open vSwitch and the emulated switch support
+   * it.
    */
   public boolean canResubmit() {
     return hasStages()
@@ -44,9 +45,10 @@ public record SwitchInfo(
   }
 
   /**
-   * Returns the table that processes a packet after a stage other than the last. On a switch
-   * without stages this is a table that it cannot have: the switch refuses the rule, and the rule's
-   * state then shows that it is not in force there, and why.
+   * Returns the table that follows a stage, which must not be the last stage.
+   *
+   * <p>For a switch without stages, it returns a table that does not exist. The switch then rejects
+   * the rule, so the rule's state shows the user that it is not in force.
    */
   public int tableAfter(Stage stage) {
     return hasStages() ? stage.ordinal() + 1 : Stage.FORWARDING.ordinal();

@@ -10,39 +10,44 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Assigns new switches to partitions. Pure: equal round trips give equal results everywhere.
+ * Chooses the partition for a new switch. The choice depends only on the arguments, so all replicas
+ * make the same one.
  *
- * @param listed partitions of particular switches
- * @param regional whether any other switch goes to a partition of the nearest replica, if it is
- *     known; otherwise the datapath ID alone decides: {@code p(1 + id mod number of partitions)}
+ * @param listed the fixed partitions of particular switches
+ * @param regional whether any other switch goes to a partition of the nearest replica. If this is
+ *     false, or no round-trip time is known, the partition is {@code p(1 + dpid mod number of
+ *     partitions)}.
  */
 public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) {
   public static final Assignment REGIONAL = new Assignment(Map.of(), true);
   public static final Assignment HASH = new Assignment(Map.of(), false);
 
-  /** Smaller differences are noise or irrelevant: 1 ms is 100 km of fibre. */
+  /** Round-trip times that differ by less than this count as equal. It is about 100 km of fibre. */
   private static final Duration NOISE = Duration.ofMillis(1);
 
-  /** Round trips that differ by less than one part in this many count as equal. */
+  /**
+   * Round-trip times also count as equal if they differ by less than the shortest one divided by
+   * this.
+   */
   private static final int SHARE_OF_NOISE = 10;
 
   public Assignment {
     listed = Map.copyOf(listed);
   }
 
-  /** Returns whether the choice depends on round trips, so that it pays to wait for them. */
+  /** Returns whether the choice for a switch depends on round-trip times. */
   public boolean isRegional(DatapathId dpid) {
     return regional && !listed.containsKey(dpid);
   }
 
   /**
    * Returns the partition for a switch. Partition {@code i} belongs to replica {@code i}, wrapping
-   * around. Among equally near replicas, as in one room, the datapath ID decides, which spreads
-   * switches evenly.
+   * around. If several replicas are equally near, as in one data centre, the datapath ID decides,
+   * which spreads the switches evenly.
    *
    * @param replicas all replicas, in the order of the configuration
-   * @param partitions all data partitions, in order; not empty
-   * @param roundTrips round-trip times from replicas to the switch, where known
+   * @param partitions all data partitions, in order. There must be at least one.
+   * @param roundTrips the known round-trip times from replicas to the switch
    */
   public PartitionId choose(
       DatapathId dpid,

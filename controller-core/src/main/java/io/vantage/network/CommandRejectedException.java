@@ -2,9 +2,11 @@ package io.vantage.network;
 
 import com.google.common.base.Strings;
 
-/** Thrown if a committed command violates a rule of the network's state; nothing was changed. */
+/** Thrown if the state machine rejects a committed command. Nothing was changed. */
 public class CommandRejectedException extends RuntimeException {
-  /** Has no stack trace: the reason says it all, and a busy leader may refuse many commands. */
+  /**
+   * Creates the exception without a stack trace, because a busy leader may reject many commands.
+   */
   public CommandRejectedException(String reason) {
     super(reason, null, false, false);
   }
@@ -12,7 +14,7 @@ public class CommandRejectedException extends RuntimeException {
   /**
    * Rejects a command unless the condition holds.
    *
-   * @param reason with {@code %s} for each argument
+   * @param reason the message, with {@code %s} for each argument
    */
   static void rejectUnless(boolean condition, String reason, Object... arguments) {
     if (!condition) {

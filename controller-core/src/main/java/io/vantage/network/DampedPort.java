@@ -10,17 +10,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A port that is not used because it, or its link, flaps. Its master keeps this in the replicated
- * state: for alarms, for the master at the other end of the link, and for its own successor.
+ * A port that is not used because it, or its link, flaps. The switch's master stores this record in
+ * the replicated state, so that alarms, the master at the other end of the link, and the next
+ * master can read it.
  *
- * @param renewedMillis when the master last wrote it, by its wall clock
+ * @param renewedMillis the wall-clock time at which the master last wrote the record
  */
 public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis) {
   private static final String COLLECTION = StateKey.ofMap("damped");
   private static final RecordCodec CODEC =
       new RecordCodec(1, List.of(new RecordCodec.Type(10, DampedPort.class)));
 
-  /** The switch may be gone, or have a master of a release that does not remove the entry. */
+  /** A record expires after this time, because a switch that is gone has no master to remove it. */
   public static final long VALID_MILLIS = 60_000;
 
   /** Returns the ports that are damped now. */
@@ -28,7 +29,7 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
     return stored(view).filter(each -> each.isValid(nowMillis)).toList();
   }
 
-  /** Includes entries that are no longer valid. */
+  /** Returns all stored records, including the expired ones. */
   public static Stream<DampedPort> stored(NetworkView view) {
     return view.states(StateKey.CORE, COLLECTION).values().stream().map(DampedPort::of);
   }

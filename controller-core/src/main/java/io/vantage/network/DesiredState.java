@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What users and apps have asked the cluster to keep, apart from how it is replicated. It omits
- * what the cluster learns again (ports, links, hosts), what is being removed, and rules with a
- * timeout.
+ * The state that users and apps have asked the cluster to keep, as a backup needs it. It omits what
+ * the cluster learns by itself (ports, links and hosts), entries that are being removed, and rules
+ * with a timeout.
  *
  * @param entries the state of apps
  */
@@ -23,6 +23,6 @@ public record DesiredState(
     Map<StateKey, String> entries,
     Map<String, String> configuration) {
 
-  /** A switch, as if it were not connected, and its partition. */
+  /** A switch, marked as disconnected, and its partition. */
   public record KnownSwitch(SwitchInfo sw, PartitionId partition) {}
 }

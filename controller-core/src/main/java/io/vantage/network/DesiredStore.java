@@ -26,12 +26,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The desired entries of one kind (flow rules, groups or meters) for the switches of one partition.
- * Every change of a desired value gets a new revision from the partition's counter; a report
- * changes only the state of the revision that it refers to. Written by the apply thread only; a
- * reader sees each entry whole, but not several entries at one instant.
+ * Stores the desired flow rules, groups or meters of the switches in one partition. Every change of
+ * a desired value gets a new revision from the partition's counter. A report changes only the state
+ * of the revision that it refers to.
  *
- * @param <K> identifies an entry on its switch
+ * <p>Only the apply thread writes. A reader sees each entry atomically, but several entries may be
+ * from different moments.
+ *
+ * @param <K> the key of an entry on its switch
  * @param <V> the desired value
  * @param <E> the value with its state
  */
@@ -46,7 +48,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     this.partition = partition;
   }
 
-  /** How to build, take apart and order entries of one kind. */
+  /** The functions that build, read and order the entries of one kind. */
   record Kind<K, V, E extends DesiredEntry>(
       String name,
       Function<V, DatapathId> dpid,
@@ -90,7 +92,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     E entry(V value, FlowState state, FailureCause cause, String reason, long revision);
   }
 
-  /** Returns the entries of a switch, live and unordered. */
+  /** Returns a live, unordered view of a switch's entries. */
   Map<K, E> of(DatapathId dpid) {
     ConcurrentHashMap<K, E> found = entries.get(dpid);
     return found == null ? Map.of() : found;
@@ -102,8 +104,8 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   }
 
   /**
-   * Returns all entries as they are now, by switch, in the same order on all replicas. They are
-   * sorted by the thread that iterates.
+   * Returns a copy of all entries, by switch, in the same order on all replicas. The thread that
+   * iterates does the sorting.
    */
   Iterable<E> capture() {
     Map<DatapathId, List<E>> now = new TreeMap<>();
@@ -143,7 +145,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
 
   /**
    * Returns whether the switch has the entry or will get it. A rule with a timeout may have
-   * expired; it is written again, which also restarts its timeouts.
+   * expired, so it is written again, which also restarts its timeouts.
    */
   private static boolean isInPlace(DesiredEntry entry) {
     boolean mayHaveExpired = entry instanceof FlowEntry flow && flow.rule().hasTimeout();
@@ -203,7 +205,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     partition.events.accept(kind.event().apply(Change.PUT, entry));
   }
 
-  /** Forgets a switch's entries without events; the removal of the switch has its own event. */
+  /** Removes a switch's entries without events, because the switch's removal has its own event. */
   void forget(DatapathId dpid) {
     entries.remove(dpid);
   }

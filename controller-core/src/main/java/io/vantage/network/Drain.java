@@ -17,12 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a drained replica, for example one under maintenance, hand over the partitions that it
- * leads or is later elected for to their preferred successors, and take back its former ones
- * afterwards. The cluster's configuration records which replicas are drained and what they led. A
- * replica whose state of some partition stays stale hands over partition {@code system}, because
- * apps that serve the whole cluster run at its leader. Every replica runs one for itself.
- * Thread-safe; never blocks.
+ * Moves leadership away from a drained replica, for example during maintenance. A drained replica
+ * hands over every partition that it leads or is later elected for. When it is undrained, it takes
+ * back the partitions that it led before. The {@link DrainState} records both.
+ *
+ * <p>A replica whose state stays stale also hands over the partition {@code system}, because apps
+ * that serve the whole cluster run on that partition's leader.
+ *
+ * <p>Every replica runs one instance for itself. Thread-safe, and never blocks.
  */
 public final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
@@ -30,12 +32,15 @@ public final class Drain {
   /** Time between two calls of {@link #reconcile}. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
-  /** A replica that has just started may have to catch up before it can lead. */
+  /**
+   * The number of attempts to take a partition back. A replica that has just started may have to
+   * catch up before it can lead.
+   */
   private static final int TRIES = 20;
 
   private static final int CHECKS_PER_TRY = 10;
 
-  /** A stale state usually recovers sooner. */
+  /** A stale state usually recovers within this many checks. */
   private static final int FIRST_STALE_CHECKS = 50;
 
   private final Cluster cluster;
@@ -48,16 +53,20 @@ public final class Drain {
 
   private int attempts;
 
-  /** Number of looks since this replica has led {@code system} with a stale state. */
+  /** The number of checks for which this replica has led {@code system} with a stale state. */
   private int staleChecks;
 
-  /** Doubles with each handover, in case all replicas are stale. */
+  /**
+   * The limit of stale checks. It doubles with each handover, because all replicas may be stale.
+   */
   private int maxStaleChecks = FIRST_STALE_CHECKS;
 
-  /** Number of looks since this replica began to take partitions back. */
+  /** The number of checks since this replica began to take partitions back. */
   private int takeBackChecks;
 
   /**
+   * Creates the drain logic of the local replica.
+   *
    * @param transferTimeout how long a leadership transfer may hold commands
    */
   public Drain(Cluster cluster, Network network, Duration transferTimeout) {
@@ -67,9 +76,10 @@ public final class Drain {
   }
 
   /**
-   * Begins to hand over and take back what is due; must be called periodically, by one thread.
+   * Starts the leadership transfers that are due. Call it periodically, from one thread.
    *
-   * @param joined whether the configuration is up to date: an old one may drain this replica
+   * @param joined whether this replica's view is up to date. An old view may still show it as
+   *     drained.
    */
   public void reconcile(boolean joined) {
     leaveSystemIfStale();
@@ -79,8 +89,8 @@ public final class Drain {
   }
 
   /**
-   * Drains a replica; draining it twice keeps the record of what it led. Fails with {@link
-   * CommandRejectedException} if no other replica may lead. Completes when the view shows it.
+   * Drains a replica, and completes when the view shows it. Draining it again changes nothing. It
+   * fails with {@link CommandRejectedException} if no other replica may lead.
    */
   public static CompletableFuture<Receipt> begin(
       ReplicaId replica, Cluster cluster, Network network) {
@@ -93,24 +103,24 @@ public final class Drain {
   }
 
   /**
-   * Lets a replica lead again, drained or not; it then takes back what it led. Completes when the
-   * view shows it.
+   * Undrains a replica, and completes when the view shows it. The replica then takes back the
+   * partitions that it led.
    */
   public static CompletableFuture<Receipt> end(ReplicaId replica, Network network) {
     return network.change(() -> new UndrainReplica(replica));
   }
 
-  /** Has a partition stay where a person has moved it, whichever replica led it before a drain. */
+  /** Keeps a partition where a user has moved it, so that no undrained replica takes it back. */
   public static CompletableFuture<Receipt> keep(PartitionId partition, Network network) {
     return network.change(() -> new ForgetFormerLeader(partition, false));
   }
 
-  /** Completes when the view shows every replica that has been drained until now. */
+  /** Completes when the view shows all drains that were committed before this call. */
   public static CompletableFuture<Receipt> catchUp(Network network) {
     return network.change(NetworkCommand.Barrier::new);
   }
 
-  /** Returns the members that may lead. */
+  /** Returns the replicas that are not drained. */
   public static List<ReplicaId> mayLead(Cluster cluster, NetworkView view) {
     List<ReplicaId> drained = view.drainState().drained();
     return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
@@ -167,7 +177,9 @@ public final class Drain {
   }
 
   /**
-   * @param last whether not to try again
+   * Asks for the leadership of a partition that this replica led before it was drained.
+   *
+   * @param last whether this is the last attempt
    */
   private void takeBack(PartitionId partition, boolean last) {
     if (transferring.add(partition)) {

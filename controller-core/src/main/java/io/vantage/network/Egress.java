@@ -21,20 +21,23 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The one place that decides whether a frame may leave a port, and with which tag: the last table
- * of its switch. Apps ask for a plain output. Whatever is sent to the switch, be it a rule, a group
- * or a packet-out, has the port's egress group in its place:
+ * Sends all output of a switch through its last table, the egress table. That table alone decides
+ * whether a frame may leave a port, and with which VLAN tag. So a change of policy touches only
+ * that table. Immutable.
+ *
+ * <p>Apps use plain output actions. Before a rule, group or packet-out is sent to the switch, each
+ * output is replaced by the port's egress group:
  *
  * <pre>{@code
  * output:3  -->  group: set metadata to port 3, resubmit  -->  segments  -->  egress table
  * }</pre>
  *
- * So a change of policy touches the egress table only. A port takes part while its {@link #group}
- * is on the switch and the {@link #entry} rule is desired; without segments, none does. Only
- * mirrors are exempt, since a copy is meant to leave its segment. Immutable.
+ * <p>This applies to a port while its {@link #group} is installed and the {@link #entry} rule is
+ * desired, which is only the case if segments are configured. Mirror rules are exempt, because a
+ * copy is meant to leave its segment.
  *
  * @param table the egress table
- * @param ports ports whose frames pass it
+ * @param ports the ports whose frames pass through it
  */
 public record Egress(int table, SortedSet<Integer> ports) {
   public static final Egress NONE = new Egress(0, ImmutableSortedSet.of());
@@ -46,7 +49,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
   public static final MatchField LEAVING =
       Field.METADATA.is(TableLayout.EGRESS_BIT, TableLayout.EGRESS_BIT);
 
-  /** Returns the egress of a switch as it is desired now. */
+  /** Returns the desired egress of a switch. */
   public static Egress of(NetworkView view, DatapathId id) {
     boolean entered =
         view.flow(entry(id)).filter(rule -> rule.state() != FlowState.PENDING_REMOVE).isPresent();
@@ -65,7 +68,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   /**
-   * Returns the switch whose egress may have changed by an event other than a restored snapshot.
+   * Returns the switch whose egress an event may have changed. Restored snapshots are not covered.
    */
   public static Optional<DatapathId> changedBy(NetworkEvent event) {
     if (event instanceof NetworkEvent.GroupChanged changed && isOurs(changed.entry().group())) {
@@ -78,7 +81,9 @@ public record Egress(int table, SortedSet<Integer> ports) {
         : Optional.empty();
   }
 
-  /** Returns whether egress groups of a switch are to go; rules there may still refer to them. */
+  /**
+   * Returns whether egress groups of a switch are being removed. Its rules may still refer to them.
+   */
   public static boolean isShrinking(NetworkView view, DatapathId dpid) {
     return view.groups(dpid).stream()
         .anyMatch(entry -> entry.state() == FlowState.PENDING_REMOVE && isOurs(entry.group()));
@@ -93,7 +98,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
     return sw.tables() - 1;
   }
 
-  /** Returns the key of the rule that takes {@link #LEAVING} frames from table 0 on their way. */
+  /** Returns the key of the rule in table 0 that matches {@link #LEAVING} frames. */
   public static FlowKey entry(DatapathId dpid) {
     return new FlowKey(dpid, 0, TableLayout.EGRESS_PRIORITY, Match.of(LEAVING));
   }
@@ -115,7 +120,10 @@ public record Egress(int table, SortedSet<Integer> ports) {
     return TableLayout.EGRESS_GROUPS | (port & 0xffff);
   }
 
-  /** Returns actions as the switch gets them. Reserved ports that flood become a list of ports. */
+  /**
+   * Returns actions in the form in which they are sent to the switch. A flood becomes a list of
+   * ports.
+   */
   public List<Action> apply(List<Action> actions) {
     if (ports.isEmpty()) {
       return actions;
@@ -134,14 +142,14 @@ public record Egress(int table, SortedSet<Integer> ports) {
     return applied;
   }
 
-  /** Returns a rule as the switch gets it. */
+  /** Returns a rule in the form in which it is sent to the switch. */
   public FlowRule apply(FlowRule rule) {
     return ports.isEmpty() || rule.table() == table || rule.owner().equals(MIRROR)
         ? rule
         : rule.toBuilder().actions(apply(rule.actions())).build();
   }
 
-  /** Returns a group as the switch gets it. */
+  /** Returns a group in the form in which it is sent to the switch. */
   public Group apply(Group group) {
     List<Group.Bucket> buckets =
         group.buckets().stream()

@@ -11,8 +11,8 @@ import java.util.Comparator;
  */
 public record HostKey(MacAddress mac, int vlan) implements Comparable<HostKey> {
   /**
-   * Orders sightings of one host: the later one is greater; of two at the same time, the one at the
-   * smaller location.
+   * Orders the sightings of one host, so that the greatest one wins. A later sighting is greater.
+   * If the times are equal, the sighting at the smaller location is greater.
    */
   static final Comparator<Host> BY_SIGHTING =
       Comparator.comparingLong(Host::sinceMillis)

@@ -17,8 +17,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Distinct hosts, sorted by MAC address and VLAN. Immutable; a changed table shares all but a few
- * nodes with this one, so a change costs no more with many hosts than a lookup does.
+ * An immutable list of hosts, sorted by MAC address and VLAN, with indexes by address and location.
+ * It uses persistent trees, so a change takes logarithmic time.
  */
 final class HostTable extends AbstractList<Host> implements RandomAccess {
   private static final Comparator<InetAddress> ADDRESS_ORDER =
@@ -53,7 +53,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     return table;
   }
 
-  /** Returns a table that has this host as given; the same instance if this one does. */
+  /** Returns a table with this host added or replaced, or the same table if nothing changes. */
   HostTable with(Host host) {
     HostKey key = HostKey.of(host);
     if (host.equals(byKey.get(key))) {

@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 
-/** Links in their order, which can also be found by the switch where they end. Immutable. */
+/** An immutable sorted set of links that can be searched by the switch at either end. */
 final class LinkTable extends ForwardingSortedSet<Link> {
   private final SortedSet<Link> links;
   private final Supplier<SortedSet<Link>> reversed;
 
   /**
-   * @param reversed the reverse of each link
+   * Creates a table.
+   *
+   * @param reversed returns the reverse of each link
    */
   LinkTable(SortedSet<Link> links, Supplier<SortedSet<Link>> reversed) {
     this.links = links;

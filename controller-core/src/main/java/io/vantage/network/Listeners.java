@@ -5,7 +5,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Event subscribers. One that throws is logged and does not affect the others. Thread-safe. */
+/**
+ * The subscribers to network events. An exception in one listener is logged, and does not affect
+ * the others. Thread-safe.
+ */
 final class Listeners {
   private static final Logger log = LoggerFactory.getLogger(Listeners.class);
 

@@ -24,13 +24,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The view of what this replica has applied, across the state machines of all partitions. Create it
- * first, pass its {@link #stateMachine machines} to the cluster, then both to {@link
+ * Implements {@link NetworkView} on the state machines of all partitions on this replica. Create it
+ * first, pass its {@link #stateMachine state machines} to the cluster, and then pass both to {@link
  * ReplicatedNetwork}.
  *
- * <p>A read shows each switch with its ports and links, each host and each desired entry as one
- * command left it. A read across partitions, or of several desired entries of a switch, may fall
- * between two commands.
+ * <p>A read of one switch with its ports and links, one host, or one desired entry is atomic. A
+ * read of several partitions or several desired entries may see a command that is applied in
+ * between.
  */
 public final class LocalView implements NetworkView {
   private static final Comparator<FlowEntry> TABLE_ORDER =
@@ -48,14 +48,17 @@ public final class LocalView implements NetworkView {
   /**
    * The data partitions that this replica has opened.
    *
-   * @param first how many of them hold the state of apps
-   * @param configured the same, as the settings have it
-   * @param known whether the cluster has told {@code first}
+   * @param first the number of partitions that the cluster started with, which hold the state of
+   *     apps
+   * @param configured that number according to this replica's settings
+   * @param known whether {@code first} was confirmed by the cluster
    */
   private record Partitions(List<PartitionId> data, int first, int configured, boolean known) {}
 
   /**
-   * @param partitions those of a new cluster, including {@link PartitionId#SYSTEM}
+   * Creates an empty view.
+   *
+   * @param partitions the partitions of a new cluster, including {@link PartitionId#SYSTEM}
    */
   public LocalView(Collection<PartitionId> partitions) {
     listeners = new Listeners();
@@ -77,21 +80,21 @@ public final class LocalView implements NetworkView {
     this.subscriber = subscriber;
   }
 
-  /** Returns the {@link #stateMachine} of a partition; creates it if the partition is new. */
+  /** Returns the {@link #stateMachine} of a partition, and creates it if the partition is new. */
   public NetworkStateMachine open(PartitionId partition) {
     return machines.computeIfAbsent(
         partition, id -> new NetworkStateMachine(id, listeners, copies));
   }
 
-  /** Shows the partitions of the cluster, which has opened them all. */
+  /** Sets the cluster's partitions, which must all be open. */
   void setPartitions(PartitionCount count) {
     partitionInfo.set(
         new Partitions(count.ids(), count.initial(), partitionInfo.get().configured, true));
   }
 
   /**
-   * Returns whether a command may have been addressed by wrong settings, before {@link
-   * #setPartitions}.
+   * Returns whether a command names the wrong partition, because it was built from wrong settings
+   * before {@link #setPartitions} was called.
    */
   boolean isMisaddressed(NetworkCommand.ForKey command) {
     Partitions now = partitionInfo.get();
@@ -110,12 +113,12 @@ public final class LocalView implements NetworkView {
   }
 
   /**
-   * Returns the desired state, of each partition as one command left it. A switch is in it once,
-   * with all changes that any of the partitions had applied here before the call.
+   * Returns the desired state, with an atomic copy of each partition. Each switch appears once,
+   * with all changes that this replica had applied before the call.
    *
    * @param data the {@link #dataPartitions} that the caller knows of
-   * @return empty if a switch is between two partitions here, or in one that was added since; try
-   *     again when this replica has caught up
+   * @return empty if a switch is between two partitions, or in a partition that the caller does not
+   *     know. Try again when this replica has caught up.
    */
   public Optional<DesiredState> desired(List<PartitionId> data) {
     List<PartitionCopy> all =
@@ -170,7 +173,8 @@ public final class LocalView implements NetworkView {
     }
     PartitionId assigned = assignments().get(dpid);
     if (assigned != null && !dataPartitions().contains(assigned)) {
-      return foundAt(dpid); // it was just added, and is not open here yet
+      // The partition was just added, and is not open on this replica yet.
+      return foundAt(dpid);
     } else if (assigned != null && machines.get(assigned).state().topology.hasTraceOf(dpid)) {
       return Optional.of(assigned);
     }
@@ -186,9 +190,9 @@ public final class LocalView implements NetworkView {
   }
 
   /**
-   * Returns where the switch is if its assignment has not arrived yet, or has arrived before the
-   * move that it belongs to. Partitions are applied independently, and a caller that has awaited a
-   * command in one of them must see its effect.
+   * Returns the partition whose state contains the switch. This is needed because partitions are
+   * applied independently, so the assignment may arrive earlier or later than the switch's state. A
+   * caller that has awaited a command must still see its effect.
    */
   private Optional<PartitionId> foundAt(DatapathId dpid) {
     return machines.entrySet().stream()
@@ -265,7 +269,8 @@ public final class LocalView implements NetworkView {
   }
 
   /**
-   * Reads from the partition that has the switch on this replica; again if it was moved meanwhile.
+   * Reads from the partition that has the switch on this replica. It retries if the switch is moved
+   * during the read.
    */
   private <T> T read(DatapathId dpid, T unknown, Function<PartitionState, T> reader) {
     while (true) {

@@ -6,9 +6,9 @@ import io.vantage.network.NetworkCommand.StageSwitch;
 import java.util.List;
 
 /**
- * A partition's relation to a switch that has ever been moved. Only a partition that {@link Held
- * holds} a switch accepts commands for it, and only those addressed to this very migration state: a
- * command sent before a move never takes effect after it.
+ * The state of a switch in one partition, with respect to moves. A partition accepts commands for a
+ * switch only in the state {@link Held}, and only if they name the same move. So a command that was
+ * sent before a move never takes effect after it.
  *
  * <pre>{@code
  * old partition:  Held ----freeze----> Frozen ---release---> Gone
@@ -20,7 +20,8 @@ import java.util.List;
  *                                         +------unstage---> Gone
  * }</pre>
  *
- * <p>Snapshots contain these records, except {@link Staged}: see {@link Snapshots.Staged}.
+ * <p>Snapshots contain these records directly, except that {@link Staged} is stored as {@link
+ * Snapshots.Staged}.
  */
 sealed interface MigrationState {
   DatapathId dpid();
@@ -32,16 +33,16 @@ sealed interface MigrationState {
   record Held(DatapathId dpid, long move) implements MigrationState {}
 
   /**
-   * The switch is about to leave; its state no longer changes.
+   * The switch is about to leave, and its state no longer changes.
    *
    * @param generation the last generation ID that a role request may have carried before the freeze
    */
   record Frozen(DatapathId dpid, long move, long generation) implements MigrationState {}
 
   /**
-   * The switch may arrive; its state is being copied.
+   * The switch's state is being copied to this partition.
    *
-   * @param parts those of the newest attempt that have arrived; not empty
+   * @param parts the parts of the newest attempt that have arrived. There is at least one.
    */
   record Staged(DatapathId dpid, long move, List<StageSwitch> parts) implements MigrationState {
     long attempt() {

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the moves of switches that the system partition records, on the replica that leads
- * it. Every step is a repeatable command, and the next step follows from committed state alone. So
- * a new leader can resume a move, and two drivers at once do no harm.
+ * Moves switches between partitions. It runs on the leader of the system partition, which records
+ * the moves. Every step is an idempotent command, and the next step depends only on committed
+ * state. So a new leader can resume a move, and two drivers at once do no harm.
  *
  * <pre>{@code
  * old partition       system partition         new partition
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *       |                 EndMove                    |  forgets the move
  * }</pre>
  *
- * <p>Thread-safe; never blocks.
+ * <p>Thread-safe, and never blocks.
  */
 public final class MoveDriver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MoveDriver.class);
@@ -50,12 +50,15 @@ public final class MoveDriver implements AutoCloseable {
   /** Time between two attempts at a failed step. */
   static final Duration INTERVAL = Duration.ofMillis(200);
 
-  /** More copies than a leader of the system partition makes in one term. */
+  /**
+   * An upper bound on the copy attempts that a leader of the system partition makes in one term.
+   */
   private static final long ATTEMPTS_PER_TERM = 1 << 24;
 
   /**
-   * More leaders than the old partition elects while a switch is leaving. Their generation IDs stay
-   * below that of the new master, so they serve the switch until it takes over, but not after.
+   * An upper bound on the elections in the old partition during a move. The new master's generation
+   * ID is higher by this much, so leaders of the old partition can serve the switch until the new
+   * master takes over, but not afterwards.
    */
   private static final long LATER_TERMS = 1 << 24;
 
@@ -90,7 +93,7 @@ public final class MoveDriver implements AutoCloseable {
             this::resumeMoves, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Stops; the next leader resumes ongoing moves. */
+  /** Stops this driver. The next leader resumes the moves in progress. */
   @Override
   public void close() {
     closed = true;
@@ -203,7 +206,10 @@ public final class MoveDriver implements AutoCloseable {
             });
   }
 
-  /** The old partition keeps its copy until this succeeds, so it can be copied again. */
+  /**
+   * Activates the switch in the new partition. The old partition keeps its state until this
+   * succeeds, so the state can be copied again if necessary.
+   */
   private CompletableFuture<?> activate(SwitchMove move) {
     MigrationState old = view.stateMachine(move.from()).state().migration.of(move.dpid());
     if (old.move() > move.id() || old instanceof MigrationState.Gone && old.move() == move.id()) {

@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
-/** A request to move a switch, made at any replica; a {@link MoveDriver} carries it out. */
+/**
+ * Requests the move of a switch from any replica, and waits for the result. A {@link MoveDriver}
+ * carries the move out.
+ */
 public final class MoveRequest implements NetworkListener {
   private final Network network;
   private final DatapathId dpid;
@@ -34,10 +37,12 @@ public final class MoveRequest implements NetworkListener {
   }
 
   /**
-   * Moves the switch, with all its state, to the partition; call it once. Commands for the switch
-   * wait meanwhile; none is lost. Completes when the move is over; if the switch was there already,
-   * with a move from that partition to itself. Fails like {@link Network#submit}, and with {@link
-   * java.util.concurrent.TimeoutException} at the deadline; the move then continues.
+   * Moves the switch with all its state to the partition. Call it only once. Commands for the
+   * switch wait during the move, and none is lost.
+   *
+   * <p>The future completes when the move has ended. If the switch is already there, the result is
+   * a move from that partition to itself. It fails like {@link Network#submit}, or with {@link
+   * java.util.concurrent.TimeoutException} at the deadline, in which case the move continues.
    */
   public CompletableFuture<MoveEnded> submit(Duration deadline) {
     if (network.view().assignments().get(dpid) == null) {
@@ -56,7 +61,8 @@ public final class MoveRequest implements NetworkListener {
             (applied, error) -> {
               if (error != null) {
                 end.completeExceptionally(MoveDriver.unwrap(error));
-              } else if (changed < begun) { // it has changed nothing, or too early
+              } else if (changed < begun) {
+                // The command changed nothing, or its event came before we knew its index.
                 completeFromView();
               }
             });
@@ -86,7 +92,7 @@ public final class MoveRequest implements NetworkListener {
     }
   }
 
-  /** Completes with what the view shows, unless the move is ongoing. */
+  /** Completes the request from the view, unless the move is still in progress. */
   private void completeFromView() {
     if (!network.view().moves().containsKey(dpid)) {
       PartitionId at = network.view().assignments().get(dpid);

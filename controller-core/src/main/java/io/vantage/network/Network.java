@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The replicated network: reads go to {@link #view}, changes through {@link #submit}. */
+/**
+ * The replicated state of the network. Read it through {@link #view}, and change it through {@link
+ * #submit}.
+ */
 public interface Network {
   /** How long {@link #change} waits for the view. */
   Duration VIEW_TIMEOUT = Duration.ofSeconds(10);
@@ -13,14 +16,19 @@ public interface Network {
   NetworkView view();
 
   /**
-   * Commits a command exactly once, in the partition that it belongs to, whichever replica leads
-   * it. Commands submitted by one thread to one partition take effect in that order; waiting
-   * commands may share a log entry.
+   * Commits a command exactly once in its partition, whichever replica leads that partition.
+   * Commands that one thread submits to one partition take effect in that order. Several commands
+   * may share a log entry.
    *
-   * <p>Fails with {@link CommandRejectedException} if the state machine rejected it, {@link
-   * StaleVersionException} if its condition did not hold, {@link UnknownSwitchException} if the
-   * switch has no partition, {@link io.vantage.cluster.OverloadedException} or {@link
-   * java.util.concurrent.TimeoutException}.
+   * <p>The future fails with:
+   *
+   * <ul>
+   *   <li>{@link CommandRejectedException} if the state machine rejects the command
+   *   <li>{@link StaleVersionException} if the command's condition does not hold
+   *   <li>{@link UnknownSwitchException} if the switch has no partition
+   *   <li>{@link io.vantage.cluster.OverloadedException} or {@link
+   *       java.util.concurrent.TimeoutException} if the cluster cannot commit it in time
+   * </ul>
    */
   CompletableFuture<Receipt> submit(NetworkCommand command);
 
@@ -29,12 +37,11 @@ public interface Network {
 
   /**
    * Commits a command like {@link #submit}, and completes when this replica's view shows its
-   * effect. The command may depend on the view, for example {@link
-   * NetworkCommand.ReplaceConfiguration}: of simultaneous changes one is committed, and the others
-   * are made again from its result.
+   * effect. If a conditional command such as {@link NetworkCommand.ReplaceConfiguration} loses
+   * against a concurrent change, it is built again from the updated view and retried.
    *
-   * @param command returns the command; may be called several times, by any thread. If it throws,
-   *     the change fails
+   * @param command builds the command. It may be called several times, on any thread. If it throws,
+   *     the change fails.
    */
   default CompletableFuture<Receipt> change(Supplier<? extends NetworkCommand> command) {
     CompletableFuture<Receipt> submitted;

@@ -29,7 +29,7 @@ import java.util.Set;
  * partitions involved in a move, {@link ForPartition} commands to the partition they name.
  */
 public sealed interface NetworkCommand {
-  /** Returns the first level that has this command; below it, every replica refuses it. */
+  /** Returns the first level that has this command. Below that level, every replica refuses it. */
   default Level since() {
     return Level.FIRST;
   }
@@ -43,8 +43,8 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * A step in moving a switch, proposed only by the leader of the system partition. A step that is
-   * repeated or late changes nothing.
+   * A step in moving a switch. Only the leader of the system partition proposes it. A repeated or
+   * late step changes nothing.
    */
   sealed interface ForMove extends NetworkCommand {
     DatapathId dpid();
@@ -66,8 +66,8 @@ public sealed interface NetworkCommand {
   /**
    * Puts an entry of an app's state.
    *
-   * @param expected version that the entry must have, {@link #ABSENT} or {@link #ANY_VERSION};
-   *     otherwise the result is {@link CommandResult.Stale}
+   * @param expected the version that the entry must have, or {@link #ABSENT} or {@link
+   *     #ANY_VERSION}. If it does not match, the result is {@link CommandResult.Stale}.
    */
   record PutState(PartitionId partition, StateKey key, String value, long expected)
       implements ForKey {
@@ -78,7 +78,7 @@ public sealed interface NetworkCommand {
     public static final long ABSENT = 0;
   }
 
-  /** Removes an entry of an app's state if it has the expected version; see {@link PutState}. */
+  /** Removes an entry of an app's state if it has the expected version. See {@link PutState}. */
   record RemoveState(PartitionId partition, StateKey key, long expected) implements ForKey {}
 
   /** Adds to a counter, which starts at 0. */
@@ -93,16 +93,16 @@ public sealed interface NetworkCommand {
   /** Sets a configuration value. */
   record SetConfiguration(String key, String value) implements ForSystem {}
 
-  /** Sets a configuration value unless the key has one; the view shows which value won. */
+  /** Sets a configuration value unless the key already has one. */
   record InitializeConfiguration(String key, String value) implements ForSystem {}
 
   record RemoveConfiguration(String key) implements ForSystem {}
 
   /**
-   * Sets or removes a configuration value if it still is as expected; otherwise the result is
+   * Sets or removes a configuration value if it has the expected value. Otherwise the result is
    * {@link CommandResult.Stale}.
    *
-   * @param value empty to remove it
+   * @param value the new value, or empty to remove it
    */
   record ReplaceConfiguration(String key, String expected, Optional<String> value)
       implements ForSystem {}
@@ -133,9 +133,9 @@ public sealed interface NetworkCommand {
   record BeginMove(DatapathId dpid, PartitionId to) implements ForSystem {}
 
   /**
-   * Commits or aborts a move that is being prepared; the first decision is final.
+   * Commits or aborts a move that is being prepared. The first decision is final.
    *
-   * @param reason why it is aborted, else empty
+   * @param reason why the move is aborted, or an empty string
    */
   record DecideMove(DatapathId dpid, long move, boolean commit, String reason)
       implements ForSystem {}
@@ -153,8 +153,8 @@ public sealed interface NetworkCommand {
   /**
    * Sends a part of the switch's state to the new partition.
    *
-   * @param attempt number of the copy; a later one starts over
-   * @param part counted from 0, without gaps
+   * @param attempt the number of the copy attempt. A later attempt starts from the beginning.
+   * @param part the number of the part, counted from 0 without gaps
    */
   record StageSwitch(
       DatapathId dpid, long move, long attempt, int part, boolean last, SwitchImage image)
@@ -197,10 +197,10 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Changes a group or meter if it still has this revision; otherwise the result is {@link
+   * Changes a group or meter if it still has the given revision. Otherwise the result is {@link
    * CommandResult.Stale}.
    *
-   * @param revision as the view shows it; 0 for any existing one
+   * @param revision the revision in the view, or 0 for any existing entry
    * @param command puts or removes one group or meter
    */
   record IfRevision(long revision, ForSwitch command) implements ForSwitch {
@@ -219,7 +219,10 @@ public sealed interface NetworkCommand {
     }
   }
 
-  /** Records that a switch is connected, with exactly these ports; none leaves them as they are. */
+  /**
+   * Records that a switch is connected and has exactly these ports. An empty list leaves the ports
+   * unchanged.
+   */
   record ConnectSwitch(SwitchInfo description, List<Port> ports) implements ForSwitch {
     public ConnectSwitch {
       ports = List.copyOf(ports);
@@ -231,7 +234,7 @@ public sealed interface NetworkCommand {
     }
   }
 
-  /** Records a switch as not connected, unless it is known, so that it can have rules. */
+  /** Adds an unknown switch as disconnected, so that it can have rules before it connects. */
   record DeclareSwitch(SwitchInfo description) implements ForSwitch {
 
     @Override
@@ -243,16 +246,19 @@ public sealed interface NetworkCommand {
   /** Records that the leader of its partition has no connection to the switch. */
   record DisconnectSwitch(DatapathId dpid) implements ForSwitch {}
 
-  /** Removes a switch with its ports, rules, groups and meters; rejected while it is connected. */
+  /**
+   * Removes a switch with its ports, rules, groups and meters. It is rejected while the switch is
+   * connected.
+   */
   record RemoveSwitch(DatapathId dpid) implements ForSwitch {}
 
-  /** Changes many ports of a switch in one step, which costs about as much as changing one. */
+  /** Adds, changes and removes ports of a switch in one step. */
   record UpdatePorts(DatapathId dpid, List<Port> changed, List<Integer> removed)
       implements ForSwitch {}
 
   /**
-   * Adds a link to the partition of the switch where it starts. If it is the first link at its
-   * port, the hosts there are removed: they had been seen through the link.
+   * Adds a link to the partition of the switch where it starts. The first link at a port removes
+   * the hosts at that port, because they were really seen through the link.
    */
   record UpdateLink(Link link) implements ForSwitch {
     @Override
@@ -269,8 +275,8 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Adds a host, or addresses that it was seen with, to the partition of the switch it is attached
-   * to. Rejected if the switch or the port is unknown.
+   * Adds a host, or new addresses of a host, to the partition of its switch. It is rejected if the
+   * switch or the port is unknown.
    */
   record UpdateHost(Host host) implements ForSwitch {
     @Override
@@ -298,10 +304,10 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Removes a host from this switch; has no effect if it has since moved elsewhere or was learned
-   * here again.
+   * Removes a host from this switch. It has no effect if the host has moved or was learned again
+   * since.
    *
-   * @param sinceMillis wall-clock time at which the host to be removed was learned
+   * @param sinceMillis the wall-clock time at which the host to be removed was learned
    */
   record RemoveHost(DatapathId dpid, MacAddress mac, int vlan, long sinceMillis)
       implements ForSwitch {
@@ -311,8 +317,8 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Adds flow rules to a switch; a rule with the same key is replaced. Adding the same rule again
-   * restarts its timeouts, and otherwise has no effect.
+   * Adds flow rules to a switch, and replaces rules with the same key. Adding an identical rule
+   * again only restarts its timeouts.
    */
   record AddFlows(DatapathId dpid, List<FlowRule> rules) implements ForSwitch {
     public AddFlows {
@@ -365,18 +371,19 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Ensures that the switch's next generation IDs exceed {@code observed}, an ID that the switch
-   * has reported; see {@link NetworkView#generationBase}.
+   * Makes the switch's next generation IDs greater than {@code observed}, which the switch has
+   * reported. See {@link NetworkView#generationBase}.
    */
   record RaiseGeneration(DatapathId dpid, long observed) implements ForSwitch {}
 
   /**
-   * A report on one flow rule, group or meter; ignored unless {@code revision} is still the newest
-   * of that key.
+   * A report on one flow rule, group or meter. It is ignored unless {@code revision} is still the
+   * newest revision of that key.
    *
-   * @param removed whether the switch has removed the entry, as requested or on a timeout
-   * @param state {@code ADDED}, {@code FAILED}, or {@code PENDING_ADD} if the entry has disappeared
-   *     from the switch and must be sent again
+   * @param state {@code ADDED}, {@code FAILED}, {@code PENDING_ADD} if the entry must be sent
+   *     again, or {@code PENDING_REMOVE} if the switch has removed the entry, on request or after a
+   *     timeout
+   * @param cause why the entry has failed, which is ignored in other states
    */
   record Report<K>(K key, long revision, FlowState state, FailureCause cause, String reason) {
     /** Reports that the switch has confirmed the entry. */

@@ -18,12 +18,12 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Turns many rules, for any switches, into commands: grouped by switch, in the given order, and
- * split so that each fits into a log entry. Each command is atomic; the commands of one call are
- * not atomic together.
+ * Builds the commands for many rules on any switches. The rules are grouped by switch, kept in
+ * order, and split so that each command fits into a log entry. Each command is atomic, but several
+ * commands together are not.
  */
 public final class NetworkCommands {
-  /** Maximum length of an encoded command in bytes; below the limit of a log entry. */
+  /** The maximum length of an encoded command in bytes. It is below the limit of a log entry. */
   public static final int MAX_BYTES = 48 * 1024;
 
   private NetworkCommands() {}
@@ -52,9 +52,8 @@ public final class NetworkCommands {
   }
 
   /**
-   * Adds one command for all items, or several if they do not fit into one log entry.
-   *
-   * @param items an item that is too large by itself is refused on submission
+   * Adds one command for all items, or several if they do not fit into one log entry. A single item
+   * that is too large is refused later, when it is submitted.
    */
   static <T, C extends NetworkCommand> void split(
       List<T> items, Function<List<T>, C> command, List<C> into) {

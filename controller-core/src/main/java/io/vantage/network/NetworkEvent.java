@@ -20,19 +20,25 @@ public sealed interface NetworkEvent {
     REMOVED
   }
 
-  /** A switch was added, changed or removed; its rules, groups and meters go without events. */
+  /**
+   * A switch was added, changed or removed. Its rules, groups and meters are removed without
+   * events.
+   */
   record SwitchChanged(Change change, SwitchInfo sw) implements NetworkEvent {}
 
   record PortChanged(Change change, Port port) implements NetworkEvent {}
 
   /**
-   * A link was reported or removed. The topology shows it only while both of its ports are up:
-   * follow {@link PortChanged} and {@link SwitchChanged} too.
+   * A link was added or removed. The topology shows a link only while both its ports are up, so
+   * listeners should also handle {@link PortChanged} and {@link SwitchChanged}.
    */
   record LinkChanged(Change change, Link link) implements NetworkEvent {}
 
   /**
-   * @param before where the host was until now; its location if it is new or has not moved
+   * A host was added, changed or removed.
+   *
+   * @param before the host's previous location. It equals the current one if the host is new or has
+   *     not moved.
    */
   record HostChanged(Change change, Host host, ConnectPoint before) implements NetworkEvent {}
 
@@ -49,9 +55,9 @@ public sealed interface NetworkEvent {
   record MoveChanged(SwitchMove move) implements NetworkEvent {}
 
   /**
-   * A move is over.
+   * A move has ended.
    *
-   * @param move with its last phase, {@code COMMITTED} or {@code ABORTED}
+   * @param move the move with its last phase, {@code COMMITTED} or {@code ABORTED}
    * @param pauseNanos how long commands for the switch had to wait, if known
    */
   record MoveEnded(SwitchMove move, long pauseNanos) implements NetworkEvent {}
@@ -62,6 +68,6 @@ public sealed interface NetworkEvent {
   /** An entry of an app's state was put or removed. */
   record StateChanged(Change change, StateEntry entry) implements NetworkEvent {}
 
-  /** The partition's state was replaced by a snapshot; read the view again. */
+  /** The partition's state was replaced by a snapshot. Listeners must read the view again. */
   record PartitionRestored(PartitionId partition) implements NetworkEvent {}
 }

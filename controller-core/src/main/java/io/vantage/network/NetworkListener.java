@@ -6,11 +6,11 @@ import io.vantage.cluster.PartitionId;
 @FunctionalInterface
 public interface NetworkListener {
   /**
-   * Called on the partition's apply thread, in commit order within the partition. Must not block or
-   * throw.
+   * Handles an event. It is called on the partition's apply thread, in commit order within the
+   * partition, and must not block or throw.
    *
-   * @param index log index of the command that caused the event, which several commands may share;
-   *     for {@link NetworkEvent.PartitionRestored}, that of the newest command in the snapshot
+   * @param index the log index of the command that caused the event. Several commands may share an
+   *     index. For {@link NetworkEvent.PartitionRestored}, it is the last index in the snapshot.
    */
   void onEvent(PartitionId partition, long index, NetworkEvent event);
 }

@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The replicated state of one partition. Applies {@link NetworkCommand}s encoded by {@link
- * NetworkTypes#CODEC} and returns an encoded {@link CommandResult}; an empty one stands for {@link
- * CommandResult.Done}.
+ * The state machine of one partition. It applies {@link NetworkCommand}s that are encoded by {@link
+ * NetworkTypes#CODEC}, and returns an encoded {@link CommandResult}. An empty result stands for
+ * {@link CommandResult.Done}.
  *
- * <p>{@link StateMachine}'s methods run on the partition's apply thread; {@link LocalView} reads
- * from any thread.
+ * <p>The methods of {@link StateMachine} run on the partition's apply thread. {@link LocalView}
+ * reads from any thread.
  */
 public final class NetworkStateMachine implements StateMachine {
   private static final byte[] DONE = new byte[0];
@@ -85,7 +85,10 @@ public final class NetworkStateMachine implements StateMachine {
     return state.apply(command, term);
   }
 
-  /** Returns the desired state between two commands, on any thread; the next command waits. */
+  /**
+   * Returns an atomic copy of the desired state. It may be called on any thread, and delays the
+   * next command.
+   */
   synchronized PartitionCopy copy() {
     return PartitionCopy.of(state);
   }
@@ -98,7 +101,8 @@ public final class NetworkStateMachine implements StateMachine {
   /**
    * {@inheritDoc}
    *
-   * @throws IncompatibleUpdateException if the snapshot cannot be read; the state is unchanged then
+   * @throws IncompatibleUpdateException if the snapshot cannot be read. The state is then
+   *     unchanged.
    */
   @Override
   public void restore(long index, InputStream in) throws IOException {

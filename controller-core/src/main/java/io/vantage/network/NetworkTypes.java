@@ -8,15 +8,17 @@ import io.vantage.model.FlowKey;
 import java.util.List;
 
 /**
- * The format of commands, results and snapshots. Commands have their type IDs in {@link
- * PartitionState}, most records of snapshots in {@link Snapshots.Loader}, all others here. Never
- * reuse an ID for another type. Raise {@link #VERSION} when a stored record changes its components,
- * or a stored enum its constants; a type with a new ID needs no new version.
+ * Defines the stored format of commands, results and snapshots. The type IDs of commands are in
+ * {@link PartitionState}, those of most snapshot records are in {@link Snapshots.Loader}, and all
+ * others are here.
+ *
+ * <p>Never reuse an ID for another type. Raise {@link #VERSION} when the components of a stored
+ * record or the constants of a stored enum change. A new type with a new ID needs no new version.
  */
 public final class NetworkTypes {
   public static final int VERSION = 1;
 
-  /** The shared codec; thread-safe. */
+  /** The shared codec, which is thread-safe. */
   public static final RecordCodec CODEC = new RecordCodec(VERSION, types());
 
   private NetworkTypes() {}

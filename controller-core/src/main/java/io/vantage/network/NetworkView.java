@@ -14,19 +14,28 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The network's state as applied on this replica, across all partitions. Reads never leave the
- * process and never block; values and collections are immutable snapshots. Thread-safe.
+ * The network's state as this replica has applied it, across all partitions. Reads are local and
+ * never block. All returned values and collections are immutable snapshots. Thread-safe.
  */
 public interface NetworkView {
-  /** Returns switches, ports, links and hosts; the same instance until one of them changes. */
+  /**
+   * Returns the switches, ports, links and hosts. It is the same instance until one of them
+   * changes.
+   */
   Topology topology();
 
-  /** Returns the desired rules of a switch by table, highest priority first; empty if unknown. */
+  /**
+   * Returns the desired rules of a switch by table, highest priority first. The list is empty for
+   * an unknown switch.
+   */
   default List<FlowEntry> flows(DatapathId dpid) {
     return flows(dpid, any -> true);
   }
 
-  /** Returns some of the rules, in the same order; much faster than sorting all of them first. */
+  /**
+   * Returns the rules that pass a filter, in the same order. This is much faster than filtering the
+   * sorted list.
+   */
   List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> filter);
 
   /** Returns the number of {@link #flows}, in constant time. */
@@ -39,14 +48,14 @@ public interface NetworkView {
   List<MeterEntry> meters(DatapathId dpid);
 
   /**
-   * Returns the partition that owns a switch, once assigned. During a move, it is the one whose
-   * copy of the switch this view shows.
+   * Returns the partition that owns a switch, or empty if it is not assigned yet. During a move, it
+   * is the partition whose copy of the switch this view shows.
    */
   Optional<PartitionId> partitionOf(DatapathId dpid);
 
   /**
-   * Returns whether that partition has released the switch to another, which lags behind in this
-   * view.
+   * Returns whether the switch's old partition has released it, while this replica has not yet
+   * applied its arrival in the new partition.
    */
   boolean isReleased(DatapathId dpid);
 
@@ -56,8 +65,9 @@ public interface NetworkView {
   Map<DatapathId, SwitchMove> moves();
 
   /**
-   * Returns the offset added to the Raft term to form the switch's generation ID; raised when the
-   * switch reports a greater ID than the cluster would send, as after the cluster was wiped.
+   * Returns the offset that is added to the Raft term to form the switch's generation ID. It is
+   * raised if the switch reports a greater ID than the cluster would send, for example after the
+   * cluster's data was wiped.
    */
   long generationBase(DatapathId dpid);
 
@@ -77,13 +87,16 @@ public interface NetworkView {
    */
   PartitionId partitionOf(StateKey key);
 
-  /** Returns the data partitions, in order; more may be added. */
+  /** Returns the data partitions, in order. Partitions may be added later. */
   List<PartitionId> dataPartitions();
 
-  /** Registers a listener; closing the returned handle ends the subscription. */
+  /** Registers a listener. Closing the returned handle ends the subscription. */
   Subscription subscribe(NetworkListener listener);
 
-  /** Returns this view with another way to subscribe, such as one with a thread of its own. */
+  /**
+   * Returns this view with another implementation of {@link #subscribe}, for example one that calls
+   * listeners on an app's thread.
+   */
   NetworkView subscribingBy(Function<NetworkListener, Subscription> subscriber);
 
   /** The handle of a subscription. */

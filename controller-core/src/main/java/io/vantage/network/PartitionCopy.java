@@ -20,9 +20,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A partition's share of the {@link DesiredState}, between two commands.
+ * An atomic copy of one partition's part of the {@link DesiredState}.
  *
- * @param migrations of each switch that is here, or has ever been moved in or out
+ * @param migrations the migration state of each switch that is in the partition, or has ever been
+ *     moved in or out
  */
 record PartitionCopy(
     Map<DatapathId, MigrationState> migrations,
@@ -34,7 +35,7 @@ record PartitionCopy(
   record Contents(
       KnownSwitch known, List<MeterEntry> meters, List<GroupEntry> groups, List<FlowEntry> flows) {}
 
-  /** Copies references only. No command may be applied meanwhile. */
+  /** Copies a partition's state, by reference only. No command may be applied meanwhile. */
   static PartitionCopy of(PartitionState state) {
     Map<DatapathId, MigrationState> migrations = new HashMap<>(state.migration.bySwitch);
     Map<DatapathId, Contents> switches = new HashMap<>();
@@ -54,10 +55,10 @@ record PartitionCopy(
   }
 
   /**
-   * Joins the copies of all partitions, with each switch once. They were made at different times,
-   * so a switch that was moved may be in several of them, or in none.
+   * Joins the copies of all partitions, so that each switch appears once. The copies were made at
+   * different times, so a moved switch may be in several of them, or in none.
    *
-   * @return empty if the latest state of a switch may be in none of them
+   * @return empty if the latest state of a switch may be in none of the copies
    */
   static Optional<DesiredState> join(List<PartitionCopy> copies) {
     List<Contents> switches = new ArrayList<>();
@@ -72,7 +73,8 @@ record PartitionCopy(
       if (owner.isEmpty()) {
         return Optional.empty();
       }
-      owner.map(copy -> copy.switches.get(id)).ifPresent(switches::add); // else it was removed
+      // absent if it was removed
+      owner.map(copy -> copy.switches.get(id)).ifPresent(switches::add);
     }
     Map<StateKey, String> entries = new TreeMap<>();
     Map<String, String> configuration = new TreeMap<>();
@@ -94,9 +96,9 @@ record PartitionCopy(
   }
 
   /**
-   * A partition that holds a switch has all its changes until then. So has one that has frozen it,
-   * unless the switch was held elsewhere since: that shows in the copy of the move's target, as
-   * held or as a later move.
+   * Returns the copy that has the latest state of a switch. That is a partition that holds the
+   * switch, or else one that froze it for the newest move. If the switch had been held elsewhere
+   * since the freeze, another copy would show it as held, or show a later move.
    */
   private static Optional<PartitionCopy> owner(DatapathId id, List<PartitionCopy> copies) {
     List<PartitionCopy> newestFirst =

@@ -44,11 +44,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The whole state of one partition, and the rules by which commands change it. */
+/** Holds the whole state of one partition, and applies commands to it. */
 final class PartitionState {
   final PartitionId partition;
 
-  /** Newest revision of a flow rule, group or meter; grows with every change of a desired value. */
+  /**
+   * The newest revision of a flow rule, group or meter. It grows with every change of a desired
+   * value.
+   */
   final AtomicLong revisions = new AtomicLong();
 
   final SystemStore system;
@@ -84,7 +87,7 @@ final class PartitionState {
     addRulesForAll();
   }
 
-  /** Returns a state that is not shown to anybody. */
+  /** Returns an empty state that belongs to no view and publishes no events. */
   static PartitionState detached() {
     return new PartitionState(PartitionId.SYSTEM, new SwitchCopies(), event -> {});
   }
@@ -216,8 +219,8 @@ final class PartitionState {
   }
 
   /**
-   * Returns all records about a switch, except its generation base, as {@link #adopt} takes them.
-   * Not atomic: call it on the apply thread, or while the switch is frozen.
+   * Returns all records of a switch except its generation base, in the form that {@link #adopt}
+   * takes. It is not atomic, so call it on the apply thread or while the switch is frozen.
    */
   List<Object> items(DatapathId id) {
     SwitchState sw = topology.switches.get(id);
@@ -231,8 +234,8 @@ final class PartitionState {
   }
 
   /**
-   * Takes over a switch whose state was copied here; without events, since nothing has changed.
-   * Readers see the copy once {@link SwitchCopies#offer} has been called.
+   * Adds a switch whose state was copied to this partition. There are no events, because the switch
+   * itself has not changed. Readers see the copy after {@link SwitchCopies#offer} is called.
    */
   void adopt(Stream<Object> items) {
     Snapshots.Loader loader = new Snapshots.Loader(this);
@@ -250,8 +253,8 @@ final class PartitionState {
   }
 
   /**
-   * The {@link MigrationState}s of the switches that have ever been moved into or out of this
-   * partition. Written by the apply thread only; read by any thread.
+   * Stores the {@link MigrationState} of each switch that has ever been moved into or out of this
+   * partition. Only the apply thread writes, and any thread may read.
    */
   final class MigrationStore {
     final Map<DatapathId, MigrationState> bySwitch = new ConcurrentHashMap<>();
@@ -273,7 +276,7 @@ final class PartitionState {
       }
     }
 
-    /** Restores a state of a snapshot, which is not to be shown yet. */
+    /** Restores a migration state from a snapshot, without making it visible yet. */
     void restore(MigrationState known) {
       bySwitch.put(known.dpid(), known);
     }
@@ -334,14 +337,17 @@ final class PartitionState {
       if (now instanceof Frozen && now.move() == release.move()) {
         copies.keep(release.dpid(), partition, PartitionState.this);
         put(new Gone(release.dpid(), release.move()));
-        forgetDesired(release.dpid()); // without events: the switch is now in another partition
+        // No events are published, because the switch lives on in another partition.
+        forgetDesired(release.dpid());
         topology.drop(release.dpid());
       } else {
         check(release, now.move() >= release.move(), "it was never frozen");
       }
     }
 
-    /** Cancels a step, even one that has not arrived yet: it is then refused as too late. */
+    /**
+     * Cancels a step of a move. If that step has not arrived yet, it will be rejected as too late.
+     */
     void cancel(MigrationState next) {
       MigrationState now = of(next.dpid());
       boolean inProgress = now instanceof Frozen || now instanceof Staged;

@@ -3,10 +3,10 @@ package io.vantage.network;
 import io.vantage.cluster.PartitionId;
 
 /**
- * The receipt of a command that was committed and took effect.
+ * Proves that a command was committed and took effect.
  *
- * @param index commit index in {@code partition}; see {@link Network#await}
- * @param value new value if the command changed a counter, else 0
+ * @param index the commit index in {@code partition}, for {@link Network#await}
+ * @param value the new value if the command changed a counter, and otherwise 0
  */
 public record Receipt(PartitionId partition, long index, long value) {
   public Receipt(PartitionId partition, long index) {

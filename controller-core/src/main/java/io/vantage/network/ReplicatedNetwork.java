@@ -19,11 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The network on top of a cluster's logs. Commands for a switch that is being moved between
- * partitions wait until it has arrived. Thread-safe; never blocks.
+ * Implements {@link Network} on the logs of a cluster. Commands for a switch that is being moved
+ * between partitions wait until the move has ended. Thread-safe, and never blocks.
  */
 public final class ReplicatedNetwork implements Network {
-  /** The same limit as for a commit. */
+  /** How long a command may wait before it is proposed. It equals the timeout of a commit. */
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Maximum number of commands that wait for the end of the move of one switch. */
@@ -36,13 +36,17 @@ public final class ReplicatedNetwork implements Network {
   private final Map<DatapathId, SwitchCommandQueue> queues = new ConcurrentHashMap<>();
 
   /**
-   * @param view whose state machines apply the cluster's logs
+   * Creates the network.
+   *
+   * @param view the view whose state machines apply the cluster's logs
    */
   public ReplicatedNetwork(Cluster cluster, LocalView view) {
     this(cluster, view, WAIT_TIMEOUT);
   }
 
   /**
+   * Creates the network with another timeout, for tests.
+   *
    * @param waitTimeout how long a command for a switch may wait for the end of a move
    */
   ReplicatedNetwork(Cluster cluster, LocalView view, Duration waitTimeout) {
@@ -121,7 +125,10 @@ public final class ReplicatedNetwork implements Network {
     return cluster.partition(PartitionId.SYSTEM).propose(update);
   }
 
-  /** Only switches with a partition get a queue, which bounds the number of queues. */
+  /**
+   * Returns the queue of a switch. Only switches with a partition get one, which limits the number
+   * of queues.
+   */
   private SwitchCommandQueue queue(DatapathId dpid) {
     SwitchCommandQueue known = queues.get(dpid);
     if (known != null) {
@@ -141,7 +148,7 @@ public final class ReplicatedNetwork implements Network {
     }
   }
 
-  /** Returns the receipt of a command that took effect; throws if it did not. */
+  /** Returns the receipt of a command that took effect, and throws an exception otherwise. */
   static Receipt receipt(Committed committed) {
     CommandResult result = NetworkStateMachine.decodeResult(committed.result());
     long value = result instanceof CommandResult.CounterValue counted ? counted.value() : 0;
@@ -161,8 +168,8 @@ public final class ReplicatedNetwork implements Network {
 
   /**
    * Sends the commands for one switch to the partition that holds it, in the order in which they
-   * were submitted. While the switch is being moved they wait here; commands refused because of the
-   * move are resent before any later ones. Thread-safe.
+   * were submitted. While the switch is being moved, they wait here. Commands that were refused
+   * because of the move are sent again before any later ones. Thread-safe.
    */
   private final class SwitchCommandQueue {
     private final DatapathId dpid;
@@ -173,7 +180,10 @@ public final class ReplicatedNetwork implements Network {
     private Address last = new Address(PartitionId.SYSTEM, 0);
     private long submitted;
 
-    /** Number of commands sent; a refused one counts until this replica's view explains why. */
+    /**
+     * The number of commands in flight. A refused command counts until this replica's view shows
+     * the move that caused the refusal.
+     */
     private int inFlight;
 
     private boolean resending;
@@ -189,7 +199,9 @@ public final class ReplicatedNetwork implements Network {
     }
 
     /**
-     * @param plain the encoded command, as sent if the switch has never been moved
+     * Sends a command, or holds it until the switch accepts commands again.
+     *
+     * @param plain the encoded command, as it is sent if the switch has never been moved
      */
     CompletableFuture<Committed> submit(NetworkCommand.ForSwitch command, byte[] plain) {
       Waiting own;
@@ -235,7 +247,10 @@ public final class ReplicatedNetwork implements Network {
       return !waiting.isEmpty() || inFlight > 0 && (resending || !address.equals(last));
     }
 
-    /** Returns where this replica believes commands are accepted; empty while they are not. */
+    /**
+     * Returns the partition that accepts commands according to the local view, or empty during a
+     * move.
+     */
     private Optional<Address> address() {
       Optional<SwitchCopies.Holder> holder = view.copies.holder(dpid);
       if (holder.isPresent()) {
@@ -264,7 +279,10 @@ public final class ReplicatedNetwork implements Network {
       waiting.remove(command.number);
     }
 
-    /** Returns what handles the outcome; must be run outside the queue's lock. */
+    /**
+     * Proposes a command. Returns a task that handles the result, and must run outside the queue's
+     * lock.
+     */
     private Runnable send(Waiting command, Address address, byte[] plain) {
       if (inFlight == 0) {
         last = address;
@@ -294,7 +312,8 @@ public final class ReplicatedNetwork implements Network {
                 });
         return;
       }
-      settle(); // before the answer: what its receiver submits next need not wait
+      // This comes before the result, so that the caller's next command need not wait.
+      settle();
       if (error == null) {
         command.result.complete(committed);
       } else {

@@ -39,10 +39,11 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Writes and reads a partition's state; equal states produce equal bytes. A snapshot is a {@link
- * Header}, then records in a fixed order, then an {@link End}; each is a message of {@link
- * NetworkTypes} preceded by its length (4 bytes). Those that are no records of the state itself are
- * defined here.
+ * Writes and reads the snapshots of a partition. Equal states produce equal bytes.
+ *
+ * <p>A snapshot consists of a {@link Header}, records in a fixed order, and an {@link End}. Each is
+ * a message of {@link NetworkTypes}, preceded by its length in 4 bytes. Records that exist only in
+ * snapshots are defined here.
  */
 final class Snapshots {
   private static final RecordCodec CODEC = NetworkTypes.CODEC;
@@ -51,7 +52,9 @@ final class Snapshots {
   private Snapshots() {}
 
   /**
-   * @param revision newest revision assigned to a flow rule, group or meter
+   * The first record of a snapshot.
+   *
+   * @param revision the newest revision of a flow rule, group or meter
    */
   record Header(PartitionId partition, long revision) {}
 
@@ -62,16 +65,16 @@ final class Snapshots {
   record Generation(DatapathId dpid, long base) {}
 
   /**
-   * Precedes the ongoing moves; absent if there never was one.
+   * Precedes the moves in progress. It is absent if there has never been a move.
    *
-   * @param newest ID of the newest move
+   * @param newest the ID of the newest move
    */
   record Moves(long newest) {}
 
   /**
-   * Precedes the entries of apps; absent if there never was one.
+   * Precedes the entries of apps. It is absent if there has never been an entry.
    *
-   * @param newest newest version assigned to an entry
+   * @param newest the newest version of an entry
    */
   record States(long newest) {}
 
@@ -79,11 +82,16 @@ final class Snapshots {
   record Staged(NetworkCommand.StageSwitch part) {}
 
   /**
-   * @param items number of preceding messages, which reveals a truncated snapshot
+   * The last record of a snapshot.
+   *
+   * @param items the number of preceding records, which reveals a truncated snapshot
    */
   record End(long items) {}
 
-  /** Copies references only: the records are immutable, and are sorted when they are written. */
+  /**
+   * Captures the state by copying references to its immutable records. They are sorted later, when
+   * they are written.
+   */
   static StateMachine.Image capture(PartitionState state) {
     Iterable<Object> items = items(state);
     return out -> write(items, out);
@@ -106,7 +114,7 @@ final class Snapshots {
     out.write(bytes);
   }
 
-  /** Returns all that a snapshot contains, in order. Later changes do not show in it. */
+  /** Returns all records of a snapshot, in order. Later changes of the state do not affect them. */
   private static Iterable<Object> items(PartitionState state) {
     long newestMove = state.system.newestMove();
     DrainState drainState = state.system.drainState();
@@ -143,9 +151,10 @@ final class Snapshots {
   }
 
   /**
-   * Fills an empty state.
+   * Reads a snapshot into an empty state.
    *
-   * @throws IncompatibleUpdateException if it is damaged or of another partition or version
+   * @throws IncompatibleUpdateException if the snapshot is damaged, or is of another partition or
+   *     version
    */
   static void read(PartitionState empty, InputStream stream) throws IOException {
     DataInputStream in = new DataInputStream(new BufferedInputStream(stream, BUFFER));
@@ -190,7 +199,7 @@ final class Snapshots {
    * or events.
    */
   static final class Loader {
-    /** Every record that has a place, with its type ID. */
+    /** Every record type that can be loaded, with its type ID. */
     final List<Type> types = new ArrayList<>();
 
     private final PartitionState state;
@@ -238,7 +247,7 @@ final class Snapshots {
       throw new IncompatibleUpdateException("a snapshot does not hold " + item);
     }
 
-    /** Must be called after the last record. */
+    /** Completes the state. Call it after the last record. */
     void finish() {
       for (SwitchInfo sw : switches) {
         state.topology.restore(

@@ -2,11 +2,11 @@ package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
 
-/** Thrown if the item to be changed did not have the expected version; nothing was changed. */
+/** Thrown if an item did not have the expected version. Nothing was changed. */
 public final class StaleVersionException extends CommandRejectedException {
   private final transient Receipt refusal;
 
-  /** Creates the exception for the state machine itself, which has nothing to wait for. */
+  /** Creates the exception inside the state machine, where the log position is not needed. */
   StaleVersionException(String reason) {
     this(reason, new Receipt(PartitionId.SYSTEM, 0));
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Holds commands back, in order, until a replica with an empty disk has learnt the cluster's
- * partitions. Those in its settings may be wrong; an entry in the wrong partition would never be
+ * Holds commands in order until a replica with an empty disk has learned the cluster's partitions.
+ * The partitions in its settings may be wrong, and an entry in the wrong partition would never be
  * found again. Thread-safe.
  */
 final class StartGate {
@@ -43,7 +43,7 @@ final class StartGate {
     this.waitTimeout = waitTimeout;
   }
 
-  /** Makes a proposal once the gate is open; fails by the deadline. */
+  /** Makes a proposal as soon as the gate is open, or fails if that takes too long. */
   CompletableFuture<Committed> pass(Supplier<CompletableFuture<Committed>> proposal) {
     if (!open) {
       synchronized (this) {

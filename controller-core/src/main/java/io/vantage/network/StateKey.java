@@ -8,7 +8,7 @@ import io.vantage.cluster.PartitionId;
  * @param collection the app's map or counters to which the entry belongs
  */
 public record StateKey(String app, String collection, String key) implements Comparable<StateKey> {
-  /** Stands in place of an app for what the controller itself owns. */
+  /** The app name for entries and rules that the controller itself owns. */
   public static final String CORE = "core";
 
   /** The collection that holds the counters of an app. */
@@ -40,7 +40,10 @@ public record StateKey(String app, String collection, String key) implements Com
     }
   }
 
-  /** Returns the partition of this key among so many; the result must never change. */
+  /**
+   * Returns this key's partition, given the number of partitions. The function must never change,
+   * because stored entries depend on it.
+   */
   PartitionId partitionAmong(int count) {
     int hash = (app + '\n' + collection + '\n' + key).hashCode();
     return PartitionId.data(1 + Math.floorMod(hash ^ (hash >>> 16), count));

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** One shared map of an app, with its values as text. Thread-safe; never blocks. */
+/** A replicated map of an app, with text values. Thread-safe, and never blocks. */
 public record StateMap(Network network, String app, String name) {
   /**
    * Returns the key of an entry in the replicated state.
@@ -35,13 +35,13 @@ public record StateMap(Network network, String app, String name) {
   }
 
   /**
-   * Puts a value, or removes the entry if the value is empty, provided that the entry has the
-   * expected version. The partition's log decides, so this is linearizable. Fails like {@link
-   * Network#submit}; after a timeout, the change may still take effect.
+   * Puts or removes an entry if it has the expected version. The operation is linearizable. It
+   * fails like {@link Network#submit}, and may still take effect after a timeout.
    *
    * @param expected a version, {@link PutState#ABSENT} or {@link PutState#ANY_VERSION}
-   * @return whether the entry had that version; either way, this replica then shows the state in
-   *     which that was decided, or a later one
+   * @param value the new value, or empty to remove the entry
+   * @return whether the entry had the expected version. In both cases, this replica's view has
+   *     caught up with the command when the future completes.
    */
   public CompletableFuture<Boolean> compareAndSet(
       String key, long expected, Optional<String> value) {

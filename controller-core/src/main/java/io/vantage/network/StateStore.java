@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The state of apps in one partition. Written by the partition's apply thread, read by any; a read
- * of several entries may fall between two commands.
+ * Stores the state of apps in one partition. Only the apply thread writes, and any thread may read.
+ * A read of several entries is not atomic.
  */
 final class StateStore {
-  /** A faulty app must not fill the memory of all replicas. */
+  /** The limits keep a faulty app from filling the memory of all replicas. */
   static final int MAX_ENTRIES_PER_APP = 50_000;
 
   static final long MAX_CHARACTERS_PER_APP = 16L << 20;
@@ -26,7 +26,7 @@ final class StateStore {
   private final Consumer<NetworkEvent> events;
   private final ConcurrentSkipListMap<StateKey, StateEntry> entries = new ConcurrentSkipListMap<>();
 
-  /** The size of each app's state; for the writer only. */
+  /** The size of each app's state. Only the apply thread uses it. */
   private final Map<String, Size> sizes = new HashMap<>();
 
   private long newest;

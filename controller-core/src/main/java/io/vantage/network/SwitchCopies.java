@@ -16,18 +16,19 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What this replica shows of the switches of all partitions: which copy of each, and the topology.
+ * Builds the {@link Topology} from all partitions, and decides which copy of a moved switch this
+ * replica shows.
  *
- * <p>Partitions are applied independently, so when a switch is moved, the old one may release it
- * here before the new one has it: the released copy is kept until then. When the topology is read
- * after a change, the switches and hosts that have changed are brought up to date. Written by the
- * apply threads of all partitions, which never wait; read by any thread, and only such a read takes
- * a lock.
+ * <p>Partitions are applied independently. So during a move, the old partition may release a switch
+ * on this replica before the new partition has it. The released copy is kept until then.
+ *
+ * <p>The apply threads only mark switches and hosts as changed, and never wait. The next read of
+ * the topology takes a lock and updates the changed parts.
  */
 final class SwitchCopies {
   private final AtomicLong changes = new AtomicLong();
 
-  /** Changes that may concern any switch or host. */
+  /** Counts the changes that may affect any switch or host. */
   private final AtomicLong holderChanges = new AtomicLong();
 
   private final Set<DatapathId> changedSwitches = new ConcurrentSkipListSet<>();
@@ -40,10 +41,13 @@ final class SwitchCopies {
   private Map<DatapathId, Holder> moved = Map.of();
   private List<PartitionState> kept = List.of();
 
-  /** Shows at least as many changes as its version says. */
+  /** The latest topology. It includes at least the changes that its version counts. */
   private volatile Topology newest = draft.build(0);
 
-  /** Must be called after the switch, its ports or the links from it have changed. */
+  /**
+   * Marks a switch as changed. Call it after the switch, its ports or its outgoing links have
+   * changed.
+   */
   void changed(DatapathId dpid) {
     changedSwitches.add(dpid);
     changes.incrementAndGet();
@@ -54,14 +58,19 @@ final class SwitchCopies {
     changes.incrementAndGet();
   }
 
-  /** Must be called after another copy of a switch or a partition has become the one to read. */
+  /**
+   * Marks everything as changed. Call it after another copy of a switch or partition has become the
+   * one to read.
+   */
   void changedHolders() {
     holderChanges.incrementAndGet();
     changes.incrementAndGet();
   }
 
   /**
-   * @param machines those of all partitions
+   * Returns the current topology.
+   *
+   * @param machines the state machines of all partitions
    */
   Topology topology(Collection<NetworkStateMachine> machines) {
     long minVersion = changes.get();
@@ -71,11 +80,13 @@ final class SwitchCopies {
 
   private synchronized Topology update(Collection<NetworkStateMachine> machines, long minVersion) {
     if (newest.version() < minVersion) {
-      // Counted before the state is read: a change in between is shown now and looked at again.
+      // Read the count before the state. A change in between is then included now, and checked
+      // again by the next read.
       long version = changes.get();
       do {
         update(machines);
-      } while (holderChanges.get() != holderChangesApplied); // a switch may be missing
+        // A switch that moved meanwhile may be missing.
+      } while (holderChanges.get() != holderChangesApplied);
       newest = draft.build(version);
     }
     return newest;
@@ -107,7 +118,7 @@ final class SwitchCopies {
     }
   }
 
-  /** Removes what it returns, so that a later change is noted anew. */
+  /** Removes and returns the changed keys, so that a later change marks its key again. */
   private static <T> Set<T> drain(Set<T> changed) {
     Set<T> taken = new HashSet<>(changed);
     taken.forEach(changed::remove);
@@ -118,7 +129,9 @@ final class SwitchCopies {
     return host.location().dpid();
   }
 
-  /** Returns the records of all partitions; of two copies of a moved switch, only one. */
+  /**
+   * Returns the records of all partitions. If a moved switch has two copies, only one is included.
+   */
   private <T> Stream<T> visible(
       Collection<NetworkStateMachine> machines,
       Function<TopologyStore, Collection<T>> records,
@@ -139,10 +152,10 @@ final class SwitchCopies {
   // ---- copies of moved switches
 
   /**
-   * A copy of a switch.
+   * The partition whose copy of a switch is shown.
    *
    * @param move the move by which the partition got the switch, or is losing it
-   * @param held whether the partition accepts commands for it
+   * @param held whether the partition accepts commands for the switch
    * @param kept the copy to read if the partition has released the switch
    */
   record Holder(PartitionId partition, long move, boolean held, Optional<PartitionState> kept) {
@@ -155,14 +168,13 @@ final class SwitchCopies {
     }
   }
 
-  /** Returns where a switch is that has ever been moved. */
+  /** Returns the holder of a switch, or empty if the switch has never been moved. */
   Optional<Holder> holder(DatapathId dpid) {
     return holders.isEmpty() ? Optional.empty() : Optional.ofNullable(holders.get(dpid));
   }
 
   /**
-   * Records a partition's new migration state of a switch; the copy with the newest one is the copy
-   * to read.
+   * Records a partition's new migration state of a switch. The copy with the newest state is shown.
    */
   void offer(PartitionId partition, MigrationState now) {
     boolean held = now instanceof MigrationState.Held;

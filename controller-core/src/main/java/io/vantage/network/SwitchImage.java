@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /**
  * All or part of what a partition stores about one switch, except its generation base.
  *
- * @param sw empty in all parts but one, and if the switch has never been connected
+ * @param sw the switch itself. It is present in only one part, and in none if the switch has never
+ *     connected.
  */
 public record SwitchImage(
     Optional<SwitchInfo> sw,
@@ -26,7 +27,7 @@ public record SwitchImage(
     List<MeterEntry> meters) {
   static final SwitchImage EMPTY = of(List.of());
 
-  /** Returns an image of these records, in this order; see {@link PartitionState#items}. */
+  /** Returns an image of the records from {@link PartitionState#items}, in the same order. */
   static SwitchImage of(List<?> items) {
     return new SwitchImage(
         only(SwitchInfo.class, items).stream().findFirst(),

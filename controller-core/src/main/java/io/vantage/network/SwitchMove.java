@@ -4,16 +4,16 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 
 /**
- * An ongoing move of a switch to another partition.
+ * A move of a switch to another partition that is in progress.
  *
- * @param id grows with every move in the cluster and numbers the switch's migration state
- * @param reason why it was aborted, else empty
+ * @param id a number that grows with every move in the cluster
+ * @param reason why the move was aborted, or an empty string
  */
 public record SwitchMove(
     DatapathId dpid, long id, PartitionId from, PartitionId to, Phase phase, String reason) {
-  /** The progress of a move; the system partition's decision is final. */
+  /** The progress of a move. The system partition's decision is final. */
   public enum Phase {
-    /** The state is being copied; the old partition owns the switch. */
+    /** The state is being copied, and the old partition still owns the switch. */
     PREPARING,
     /** The new partition owns the switch and takes over the copy. */
     COMMITTED,

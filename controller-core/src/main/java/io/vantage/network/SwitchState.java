@@ -10,10 +10,10 @@ import io.vantage.model.SwitchInfo;
 import java.util.List;
 
 /**
- * A switch with its ports and links, replaced as a whole so that a reader never sees half of a
- * command.
+ * A switch with its ports and links. It is replaced as a whole, so that a reader never sees a
+ * half-applied command.
  *
- * @param links those that start here; each at a port of {@code ports} that is up
+ * @param links the links that start at this switch. Each starts at a port that is up.
  */
 record SwitchState(
     SwitchInfo sw, ImmutableSortedMap<ConnectPoint, Port> ports, ImmutableSortedSet<Link> links) {
@@ -23,7 +23,7 @@ record SwitchState(
     return port != null && port.up();
   }
 
-  /** Returns the switch, then its ports, then its links; see {@link Snapshots.Loader}. */
+  /** Returns the switch, its ports and its links, in the order of a snapshot. */
   Iterable<Object> items() {
     return Iterables.concat(List.of(sw), ports.values(), links);
   }

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The global state: which partition owns each switch, which switches are being moved, and the
- * configuration. Changes are rare and reads frequent, so it is copied on write. Written by the
- * apply thread of the system partition only.
+ * Stores the global state: the partition of each switch, the moves in progress, the drained
+ * replicas and the configuration. It is copied on write, because changes are rare and reads are
+ * frequent. Only the apply thread of the system partition writes.
  */
 final class SystemStore {
   private final Consumer<NetworkEvent> events;
@@ -83,7 +83,7 @@ final class SystemStore {
     }
   }
 
-  /** Returns a move; rejects the command if it is not the ongoing one of its switch. */
+  /** Returns a switch's move in progress, and rejects the command if the move has another ID. */
   private SwitchMove ongoing(DatapathId dpid, long id) {
     SwitchMove move = moves.get(dpid);
     boolean ongoing = move != null && move.id() == id;
@@ -123,9 +123,7 @@ final class SystemStore {
     }
   }
 
-  /**
-   * @param value empty to remove the key
-   */
+  /** Sets a configuration value, or removes the key if the value is empty. */
   void configure(String key, Optional<String> value) {
     if (!value.equals(Optional.ofNullable(configuration.get(key)))) {
       configuration = with(new TreeMap<>(configuration), key, value);

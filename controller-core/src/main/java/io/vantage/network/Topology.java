@@ -22,13 +22,14 @@ import java.util.SortedSet;
 import java.util.function.Predicate;
 
 /**
- * An immutable snapshot of switches, ports, links and hosts.
+ * An immutable snapshot of the switches, ports, links and hosts.
  *
- * @param version grows with every change
+ * @param version a number that grows with every change
  * @param ports all ports by location
- * @param links directed links between ports that are up, including those of a disconnected switch:
- *     it may still be forwarding, and its neighbours' ports must not pass for edge ports
- * @param hosts sorted by MAC address and VLAN; of two sightings of a host, the later one
+ * @param links the directed links between ports that are up. Links of a disconnected switch are
+ *     included, because it may still forward, and its neighbours' ports must not be mistaken for
+ *     edge ports.
+ * @param hosts the hosts, sorted by MAC address and VLAN, each at its latest location
  */
 public record Topology(
     long version,
@@ -46,7 +47,7 @@ public record Topology(
     return Optional.ofNullable(((HostTable) hosts).byKey.get(new HostKey(mac, vlan)));
   }
 
-  /** Returns the first host that has this address, if known; one without a VLAN before others. */
+  /** Returns a host that has this address, if one is known. A host without a VLAN is preferred. */
   public Optional<Host> hostByAddress(InetAddress address) {
     return hostsWith(address).stream().min(Comparator.comparing(host -> host.vlan() > 0));
   }
@@ -93,7 +94,7 @@ public record Topology(
     return new Topology(version, switches, ports, some, hosts);
   }
 
-  /** Returns the table for the rules of a stage on a switch; 0 if the switch is unknown. */
+  /** Returns the table for the rules of a stage on a switch, or 0 if the switch is unknown. */
   public int table(DatapathId dpid, Stage stage) {
     SwitchInfo known = switches.get(dpid);
     return known == null ? 0 : known.table(stage);

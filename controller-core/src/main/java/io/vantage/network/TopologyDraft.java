@@ -21,13 +21,13 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The next {@link Topology}, made from the last one switch by switch and host by host. A part that
- * has not changed stays the same instance. Not thread-safe.
+ * Builds the next {@link Topology} from the previous one, one switch or host at a time. Unchanged
+ * parts stay the same instances. Not thread-safe.
  */
 final class TopologyDraft {
   private final Map<DatapathId, SwitchState> states = new HashMap<>();
 
-  /** The links in {@link #states} by the switch where they end, whether they carry or not. */
+  /** All links in {@link #states}, by the switch where they end, even if a port is down. */
   private final SetMultimap<DatapathId, Link> ending = HashMultimap.create();
 
   private TreePMap<DatapathId, SwitchInfo> switches = TreePMap.empty();
@@ -87,8 +87,9 @@ final class TopologyDraft {
   }
 
   /**
-   * Returns whether the link's end is up. An unknown switch counts as up: its partition lags behind
-   * here, and if the port towards it passed for an edge port, floods would loop.
+   * Returns whether a link's port is up. A port of an unknown switch counts as up, because that
+   * switch's partition may just lag behind on this replica. Dropping the link would turn its other
+   * end into an edge port, and floods would loop.
    */
   private boolean isUp(ConnectPoint location) {
     SwitchState state = states.get(location.dpid());

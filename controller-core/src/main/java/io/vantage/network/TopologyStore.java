@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The switches, ports, links and hosts of one partition. Written by its apply thread only; read by
- * any thread. A command that violates a rule is rejected before anything is changed.
+ * Stores the switches, ports, links and hosts of one partition. Only the apply thread writes, and
+ * any thread may read. An invalid command is rejected before anything is changed.
  */
 final class TopologyStore {
   private static final long NO_GENERATION = -1;
@@ -48,13 +48,13 @@ final class TopologyStore {
     return hosts.values();
   }
 
-  /** Returns the host, or nothing. */
+  /** Returns a collection with the host, or an empty one. */
   Collection<Host> host(HostKey key) {
     Host host = hosts.get(key);
     return host == null ? List.of() : List.of(host);
   }
 
-  /** Returns the switch, or nothing. */
+  /** Returns a collection with the switch, or an empty one. */
   Collection<SwitchState> switchStates(DatapathId id) {
     SwitchState state = switches.get(id);
     return state == null ? List.of() : List.of(state);
@@ -97,7 +97,7 @@ final class TopologyStore {
     }
   }
 
-  /** Returns a switch; rejects the command, for this reason, if it is unknown. */
+  /** Returns a switch, or rejects the command with the given reason if the switch is unknown. */
   private SwitchState known(DatapathId id, String reason, Object... arguments) {
     SwitchState known = switches.get(id);
     rejectUnless(known != null, reason, arguments);
@@ -157,8 +157,8 @@ final class TopologyStore {
   }
 
   /**
-   * Of two locations, the later one counts. Addresses add up, since replicas may have seen
-   * different ones.
+   * Adds or updates a host. The later of two locations wins. Addresses are merged, because replicas
+   * may have seen different ones.
    */
   void updateHost(Host reported) {
     ConnectPoint location = reported.location();
@@ -214,7 +214,7 @@ final class TopologyStore {
     return generations.getOrDefault(dpid, 0L) + term;
   }
 
-  /** Drops a switch; without events, since it is now in another partition. */
+  /** Removes a switch without events, because it has moved to another partition. */
   void drop(DatapathId dpid) {
     switches.remove(dpid);
     generations.remove(dpid);
@@ -236,10 +236,11 @@ final class TopologyStore {
   }
 
   /**
-   * Replaces the state of a switch, dropping links that have lost their port. Hosts are kept: their
-   * port may be back in a moment, and hosts that are not seen for long are removed separately.
+   * Replaces the state of a switch, and drops the links that have lost their port. Hosts are kept,
+   * because their port may return in a moment. They expire separately.
    *
-   * @param locations ports that may have changed; a switch may have 10,000 that have not
+   * @param locations the ports that may have changed. Only these are compared, because a switch may
+   *     have 10,000 ports.
    */
   private void replace(
       SwitchState old,
@@ -269,7 +270,10 @@ final class TopologyStore {
         .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.PUT, link)));
   }
 
-  /** Returns whether a port is up and no other than before, unlike in a restarted emulation. */
+  /**
+   * Returns whether a port keeps its links. It must be up and have the same MAC address as before,
+   * which is not the case after an emulated network is restarted.
+   */
   private static boolean keepsLinks(Port before, Port now) {
     return now != null && now.up() && (before == null || before.mac().equals(now.mac()));
   }

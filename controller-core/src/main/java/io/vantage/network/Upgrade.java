@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last step of a rolling upgrade: raising the {@link Level}. Until then, any replica can go
- * back to the release before. The leader of the system partition takes this step by itself once all
- * members have supported a higher level for {@link #GRACE}, unless the upgrade is held.
+ * Finishes a rolling upgrade by raising the {@link Level}. Until then, any replica can be rolled
+ * back to the previous release. The leader of the system partition does this automatically when all
+ * replicas have supported a higher level for {@link #GRACE}, unless the upgrade is on hold.
  */
 public final class Upgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
@@ -37,7 +37,7 @@ public final class Upgrade {
   private final Cluster cluster;
   private final NetworkView view;
 
-  /** Looks in a row at which all members supported a higher level. */
+  /** The number of consecutive checks in which all replicas supported a higher level. */
   private final AtomicLong readyChecks = new AtomicLong();
 
   public Upgrade(Cluster cluster, NetworkView view) {
@@ -45,7 +45,7 @@ public final class Upgrade {
     this.view = view;
   }
 
-  /** Finishes the upgrade if it is due; must be called periodically. Never blocks. */
+  /** Finishes the upgrade if it is due. Call it periodically. It never blocks. */
   public void check() {
     if (!cluster.level().isBelow(Level.SUPPORTED) || isHeld(cluster, view)) {
       readyChecks.set(0);
@@ -71,7 +71,7 @@ public final class Upgrade {
         && cluster.partition(PartitionId.SYSTEM).isSettledLeader();
   }
 
-  /** Returns whether the level rises only on request. */
+  /** Returns whether the upgrade is on hold, so that the level rises only on request. */
   public static boolean isHeld(Cluster cluster, NetworkView view) {
     return String.valueOf(cluster.level().number()).equals(view.configuration().get(KEY));
   }
@@ -83,10 +83,11 @@ public final class Upgrade {
   }
 
   /**
-   * Raises the level to that of this release, and completes when all partitions have it. Fails with
-   * {@link CommandRejectedException} if a member does not support it, or if states differ.
+   * Raises the level to that of this release, and completes when all partitions have it. It fails
+   * with {@link CommandRejectedException} if a replica does not support the level, or if the states
+   * of replicas differ.
    *
-   * @param force whether to go on although members do not answer
+   * @param force whether to continue although some replicas do not answer
    */
   public static CompletableFuture<Void> finish(Cluster cluster, boolean force) {
     if (!cluster.level().isBelow(Level.SUPPORTED)) {
@@ -105,7 +106,7 @@ public final class Upgrade {
         .thenAccept(all -> LOG.info("the cluster is at {}", cluster.level()));
   }
 
-  /** Returns why the members cannot go to the level of this release; empty if they can. */
+  /** Returns why the replicas cannot move to the level of this release, or empty if they can. */
   public static Optional<String> obstacle(
       Cluster cluster, Map<ReplicaId, Level> levels, boolean force) {
     List<String> obstacles = new ArrayList<>();

@@ -1,6 +1,5 @@
 /**
- * The replicated state of the network: commands that change it, the deterministic state machine
- * that applies them, the local view that every replica reads without a network hop, and the events
- * that report each change.
+ * The replicated state of the network. Commands change it, a deterministic state machine applies
+ * them, every replica reads it from a local view, and events report each change.
  */
 package io.vantage.network;

@@ -21,13 +21,15 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Paths under constraints, for one topology and one state of reservations. Results depend on
- * nothing else, so all replicas find the same. Immutable.
+ * Finds paths under constraints, for one topology and one set of reservations. The results depend
+ * on nothing else, so all replicas find the same paths. Immutable.
  *
- * <p>The best path has the fewest links; of several, it is the smallest sequence of links. Each
- * link counts as one millisecond of latency. Only connected switches carry paths. A link at a port
- * where a path begins or ends is never used: a packet could not leave through it, or not come back.
- * Of several links at one port (stations on a hub), only the smallest counts.
+ * <p>The best path has the fewest links. Ties are broken by the order of the links. Each link
+ * counts as one millisecond of latency, and only connected switches carry paths.
+ *
+ * <p>A link at the port where a path begins or ends is never used, because a packet cannot leave
+ * through its ingress port. If a port has several links, as on a hub, only the smallest one is
+ * used.
  */
 public final class ConstrainedPaths {
   private static final long KBPS_OF_MBPS = 1000;
@@ -37,14 +39,18 @@ public final class ConstrainedPaths {
   private final List<Link> links;
 
   /**
-   * @param reserved capacity that others have reserved
+   * Creates a path finder that may use all links.
+   *
+   * @param reserved the capacity that others have reserved
    */
   public ConstrainedPaths(Topology topology, Reservations reserved) {
     this(topology, reserved, link -> true);
   }
 
   /**
-   * @param allowed links that paths may use, of those that count
+   * Creates a path finder that may use only some links.
+   *
+   * @param allowed selects the links that paths may use
    */
   public ConstrainedPaths(Topology topology, Reservations reserved, Predicate<Link> allowed) {
     this.topology = topology;
@@ -53,11 +59,11 @@ public final class ConstrainedPaths {
   }
 
   /**
-   * A query.
+   * A search for a path or a pair of paths.
    *
-   * @param search returns the candidates, the preferred one first
-   * @param length returns the number of links of a candidate's longest path
-   * @param none the reason if links do not lead there at all
+   * @param search returns the candidates, with the preferred one first
+   * @param length returns the number of links in a candidate's longest path
+   * @param none the error message if there is no candidate even without constraints
    */
   private record Query<T>(
       Set<ConnectPoint> endpoints,
@@ -73,17 +79,20 @@ public final class ConstrainedPaths {
   /**
    * Returns the best path from one port to another.
    *
-   * @throws NoPathException if there is none, here and in the following methods
+   * @throws NoPathException if there is none
    */
   public Path shortest(ConnectPoint from, ConnectPoint to, Constraints constraints) {
     return shortest(from, to, endpoints(from, to), constraints);
   }
 
   /**
-   * Returns two paths without a common cable, both within the constraints. It prefers pairs without
-   * a common switch; among them, the pair with the fewest links in total. With a bound on the
-   * latency, this may be refused although a pair with more links in total would meet it: finding
-   * such a pair is not feasible in general.
+   * Returns two paths that share no cable, and both meet the constraints. It prefers pairs that
+   * share no switch, and among them the pair with the fewest links in total.
+   *
+   * <p>With a latency bound, it may fail although a pair with more links would meet the bound,
+   * because finding such a pair is NP-hard.
+   *
+   * @throws NoPathException if no pair is found
    */
   public PathPair disjoint(ConnectPoint from, ConnectPoint to, Constraints constraints) {
     try {
@@ -96,17 +105,18 @@ public final class ConstrainedPaths {
               "no two link-disjoint paths lead from switch %s to switch %s"
                   .formatted(from.dpid(), to.dpid())));
     } catch (NoPathException e) {
-      shortest(from, to, constraints); // or the reason why there is not even one path
+      // If there is not even one path, this throws a more precise exception.
+      shortest(from, to, constraints);
       throw e;
     }
   }
 
   /**
-   * Returns the best paths from one port to many, or from many to one. Together they form a tree:
-   * paths from one port never meet again once they have parted, and paths to one port never part
-   * once they have met.
+   * Returns the best paths from one port to many, or from many ports to one. Together they form a
+   * tree.
    *
-   * @throws IllegalArgumentException if there is not exactly one port on either side
+   * @throws IllegalArgumentException if neither side has exactly one port
+   * @throws NoPathException if one of the paths does not exist
    */
   public List<Path> tree(
       Collection<ConnectPoint> from, Collection<ConnectPoint> to, Constraints constraints) {
@@ -182,7 +192,7 @@ public final class ConstrainedPaths {
         .formatted(requested.bandwidthMbps(), widestMbps(query));
   }
 
-  /** Returns the greatest capacity for which there is an answer. */
+  /** Returns the greatest bandwidth for which the query has a result. */
   private long widestMbps(Query<?> query) {
     Constraints requested = query.constraints();
     long[] levels = links.stream().mapToLong(this::leftKbps).distinct().sorted().toArray();
@@ -230,7 +240,7 @@ public final class ConstrainedPaths {
     return topology.isUp(end) && topology.connected().contains(end.dpid());
   }
 
-  /** Returns the capacity that a link has left; the slower one of its ports limits it. */
+  /** Returns the capacity that a link has left. Its slower port limits the capacity. */
   private long leftKbps(Link link) {
     long capacity = Math.min(speedKbps(link.from()), speedKbps(link.to()));
     return capacity == Long.MAX_VALUE

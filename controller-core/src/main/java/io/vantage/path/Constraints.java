@@ -10,10 +10,10 @@ import java.util.Set;
 /**
  * The constraints on a path. Immutable.
  *
- * @param avoidSwitches switches where it must neither begin nor end, and which it must not cross
- * @param avoidLinks links that it must not use, in either direction
- * @param bandwidthMbps capacity in Mbit/s that each of its links must have left; 0 for any
- * @param maxLatency upper bound on the sum of its links' latencies
+ * @param avoidSwitches the switches that the path must not use, even as an endpoint
+ * @param avoidLinks the links that it must not use, in either direction
+ * @param bandwidthMbps the capacity in Mbit/s that each of its links must have left, or 0 for any
+ * @param maxLatency the upper bound on the sum of its links' latencies
  */
 public record Constraints(
     Set<DatapathId> avoidSwitches,

@@ -21,11 +21,11 @@ import org.jgrapht.graph.DirectedWeightedPseudograph;
 import org.jgrapht.traverse.BreadthFirstIterator;
 
 /**
- * The switches and links that paths may use. The tree of shortest paths from a switch is built on
- * first use and kept. Thread-safe without locks.
+ * The graph of the switches and links that paths may use. The shortest-path tree of a switch is
+ * built on first use, and cached. Thread-safe.
  *
- * <p>Links are added in ascending order, so a breadth-first search visits them in that order, and
- * the path by which it first reaches a switch is the smallest of the shortest ones.
+ * <p>Links are added in ascending order, and a breadth-first search visits them in that order. So
+ * among the shortest paths, it always finds the one with the smallest links.
  */
 final class Mesh {
   final Graph<DatapathId, Link> graph = new DirectedPseudograph<>(Link.class);
@@ -33,7 +33,9 @@ final class Mesh {
   private final ConcurrentHashMap<DatapathId, Link[]> trees = new ConcurrentHashMap<>();
 
   /**
-   * @param links in ascending order; those that do not join two of the switches are left out
+   * Creates a graph.
+   *
+   * @param links the links in ascending order. Links to or from other switches are left out.
    */
   Mesh(Collection<DatapathId> switches, Collection<Link> links) {
     for (DatapathId dpid : switches) {
@@ -52,9 +54,8 @@ final class Mesh {
   }
 
   /**
-   * Returns the path with the fewest links; of several, the smallest sequence of links. Two such
-   * paths that begin at one switch never meet again once they have parted; two that end at one
-   * switch never part once they have met.
+   * Returns the path with the fewest links. Ties are broken by the order of the links. So all paths
+   * from one switch form a tree, and so do all paths to one switch.
    */
   Optional<Path> shortest(ConnectPoint from, ConnectPoint to) {
     DatapathId first = from.dpid();
@@ -75,7 +76,10 @@ final class Mesh {
     return Optional.of(new Path(from, to, List.copyOf(links)));
   }
 
-  /** Returns the last links of the paths from the root, by switch position; null if none. */
+  /**
+   * Returns the last link of the path from the root to each switch, by switch position. An element
+   * is null if there is no path.
+   */
   private Link[] tree(DatapathId root) {
     Link[] lastLinks = new Link[positions.size()];
     BreadthFirstIterator<DatapathId, Link> search = new BreadthFirstIterator<>(graph, root);
@@ -86,16 +90,19 @@ final class Mesh {
     return lastLinks;
   }
 
-  /** Where a path enters a switch or, if no other path may cross the switch, leaves it. */
+  /**
+   * A vertex of the search graph. For node-disjoint paths, each switch is split into an entering
+   * and a leaving vertex.
+   */
   private record Vertex(DatapathId dpid, boolean leaving) {}
 
   /**
-   * Finds two paths with the fewest links in total between two different switches, without a common
-   * cable, by Suurballe's algorithm in the form of Bhandari: the second search may undo steps of
-   * the first. The paths never use the two directions of one cable, since both would be shorter
+   * Finds two link-disjoint paths between two different switches, with the fewest links in total.
+   * It uses Bhandari's form of Suurballe's algorithm, in which the second search may undo steps of
+   * the first. The paths never use opposite directions of one cable, because both would be shorter
    * without it.
    *
-   * @param nodeDisjoint whether they may have no switch in common except the first and the last
+   * @param nodeDisjoint whether the paths must not share any switch except the first and the last
    */
   Optional<PathPair> disjoint(ConnectPoint from, ConnectPoint to, boolean nodeDisjoint) {
     if (!has(from.dpid()) || !has(to.dpid())) {
@@ -125,7 +132,7 @@ final class Mesh {
     return Optional.of(split(taken, from, to));
   }
 
-  /** Returns the possible steps of a path, each to be used once, and adds the link of each. */
+  /** Returns the search graph, and records the link of each edge in {@code links}. */
   private Graph<Vertex, DefaultWeightedEdge> steps(
       boolean nodeDisjoint, Map<DefaultWeightedEdge, Link> links) {
     Graph<Vertex, DefaultWeightedEdge> steps =
@@ -152,8 +159,8 @@ final class Mesh {
   }
 
   /**
-   * Where the two paths meet in a switch, either may continue on either way. So the links are
-   * redistributed: the best path among them, and the rest, which is the other path.
+   * Splits the links of two disjoint paths into the best possible path and the rest. There is a
+   * choice wherever the two paths meet in a switch.
    */
   private PathPair split(Set<Link> taken, ConnectPoint from, ConnectPoint to) {
     Path best = new Mesh(positions.keySet(), taken).shortest(from, to).orElseThrow();

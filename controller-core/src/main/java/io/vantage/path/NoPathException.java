@@ -1,12 +1,14 @@
 package io.vantage.path;
 
 /**
- * Thrown if there is no such path, tree or pair of paths. The message tells the first of these
- * rules that cannot be met while those before it are: the ports must be usable, links must lead
- * there, without what is to be avoided, with enough bandwidth left, and in time.
+ * Thrown if a requested path, tree or pair of paths does not exist. The message names the first
+ * requirement that fails, in this order: usable ports, connectivity, avoided switches and links,
+ * bandwidth, and latency.
  */
 public final class NoPathException extends RuntimeException {
-  /** Has no stack trace: it is an answer that is asked for again after each change. */
+  /**
+   * Creates the exception without a stack trace, because paths are recomputed after every change.
+   */
   NoPathException(String reason) {
     super(reason, null, false, false);
   }

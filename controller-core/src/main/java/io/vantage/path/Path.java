@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A path from one edge port to another.
  *
- * @param links in order; empty if both ends are on one switch
+ * @param links the links in order. The list is empty if both endpoints are on one switch.
  */
 public record Path(ConnectPoint from, ConnectPoint to, List<Link> links) {
   public Path {

@@ -5,10 +5,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Two paths with the same ends and without a common cable: if one port or cable fails, one of them
- * stays intact. If both ends are on one switch, nothing can fail and the paths are equal.
+ * Two paths that have the same endpoints and share no cable. If one port or cable fails, one of
+ * them stays intact. If both endpoints are on one switch, the paths are equal.
  *
- * @param primary the better one
+ * @param primary the better path
  */
 public record PathPair(Path primary, Path backup) {
   /** How disjoint the two paths are. */

@@ -24,9 +24,9 @@ import org.jgrapht.graph.MaskSubgraph;
 import org.jgrapht.traverse.BreadthFirstIterator;
 
 /**
- * Shortest paths (fewest links, with ties broken by the smallest ports so that every replica finds
- * the same) and flood trees over the newest topology. Results are cached until a switch, port or
- * link changes; hosts do not matter. Thread-safe without locks.
+ * Finds shortest paths and flood trees in the current topology. A shortest path has the fewest
+ * links, and ties are broken by the smallest ports, so that every replica finds the same path.
+ * Results are cached until a switch, port or link changes. Thread-safe.
  */
 public final class Paths {
   private final Supplier<Topology> topology;
@@ -37,23 +37,24 @@ public final class Paths {
   }
 
   /**
-   * Returns a shortest path between two ports, if there is one: of those with the fewest links, the
-   * one with the smallest sequence of links. Only connected switches carry paths.
+   * Returns a shortest path between two ports, if there is one. Only connected switches carry
+   * paths.
    */
   public Optional<Path> shortest(ConnectPoint from, ConnectPoint to) {
     return routes().mesh.shortest(from, to);
   }
 
   /**
-   * Returns the ports that a cable or unmanaged switch joins: this one and those it has links with.
+   * Returns a port's medium, which is the port itself and all ports that it has links with. They
+   * are joined by a cable or an unmanaged switch.
    */
   public SortedSet<ConnectPoint> medium(ConnectPoint port) {
     return routes().medium(port);
   }
 
   /**
-   * Returns the port of a medium where its hosts are known and get multicast frames: the smallest
-   * one on a connected switch.
+   * Returns the designated port of a medium, which is its smallest port on a connected switch.
+   * Hosts on the medium are located at this port, and receive multicast frames from it.
    */
   public ConnectPoint designatedPort(ConnectPoint port) {
     Routes routes = routes();
@@ -63,7 +64,7 @@ public final class Paths {
         .orElse(port);
   }
 
-  /** Returns a shortest path from a port to a host; it may end at any port of the host's medium. */
+  /** Returns a shortest path from a port to a host. It may end at any port of the host's medium. */
   public Optional<Path> toHost(ConnectPoint from, ConnectPoint location) {
     Routes routes = routes();
     return routes.medium(location).stream()
@@ -71,7 +72,9 @@ public final class Paths {
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
-  /** Returns a shortest path between two hosts; it may begin at any port of the first's medium. */
+  /**
+   * Returns a shortest path between two hosts. It may begin at any port of the first host's medium.
+   */
   public Optional<Path> betweenHosts(ConnectPoint location, ConnectPoint other) {
     return medium(location).stream()
         .flatMap(from -> toHost(from, other).stream())
@@ -79,9 +82,9 @@ public final class Paths {
   }
 
   /**
-   * Returns whether a host's packets may enter a medium by this port. An unmanaged switch learns
-   * the host there. If another port were nearer to the host, packets for it would come in by this
-   * port, too, and the switch would drop them.
+   * Returns whether a host's packets may enter a medium by this port, which must be the port
+   * nearest to the host. An unmanaged switch learns the host on that port. If packets for the host
+   * arrived by the same port, the unmanaged switch would drop them.
    */
   public boolean mayEnter(ConnectPoint location, ConnectPoint port) {
     return medium(port).size() <= 2
@@ -156,7 +159,7 @@ public final class Paths {
       return known == null ? new TreeSet<>(Set.of(port)) : Collections.unmodifiableSortedSet(known);
     }
 
-    /** Returns whether all that paths depend on is the same in another topology. */
+    /** Returns whether another topology has the same switches, ports and links. */
     boolean isOf(Topology other) {
       return topology == other
           || topology.links() == other.links()
@@ -172,7 +175,10 @@ public final class Paths {
       return Maps.toMap(linked, networks::find);
     }
 
-    /** A link to a disconnected switch gets no leaf, because that switch may still flood. */
+    /**
+     * Builds the spanning tree. A link to a disconnected switch gets no leaf port, because that
+     * switch may still flood.
+     */
     private SpanningTree spanningTree() {
       Set<ConnectPoint> tree = floodTree.get().media.keySet();
       Set<ConnectPoint> leaves = new HashSet<>();
@@ -190,9 +196,9 @@ public final class Paths {
     }
 
     /**
-     * Returns the paths over the links that carry floods: a spanning tree of each connected
-     * component, breadth first from its smallest datapath ID, over links that are known in both
-     * directions.
+     * Returns the paths over the links that carry floods. They form a spanning tree of each
+     * connected component, built breadth first from its smallest datapath ID. Only links that are
+     * known in both directions are used.
      */
     private Routes floodTree() {
       Set<Link> links = new HashSet<>();

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reserved capacity of links. The two directions of a cable have separate capacities. Immutable;
- * links without a reservation are not listed.
+ * The reserved capacity of links. The two directions of a cable have separate capacities.
+ * Immutable.
  *
- * @param mbps Mbit/s by link
+ * @param mbps the Mbit/s on each link that has a reservation
  */
 public record Reservations(Map<Link, Long> mbps) {
   public static final Reservations NONE = new Reservations(Map.of());
@@ -31,7 +31,7 @@ public record Reservations(Map<Link, Long> mbps) {
     return mbps.getOrDefault(link, 0L);
   }
 
-  /** Returns the sum of many. */
+  /** Returns the sum of several reservations. */
   public static Reservations sum(Stream<Reservations> all) {
     TreeMap<Link, Long> sum = new TreeMap<>();
     all.forEach(each -> each.mbps.forEach((link, amount) -> sum.merge(link, amount, Long::sum)));

@@ -1,5 +1,2 @@
-/**
- * Paths through the network: shortest paths and flood trees over an immutable topology, and paths
- * under constraints.
- */
+/** Computes shortest paths, flood trees and constrained paths in an immutable topology. */
 package io.vantage.path;

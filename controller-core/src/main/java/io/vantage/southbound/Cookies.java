@@ -4,8 +4,9 @@ import io.vantage.model.FlowRule;
 import io.vantage.southbound.SwitchMessage.ClearCookies;
 
 /**
- * The cookie that a rule has on the switch: its owner's low 48 bits below a 16-bit tag, which
- * distinguishes Vantage's rules from others.
+ * Converts between the cookie that a rule's owner chose and the cookie on the switch. On the
+ * switch, the top 16 bits are a tag that marks the rule as Vantage's, and the low 48 bits are the
+ * owner's.
  */
 public final class Cookies {
   private static final long OWNERS_BITS = 0xffff_ffff_ffffL;
@@ -14,7 +15,7 @@ public final class Cookies {
 
   private Cookies() {}
 
-  /** Returns the rule as sent to the switch if it is replicated. */
+  /** Returns a replicated rule with the cookie that it has on the switch. */
   public static FlowRule replicated(FlowRule rule) {
     return rule.withCookie(replicated(rule.cookie()));
   }
@@ -24,15 +25,16 @@ public final class Cookies {
     return REPLICATED | (owners & OWNERS_BITS);
   }
 
-  /** Returns the rule as sent to the switch if it is ephemeral. */
+  /** Returns an ephemeral rule with the cookie that it has on the switch. */
   public static FlowRule ephemeral(FlowRule rule) {
     return rule.withCookie(EPHEMERAL | (rule.cookie() & OWNERS_BITS));
   }
 
   /**
-   * Returns a message that deletes ephemeral rules.
+   * Returns a message that deletes the ephemeral rules with a matching cookie.
    *
-   * @param cookie as their owner chose it, in the bits of {@code mask}; a mask of 0 means all rules
+   * @param cookie the cookie as the owner chose it
+   * @param mask the bits to compare, or 0 to delete all ephemeral rules
    */
   public static ClearCookies clearEphemeral(long cookie, long mask) {
     return new ClearCookies(EPHEMERAL | (cookie & mask & OWNERS_BITS), ~OWNERS_BITS | mask);
@@ -43,7 +45,9 @@ public final class Cookies {
     return (onSwitch & ~OWNERS_BITS) == REPLICATED;
   }
 
-  /** Returns the cookie as its owner chose it; that of a foreign rule is returned unchanged. */
+  /**
+   * Returns the cookie as its owner chose it. The cookie of a foreign rule is returned unchanged.
+   */
   public static long ownerCookie(long onSwitch) {
     return isForeign(onSwitch) ? onSwitch : onSwitch & OWNERS_BITS;
   }

@@ -16,26 +16,27 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 
 /**
- * A switch whose handshake with this replica is complete. Thread-safe; never blocks; messages of
- * one thread leave in the order of its calls. Every future completes: with {@link
- * SwitchRefusedException} if the switch answers with an error, with {@link
- * java.util.concurrent.TimeoutException} at the channel's request deadline, or with {@link
- * SwitchGoneException} when the connection ends.
+ * The connection to a switch whose handshake is complete. It is thread-safe and never blocks.
+ * Messages from one thread are sent in the order of the calls.
+ *
+ * <p>Every returned future completes. It fails with {@link SwitchRefusedException} if the switch
+ * answers with an error, with {@link java.util.concurrent.TimeoutException} if the switch does not
+ * answer in time, and with {@link SwitchGoneException} if the connection ends.
  */
 public interface SwitchChannel {
-  /** Further ports of a switch are ignored. */
+  /** The maximum number of ports of a switch. Further ports are ignored. */
   int MAX_PORTS = 16_384;
 
   DatapathId dpid();
 
   OpenFlowVersion version();
 
-  /** Returns where the switch connects from, such as {@code 10.0.0.7:41234}, for people. */
+  /** Returns the switch's address for messages, such as {@code 10.0.0.7:41234}. */
   default String address() {
     return "an unknown address";
   }
 
-  /** Returns where the connection comes from, unless it is borrowed or simulated. */
+  /** Returns the switch's IP address, unless the connection is relayed or simulated. */
   default Optional<InetAddress> origin() {
     return Optional.empty();
   }
@@ -51,7 +52,7 @@ public interface SwitchChannel {
   ScheduledExecutorService eventLoop();
 
   /**
-   * Returns whether the bounded outbound queue has little room left; pause until it has drained.
+   * Returns whether the outbound queue is filling up. Callers should then pause until it drains.
    */
   boolean isCongested();
 
@@ -63,18 +64,19 @@ public interface SwitchChannel {
   boolean send(SwitchMessage message);
 
   /**
-   * Queues messages, followed by a barrier. Completes when the switch has processed all of them,
-   * with the errors by position in {@code messages}; fails with {@link
-   * io.vantage.cluster.OverloadedException} if the queue has no room for all of them (none is sent
-   * then).
+   * Queues messages, followed by a barrier. The future completes when the switch has processed all
+   * of them, with the errors by position in {@code messages}. If the queue has no room for all
+   * messages, none is sent, and the future fails with {@link
+   * io.vantage.cluster.OverloadedException}.
    */
   CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages);
 
   /**
-   * Does what {@link SwitchMessage.ClearCookies} does, for OpenFlow 1.0 as well: reads the rules
-   * and deletes them one by one. An equal rule installed meanwhile is deleted, too.
+   * Deletes rules by cookie like {@link SwitchMessage.ClearCookies}, but also works with OpenFlow
+   * 1.0. It reads the rules and deletes them one by one. A rule with the same key that is installed
+   * meanwhile is deleted too.
    *
-   * @param still whether to go on once the rules have been read
+   * @param still returns whether to continue after the rules have been read
    */
   default CompletableFuture<Void> clearOneByOne(
       SwitchMessage.ClearCookies which, BooleanSupplier still) {
@@ -91,10 +93,10 @@ public interface SwitchChannel {
   }
 
   /**
-   * Sends OFPT_ROLE_REQUEST (OpenFlow 1.3, section 6.3.4); fails with {@link
-   * UnsupportedOperationException} with OpenFlow 1.0.
+   * Sends an OFPT_ROLE_REQUEST (OpenFlow 1.3, section 6.3.4). With OpenFlow 1.0, it fails with
+   * {@link UnsupportedOperationException}.
    *
-   * @param generation ignored for {@link Role#NO_CHANGE}
+   * @param generation the generation ID, which is ignored for {@link Role#NO_CHANGE}
    */
   CompletableFuture<RoleReply> requestRole(Role role, long generation);
 
@@ -102,12 +104,12 @@ public interface SwitchChannel {
 
   CompletableFuture<List<PortCounters>> portStatistics();
 
-  /** Requests the counters of all groups; empty with OpenFlow 1.0. */
+  /** Requests the counters of all groups. The list is empty with OpenFlow 1.0. */
   default CompletableFuture<List<EntryCounters>> groupStatistics() {
     return CompletableFuture.completedFuture(List.of());
   }
 
-  /** Requests the counters of all meters; empty with OpenFlow 1.0. */
+  /** Requests the counters of all meters. The list is empty with OpenFlow 1.0. */
   default CompletableFuture<List<EntryCounters>> meterStatistics() {
     return CompletableFuture.completedFuture(List.of());
   }
@@ -116,25 +118,25 @@ public interface SwitchChannel {
   CompletableFuture<Duration> echo();
 
   /**
-   * Asks a switch that may be gone for an answer, whatever it has sent before, and closes the
-   * connection if none comes in time. Call it on the event loop.
+   * Checks now whether the switch is alive, and closes the connection if it does not answer in
+   * time. Call it on the event loop.
    */
   default void expectAnswer() {}
 
   /**
-   * Takes the reply to another request as confirmation of what {@link #sendAndConfirm} has sent and
-   * will send, until the switch answers a barrier. Call it on the event loop.
+   * Makes {@link #sendAndConfirm} accept the reply to another request in place of a barrier reply,
+   * until the switch answers a barrier again. Call it on the event loop.
    */
   default void distrustBarriers() {}
 
-  /** Closes the connection; {@code reason} goes to the log and to the listener. */
+  /** Closes the connection. The reason is logged and passed to the listener. */
   void close(String reason);
 
   /**
-   * Does the same for the listener, but keeps the switch waiting, so that it does not connect again
-   * at once. Call it on the event loop.
+   * Disconnects the switch for the listener, but keeps the socket open for a while, so that the
+   * switch does not reconnect at once. Call it on the event loop.
    *
-   * @return completes when the connection has ended
+   * @return a future that completes when the socket is closed
    */
   default CompletableFuture<?> refuse(String reason, Duration hold) {
     close(reason);
@@ -150,7 +152,9 @@ public interface SwitchChannel {
   }
 
   /**
-   * @param generation the switch's newest generation ID, unsigned; all ones if it has none yet
+   * A controller role with a generation ID, as in a role request or reply.
+   *
+   * @param generation the switch's newest generation ID, unsigned, or -1 if it has none yet
    */
   record RoleReply(Role role, long generation) {}
 }

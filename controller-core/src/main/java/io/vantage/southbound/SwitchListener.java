@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Receives what switches report. Every method is called on the event loop of its switch, {@link
- * #connected} first and {@link #disconnected} last, and must not block.
+ * Receives the events of connected switches. Every method is called on the event loop of its
+ * switch, and must not block. {@link #connected} is called first, and {@link #disconnected} last.
  */
 public interface SwitchListener {
   /** Called when the handshake is complete and the switch's current state is known. */
@@ -33,16 +33,19 @@ public interface SwitchListener {
   void disconnected(SwitchChannel channel, String reason);
 
   /**
-   * Called when a second switch with the datapath ID of a connected one is refused; on any thread.
+   * Called on any thread when a second switch is refused because it has the datapath ID of a
+   * connected one.
    *
-   * @param address that of the second one
-   * @param gone completes when its connection has ended
+   * @param address the address of the second switch
+   * @param gone completes when the second switch's connection has ended
    */
   default void duplicateRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {}
 
   /** An OFPT_FLOW_REMOVED message. */
   record FlowRemoved(FlowKey key, long cookie, Reason reason) {
-    /** Why the switch removed the rule, in the order of their numbers in OpenFlow. */
+    /**
+     * Why the switch removed the rule. The constants are in the order of their OpenFlow numbers.
+     */
     public enum Reason {
       IDLE_TIMEOUT,
       HARD_TIMEOUT,

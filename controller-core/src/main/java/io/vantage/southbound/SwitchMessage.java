@@ -33,11 +33,11 @@ public sealed interface SwitchMessage {
   /**
    * Sends a packet out of the switch.
    *
-   * @param bufferId buffer that holds the packet, with {@code data} empty, or {@code
-   *     PacketIn.NO_BUFFER}
-   * @param inPort port on which the packet arrived, or {@code PortNumbers.CONTROLLER}
+   * @param bufferId the switch's buffer that holds the packet, in which case {@code data} is empty,
+   *     or {@code PacketIn.NO_BUFFER}
+   * @param inPort the port on which the packet arrived, or {@code PortNumbers.CONTROLLER}
    */
-  // One per packet: no copy on the hot path.
+  // The array is not copied, for speed.
   record PacketOut(int bufferId, int inPort, List<Action> actions, byte[] data)
       implements SwitchMessage {}
 
@@ -48,9 +48,10 @@ public sealed interface SwitchMessage {
   record MeterMod(Command command, Meter meter) implements SwitchMessage {}
 
   /**
-   * Switches a port on or off, and leaves the rest of its configuration alone.
+   * Enables or disables a port, and leaves the rest of its configuration unchanged.
    *
-   * @param mac of the port; the switch refuses another one, as the number may have been reused
+   * @param mac the port's address. The switch checks it, because the port number may have been
+   *     reused.
    */
   record PortMod(int port, MacAddress mac, boolean enabled) implements SwitchMessage {}
 

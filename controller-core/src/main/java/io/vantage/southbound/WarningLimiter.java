@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
 /**
- * Rate-limited warnings about misbehaving peers and apps: a few lines per period, then the number
- * of suppressed ones, so that nobody can fill the disk. Thread-safe.
+ * Logs warnings about misbehaving peers and apps at a limited rate, so that they cannot fill the
+ * disk. It logs a few lines per period, and then the number of suppressed lines. Thread-safe.
  */
 public final class WarningLimiter {
   private final Logger log;
@@ -22,7 +22,7 @@ public final class WarningLimiter {
     this.periodNanos = period.toNanos();
   }
 
-  /** Logs a stack trace only if the last argument is a {@link Throwable} beyond the format. */
+  /** Logs a warning unless the limit is reached. The arguments are as in {@link Logger#warn}. */
   public void warn(String format, Object... arguments) {
     long now = System.nanoTime();
     long start = periodStart.get();

@@ -54,7 +54,7 @@ public record DhcpMessage(
   private static final int END = 255;
   private static final int BROADCAST_FLAG = 0x8000;
 
-  /** The message type (RFC 2132, section 9.6), in the order of the codes. */
+  /** The message type (RFC 2132, section 9.6). The constants are in the order of their codes. */
   public enum Kind {
     /** No message type, as in BOOTP. */
     NONE,
@@ -77,7 +77,7 @@ public record DhcpMessage(
     options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
   }
 
-  /** Parses the DHCP message in a frame; returns empty if there is none or it is malformed. */
+  /** Parses the DHCP message in a frame. Returns empty if there is none or it is malformed. */
   public static Optional<DhcpMessage> parse(byte[] bytes, EthernetFrame frame) {
     return HeaderReader.segment(frame, bytes, HeaderReader.UDP, Frames.UDP_LENGTH)
         .filter(datagram -> isForDhcp(datagram.getShort(2)))
@@ -119,7 +119,10 @@ public record DhcpMessage(
                     options));
   }
 
-  /** Returns empty if an option is truncated; if a code occurs twice, the first one counts. */
+  /**
+   * Parses the options, or returns empty if one is truncated. If a code occurs twice, the first one
+   * is used.
+   */
   private static Optional<SortedMap<Integer, byte[]>> options(ByteBuffer from) {
     SortedMap<Integer, byte[]> options = new TreeMap<>();
     while (from.hasRemaining()) {
@@ -170,14 +173,17 @@ public record DhcpMessage(
         .orElse(Kind.NONE);
   }
 
-  /** Returns the address in an option; empty unless the option holds exactly one. */
+  /** Returns the address in an option, or empty unless the option holds exactly one address. */
   public Optional<InetAddress> address(int code) {
     return Optional.ofNullable(options.get(code))
         .filter(value -> value.length == 4)
         .map(value -> HeaderReader.address(value, 0, 4));
   }
 
-  /** Returns the client identifier in hexadecimal, derived from its hardware address if absent. */
+  /**
+   * Returns the client identifier in hexadecimal. Without that option, it uses the hardware
+   * address.
+   */
   public String clientId() {
     byte[] given = options.get(CLIENT_ID);
     return given != null && given.length >= 2

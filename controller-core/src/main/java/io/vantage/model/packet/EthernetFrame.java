@@ -21,7 +21,7 @@ public record EthernetFrame(
 
   private static final int MAX_TAGS = 2;
 
-  /** Parses a frame; returns empty if it is too short for an Ethernet header with its tags. */
+  /** Parses a frame. Returns empty if it is too short for an Ethernet header with its tags. */
   public static Optional<EthernetFrame> parse(byte[] bytes) {
     if (!EthernetHeader.isComplete(bytes)) {
       return Optional.empty();
@@ -45,7 +45,10 @@ public record EthernetFrame(
             HeaderReader.payload(bytes, offset, type)));
   }
 
-  /** Returns the address that the sender is about to use, if nobody has it (RFC 5227). */
+  /**
+   * Returns the address in an ARP probe, which the sender will use if no other host has it (RFC
+   * 5227).
+   */
   public Optional<InetAddress> probedAddress() {
     return payload instanceof Payload.Arp arp
             && arp.operation() == Payload.Arp.REQUEST

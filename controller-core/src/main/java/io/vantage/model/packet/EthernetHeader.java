@@ -4,9 +4,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Reads an Ethernet header in place, without allocating; for handlers that see every packet. */
+/**
+ * Reads an Ethernet header in place, without allocating. It is meant for handlers that see every
+ * packet.
+ */
 public final class EthernetHeader {
-  /** Bytes of an untagged header; the other methods need a frame of at least this length. */
+  /** The length of an untagged header. Most methods need a frame of at least this length. */
   public static final int LENGTH = 14;
 
   private static final VarHandle LONG =
@@ -28,7 +31,7 @@ public final class EthernetHeader {
     return (long) LONG.get(frame, 6) >>> 16;
   }
 
-  /** Returns the type that follows the addresses: that of the tag if the frame is tagged. */
+  /** Returns the Ethernet type after the addresses. In a tagged frame, this is the tag's type. */
   public static int type(byte[] frame) {
     return ((frame[12] & 0xff) << 8) | (frame[13] & 0xff);
   }
@@ -40,7 +43,7 @@ public final class EthernetHeader {
     return tagged ? (frame[14] & 0x0f) << 8 | (frame[15] & 0xff) : 0;
   }
 
-  /** Returns whether the frame has a tag, but of no VLAN. */
+  /** Returns whether the frame has a priority tag, which is a tag with VLAN ID 0. */
   public static boolean hasPriorityTag(byte[] frame) {
     return isTag(type(frame)) && vlan(frame) == 0;
   }
@@ -50,7 +53,7 @@ public final class EthernetHeader {
     return type == 0x8100 || type == 0x88a8;
   }
 
-  /** Returns whether this is a multicast address; true for broadcast too. */
+  /** Returns whether this is a multicast or broadcast address. */
   public static boolean isMulticast(long address) {
     return (address >>> 40 & 1) == 1;
   }

@@ -4,17 +4,18 @@ import io.vantage.model.packet.HeaderReader.IpHeader;
 import java.util.Optional;
 
 /**
- * A fragment of an IP packet (RFC 791, section 3.2; RFC 8200, section 4.5).
+ * Identifies a fragment of an IP packet (RFC 791, section 3.2, and RFC 8200, section 4.5).
  *
- * @param id common to a packet's fragments, and unique among packets between the same addresses
- * @param first whether it is the first fragment, which has the transport header
+ * @param id the ID that all fragments of a packet share. It is unique among the packets between two
+ *     addresses.
+ * @param first whether this is the first fragment, which has the transport header
  */
 public record Fragment(int id, boolean first) {
   /** Protocol number of the IPv6 fragment header. */
   public static final int HEADER = 44;
 
   /**
-   * Parses a fragment; returns empty if the frame does not carry one.
+   * Parses a fragment. Returns empty if the frame does not carry one.
    *
    * @param header the result of {@link EthernetFrame#parse} for {@code bytes}
    */
@@ -23,6 +24,8 @@ public record Fragment(int id, boolean first) {
   }
 
   /**
+   * Returns the fragment with these header values, or empty for a whole packet.
+   *
    * @param offsetAndMore as in IPv6: the offset in bytes, plus 1 unless this is the last fragment
    */
   static Optional<Fragment> of(int id, int offsetAndMore) {

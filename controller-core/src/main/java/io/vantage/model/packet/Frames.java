@@ -12,14 +12,16 @@ import java.nio.ByteBuffer;
  * Ethernet requires.
  */
 public final class Frames {
-  /** The controller's own address: switches do not forward frames to it, so they arrive here. */
+  /**
+   * The controller's own MAC address. No rule forwards frames to it, so they reach the controller.
+   */
   public static final MacAddress CONTROLLER = MacAddress.parse("02:56:4e:54:47:48");
 
   static final int SOLICITATION = 135;
   static final int ADVERTISEMENT = 136;
   static final byte TARGET_ADDRESS = 2;
 
-  /** Without options. */
+  /** The length of a TCP header without options. */
   static final int TCP_LENGTH = 20;
 
   static final int UDP_LENGTH = 8;
@@ -28,8 +30,8 @@ public final class Frames {
   private static final int DISCOVERY_LENGTH = 32;
 
   /**
-   * With the router flag, whoever the owner is: without it, hosts would delete a default route by
-   * way of the owner (RFC 4861, section 7.2.5).
+   * The override and router flags. The router flag is always set, because otherwise hosts would
+   * delete their default route through the address's owner (RFC 4861, section 7.2.5).
    */
   private static final int OVERRIDE = 0xa000_0000;
 
@@ -63,7 +65,10 @@ public final class Frames {
     return arp(MacAddress.BROADCAST, vlan, Payload.Arp.REQUEST, sender, senderAddress, target);
   }
 
-  /** Does the same for IPv4 or IPv6; both addresses must be of the same family. */
+  /**
+   * Returns an ARP request or an IPv6 neighbour solicitation. Both addresses must be of the same
+   * family.
+   */
   public static byte[] request(
       MacAddress sender, InetAddress senderAddress, InetAddress target, int vlan) {
     if (target instanceof Inet4Address) {
@@ -73,7 +78,7 @@ public final class Frames {
     return discovery(multicast(group), sender, vlan, senderAddress, group, SOLICITATION, 0, target);
   }
 
-  /** Returns an ARP reply that tells {@code asker} that {@code owner} has {@code address}. */
+  /** Returns an ARP reply that tells {@code requester} that {@code owner} has {@code address}. */
   public static byte[] arpReply(
       MacAddress owner,
       InetAddress address,
@@ -84,8 +89,9 @@ public final class Frames {
   }
 
   /**
-   * Asks one host, or all of them, whether it has an IPv4 or IPv6 address. The controller has none
-   * itself, so no host caches it (RFC 5227, section 2.1.1; RFC 4861, section 4.3).
+   * Returns a frame that asks one host, or all hosts, whether it has an IPv4 or IPv6 address. The
+   * sender address is one that hosts do not cache (RFC 5227, section 2.1.1, and RFC 4861, section
+   * 4.3).
    *
    * @param host the host to ask, or {@link MacAddress#BROADCAST}
    */
@@ -108,8 +114,8 @@ public final class Frames {
   }
 
   /**
-   * Returns a neighbour advertisement that tells {@code asker}, in answer to its solicitation, that
-   * {@code owner} has the IPv6 address (RFC 4861, section 4.4).
+   * Returns a neighbour advertisement that tells {@code requester} that {@code owner} has the IPv6
+   * address (RFC 4861, section 4.4).
    */
   public static byte[] neighbourAdvertisement(
       MacAddress owner,
@@ -151,10 +157,10 @@ public final class Frames {
   }
 
   /**
-   * Returns an IPv4 packet with a complete header, positioned at the payload, which is to be
-   * filled.
+   * Returns a buffer with a complete IPv4 header. It is positioned at the payload, which the caller
+   * fills in.
    *
-   * @param length of the payload in bytes
+   * @param length the length of the payload in bytes
    */
   public static ByteBuffer ipv4(int protocol, InetAddress from, InetAddress to, int length) {
     ByteBuffer packet = ByteBuffer.allocate(HeaderReader.IPV4_LENGTH + length);
@@ -164,7 +170,7 @@ public final class Frames {
     return packet.putShort(10, (short) ~ones(packet.array(), 0, HeaderReader.IPV4_LENGTH, 0));
   }
 
-  /** Returns the same for IPv4 or IPv6, by the family of the addresses. */
+  /** Returns a buffer like {@link #ipv4}, for IPv4 or IPv6 depending on the addresses. */
   public static ByteBuffer ip(int protocol, InetAddress from, InetAddress to, int length) {
     if (to instanceof Inet4Address) {
       return ipv4(protocol, from, to, length);
@@ -174,10 +180,10 @@ public final class Frames {
     return packet.put(from.getAddress()).put(to.getAddress());
   }
 
-  /** The address and port of one end of a datagram's path. */
+  /** The address and port of a datagram's sender or receiver. */
   public record Endpoint(InetAddress address, int port) {}
 
-  /** Returns an ARP frame; a request names no target MAC address. */
+  /** Returns an ARP frame. A request has no target MAC address. */
   private static byte[] arp(
       MacAddress dst,
       int vlan,

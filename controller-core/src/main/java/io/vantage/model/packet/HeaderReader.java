@@ -7,14 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Parses the headers after the Ethernet header; never reads beyond the frame's end. */
+/** Parses the headers after the Ethernet header. It never reads beyond the end of the frame. */
 final class HeaderReader {
   private static final Payload NO_PAYLOAD = new Payload.Other();
   private static final TransportHeader NO_TRANSPORT = new TransportHeader.Other();
 
   static final int ARP_LENGTH = 28;
 
-  /** Without options or extension headers. */
+  /** The length of an IPv4 header without options. */
   static final int IPV4_LENGTH = 20;
 
   private static final int IPV6_LENGTH = 40;
@@ -68,17 +68,17 @@ final class HeaderReader {
   }
 
   /**
-   * The header of an IP packet with its options or extension headers (RFC 8200, section 4).
+   * The header of an IP packet, with its options or extension headers (RFC 8200, section 4).
    *
-   * @param protocolAt position of the byte that tells the kind of header at {@code end}
-   * @param end position of the transport header or, in an IPv6 fragment other than the first, of
-   *     the fragment header
-   * @param offsetAndMore a fragment's offset in bytes, plus 1 unless it is the last one
+   * @param protocolAt the position of the protocol number of the header at {@code end}
+   * @param end the position of the transport header. In an IPv6 fragment other than the first, it
+   *     is the position of the fragment header.
+   * @param offsetAndMore a fragment's offset in bytes, plus 1 unless it is the last fragment
    * @param fragment empty if this is a whole packet
    */
   record IpHeader(
       boolean isV4, int protocolAt, int end, int offsetAndMore, Optional<Fragment> fragment) {
-    /** Returns the header that begins there; empty if there is none, or it is truncated. */
+    /** Returns the IP header at an offset, or empty if there is none or it is truncated. */
     static Optional<IpHeader> of(byte[] bytes, int at, int type) {
       int left = bytes.length - at;
       if (type == EthernetFrame.IPV4 && left >= IPV4_LENGTH) {
@@ -129,7 +129,8 @@ final class HeaderReader {
   }
 
   /**
-   * Returns an IPv4 packet from its TCP or UDP header on; empty if it has none, or is shorter.
+   * Returns the TCP or UDP segment of an IPv4 packet, or empty if there is none of at least the
+   * given length.
    *
    * @param header the result of {@link EthernetFrame#parse} for {@code bytes}
    */
@@ -169,7 +170,7 @@ final class HeaderReader {
             target, targetAddress(bytes, at + NEIGHBOUR_LENGTH));
   }
 
-  /** Returns the link-layer address in the options from here on. */
+  /** Returns the target's link-layer address from the options that start at an offset. */
   private static Optional<MacAddress> targetAddress(byte[] bytes, int from) {
     int at = from;
     while (bytes.length >= at + 8 && bytes[at + 1] != 0) { // no option has length 0

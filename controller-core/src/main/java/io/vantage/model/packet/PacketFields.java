@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A packet as the flow tables of a switch see it: fields that can be read and changed, with the
- * values of {@link MatchField}. For emulated switches and remote apps; other apps use {@link
- * EthernetFrame}.
+ * A packet as the flow tables of a switch see it. Its fields can be read and changed, with values
+ * as in {@link MatchField}. It is meant for emulated switches and remote apps. Other apps use
+ * {@link EthernetFrame}. Immutable.
  *
- * <p>As in Open vSwitch, fragments have transport port 0, and later fragments of IPv6 have the
- * protocol of the fragment header. A truncated header has no fields. Immutable.
+ * <p>As in Open vSwitch, fragments have transport port 0, and later IPv6 fragments have the
+ * protocol of the fragment header. A truncated header has no fields.
  */
 public final class PacketFields {
   /** Set in the VLAN ID if the frame is tagged (OFPVID_PRESENT). */
@@ -35,7 +35,9 @@ public final class PacketFields {
   /** Position of a field that the packet does not have. */
   private static final int ABSENT = -1;
 
-  /** Position of a field that is not in the frame, or reads as 0 whatever the frame contains. */
+  /**
+   * The position of a field that exists but is not read from the frame, such as the ingress port.
+   */
   private static final int NOT_IN_FRAME = -2;
 
   private static final Map<Protocol, List<Field>> HEADERS =
@@ -54,21 +56,23 @@ public final class PacketFields {
   /** Bit offsets of the fields in the frame, by position in {@link Field}. */
   private final int[] offsets = new int[FIELDS.size()];
 
-  /** Offset of the network header; 0 if the frame is too short for an Ethernet header. */
+  /** The offset of the network header, or 0 if the frame is too short for an Ethernet header. */
   private int network;
 
   /** Offset of the TCP, UDP or ICMP checksum, if there is one. */
   private int checksum = ABSENT;
 
-  /** Offset from which on that checksum covers the frame. */
+  /** The offset of the first byte that the transport checksum covers. */
   private int checksumStart;
 
   /** Offset of the time to live (IPv6: hop limit). */
   private int timeToLive = ABSENT;
 
   /**
-   * @param port on which the packet arrived
-   * @param frame starting with its Ethernet header; must not be modified afterwards
+   * Finds the fields of a frame.
+   *
+   * @param port the port on which the packet arrived
+   * @param frame the frame, starting with its Ethernet header. It must not be modified afterwards.
    */
   public PacketFields(int port, long metadata, byte[] frame) {
     this.port = Integer.toUnsignedLong(port);
@@ -111,7 +115,7 @@ public final class PacketFields {
     if (ip.isV4()) {
       put(Protocol.IP, network);
     } else {
-      // The traffic class begins four bits earlier than in IPv4; what follows is elsewhere.
+      // The traffic class begins four bits earlier than in IPv4. The other fields are set below.
       HEADERS.get(Protocol.IP).forEach(field -> put(field, 8 * network + field.bit() - 4));
       put(Field.IP_SRC, 8 * network + 64);
       put(Field.IP_DST, 8 * network + 192);
@@ -153,7 +157,10 @@ public final class PacketFields {
     return offsets[field.ordinal()];
   }
 
-  /** Returns the width in the frame: a VLAN ID has 12 bits there, an IPv6 address 128. */
+  /**
+   * Returns a field's width in the frame, which is 12 bits for a VLAN ID and 128 for an IPv6
+   * address.
+   */
   private int width(Field field) {
     boolean address = field == Field.IP_SRC || field == Field.IP_DST;
     return field == Field.VLAN_VID ? 12 : address && !isIpv4() ? 128 : field.width();
@@ -178,7 +185,7 @@ public final class PacketFields {
     return field == Field.VLAN_VID ? value | TAGGED : value;
   }
 
-  /** Returns the high 64 bits of an IPv6 address that the packet has; 0 for other fields. */
+  /** Returns the high 64 bits of an IPv6 address field, or 0 for other fields. */
   public long high(Field field) {
     return width(field) > 64 && has(field) ? bits(offset(field), 64) : 0;
   }
@@ -202,7 +209,8 @@ public final class PacketFields {
       if (has(field) && field != Field.METADATA) {
         MatchField exact =
             new MatchField(field, high(field), low(field), width(field) > 64 ? -1 : 0, -1);
-        if (exact.lacking(all).isEmpty()) { // else a header belongs to another version of IP
+        if (exact.lacking(all).isEmpty()) {
+          // Skip a header that belongs to the other IP version, such as ICMPv6 in IPv4.
           all.add(exact);
         }
       }
@@ -228,7 +236,7 @@ public final class PacketFields {
     return HeaderReader.unsignedShort(bytes, at);
   }
 
-  // ---- changes; each returns a new frame
+  // ---- changes, each of which returns a new frame
 
   /**
    * Returns the frame with this value. A frame without the field's header is returned unchanged,
@@ -275,11 +283,11 @@ public final class PacketFields {
     }
   }
 
-  /** Updates a checksum for changed words (RFC 1624): it stays as correct or wrong as it was. */
+  /** Updates a checksum incrementally (RFC 1624), so a checksum that was wrong stays wrong. */
   private void adjust(byte[] changed, int sumAt, int from, int to) {
     int rest = (~word(frame, sumAt) & 0xffff) + (~Frames.ones(frame, from, to, 0) & 0xffff);
     int sum = Frames.ones(changed, from, to, rest);
-    // Both forms of zero are valid, but in UDP the other one means that there is no checksum.
+    // Both 0 and 0xffff are valid here, but in UDP, 0 means that there is no checksum.
     write(changed, 8 * sumAt, 16, sum == 0xffff ? 0xffff : ~sum);
   }
 

@@ -22,9 +22,9 @@ public sealed interface Payload {
   }
 
   /**
-   * IPv4 or IPv6, by the family of the addresses.
+   * An IPv4 or IPv6 packet, depending on the family of the addresses.
    *
-   * @param protocol of the payload, after any IPv6 extension headers
+   * @param protocol the protocol of the payload, after any IPv6 extension headers
    */
   record Ip(InetAddress src, InetAddress dst, int protocol, TransportHeader transport)
       implements Payload {}

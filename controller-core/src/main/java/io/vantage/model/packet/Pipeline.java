@@ -13,17 +13,19 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The way of one frame through the tables, actions and groups of a switch (OpenFlow 1.3, section
- * 5.1). As in Open vSwitch, any action list may set the metadata and send the frame to the first
- * table again. Queues have no effect. Not thread-safe.
+ * Runs one frame through the tables, actions and groups of a switch (OpenFlow 1.3, section 5.1). As
+ * in Open vSwitch, any action list may set the metadata and send the frame to the first table
+ * again. Queues have no effect. Not thread-safe.
  */
 public final class Pipeline {
-  /** Groups and resubmissions may nest, but only this deep; then the frame is dropped. */
+  /** The maximum nesting depth of groups and resubmissions. A deeper frame is dropped. */
   private static final int MAX_DEPTH = 8;
 
-  /** What a frame meets in a switch. */
+  /** The tables and ports of the switch that the frame passes through. */
   public interface Tables {
-    /** Returns the matching rule with the highest priority; without one, the frame is dropped. */
+    /**
+     * Returns the matching rule with the highest priority. If there is none, the frame is dropped.
+     */
     Optional<FlowRule> lookup(int table, PacketFields packet);
 
     /** Returns the buckets of a group that the frame takes. */
@@ -42,8 +44,8 @@ public final class Pipeline {
     /**
      * Sends a frame to the controller.
      *
-     * @param rule the rule that does so; empty for a packet-out
-     * @param reason as in {@link PacketIn}
+     * @param rule the rule that sends it, or empty for a packet-out
+     * @param reason the reason as in {@link PacketIn}
      */
     void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame);
   }
@@ -57,7 +59,9 @@ public final class Pipeline {
   private boolean dropped;
 
   /**
-   * @param inPort port by which the frame came in, or {@link PortNumbers#CONTROLLER}
+   * Creates the pipeline for one frame.
+   *
+   * @param inPort the port on which the frame arrived, or {@link PortNumbers#CONTROLLER}
    */
   public Pipeline(Tables tables, int inPort, byte[] frame) {
     this.tables = tables;
@@ -65,7 +69,7 @@ public final class Pipeline {
     this.frame = frame;
   }
 
-  /** Returns a copy of the frame as it is now, whose changes do not affect this one. */
+  /** Returns an independent copy of the current state, one nesting level deeper. */
   private Pipeline copy() {
     Pipeline copy = new Pipeline(tables, inPort, frame);
     copy.metadata = metadata;
@@ -75,7 +79,7 @@ public final class Pipeline {
     return copy;
   }
 
-  /** Takes the frame through the tables, from the first one on. */
+  /** Runs the frame through the tables, starting with table 0. */
   public void run() {
     OptionalInt next = OptionalInt.of(0);
     while (next.isPresent() && !dropped) {
@@ -133,7 +137,8 @@ public final class Pipeline {
         tables.packetIn(inPort, rule, miss ? PacketIn.NO_MATCH : PacketIn.ACTION, frame);
       }
       default -> {
-        if (port != inPort) { // a frame returns there only by IN_PORT (section A.2.5)
+        if (port != inPort) {
+          // Only IN_PORT sends a frame back to its ingress port (section A.2.5).
           tables.transmit(port, frame);
         }
       }

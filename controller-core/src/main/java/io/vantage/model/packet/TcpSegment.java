@@ -14,7 +14,7 @@ public record TcpSegment(int srcPort, int dstPort, int sequence, int acknowledge
   public static final int RST = 4;
   public static final int ACK = 16;
 
-  /** Parses the TCP segment in a frame; returns empty if there is none. */
+  /** Parses the TCP segment in a frame. Returns empty if there is none. */
   public static Optional<TcpSegment> parse(byte[] bytes, EthernetFrame frame) {
     return HeaderReader.segment(frame, bytes, HeaderReader.TCP, Frames.TCP_LENGTH)
         .map(
@@ -27,7 +27,9 @@ public record TcpSegment(int srcPort, int dstPort, int sequence, int acknowledge
                     header.get(13) & 0xff));
   }
 
-  /** Returns whether, of these three flags, exactly the wanted ones are set. */
+  /**
+   * Returns whether the flags SYN, RST and ACK are exactly as expected. Other flags are ignored.
+   */
   public boolean is(int expected) {
     return (flags & (SYN | RST | ACK)) == expected;
   }

@@ -18,7 +18,7 @@ public sealed interface TransportHeader {
   /**
    * An announcement of the link-layer address of {@code target} (RFC 4861, section 4.4).
    *
-   * @param address the announced address; absent if it is that of the frame's sender
+   * @param address the announced address. If it is empty, the frame's source address is meant.
    */
   record NeighbourAdvertisement(InetAddress target, Optional<MacAddress> address)
       implements TransportHeader {}

@@ -1,7 +1,10 @@
 /**
- * Frames as the control plane needs them: a lean, immutable view of the headers that apps decide
- * on, allocation-free readers for the hot path, and builders for the few frames that the controller
- * itself sends. For emulated switches, there is also a view of frames as flow tables see them.
- * Malformed input never throws; whatever is missing from a truncated frame is absent.
+ * Parses and builds packets. {@code EthernetFrame} is an immutable view of the headers that apps
+ * use, {@code EthernetHeader} reads without allocating, and {@code Frames} builds the frames that
+ * the controller sends. {@code PacketFields} and {@code Pipeline} show a frame as flow tables see
+ * it.
+ *
+ * <p>Malformed input never causes an exception. The headers that a truncated frame lacks are simply
+ * absent.
  */
 package io.vantage.model.packet;

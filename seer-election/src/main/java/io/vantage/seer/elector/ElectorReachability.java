@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells when another replica should be the elector, because this one does not reach all that the
- * other one does. Where a single link between replicas fails, only an elector between them knows
- * both ends, and can move leaders to where everybody reaches them. Not thread-safe.
+ * Decides when another replica should be the elector, because it reaches more replicas than this
+ * one. If the link between two replicas fails, only an elector that reaches both can move leaders
+ * to a replica that all can reach. Not thread-safe.
  */
 final class ElectorReachability {
   private static final double HEARD_MILLIS = 2_000;
@@ -18,7 +18,7 @@ final class ElectorReachability {
 
   private final ReplicaId local;
 
-  /** When a better elector was first seen; infinite if there is none. */
+  /** The time at which a better elector was first seen, or infinity if there is none. */
   private double since = Double.POSITIVE_INFINITY;
 
   ElectorReachability(ReplicaId local) {
@@ -26,8 +26,7 @@ final class ElectorReachability {
   }
 
   /**
-   * Returns a replica that has reached all others for some seconds, while this one has not. A dead
-   * replica is out of reach for everybody.
+   * Returns a replica that has reached all live replicas for some seconds, while this one has not.
    */
   Optional<ReplicaId> betterElector(
       List<Observation> newest, List<ReplicaId> mayLead, double nowMillis) {

@@ -5,10 +5,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Collects every failure inside SEER: counts them all and logs about one every ten seconds.
- * Thread-safe.
- */
+/** Counts the failures inside SEER, and logs at most one every ten seconds. Thread-safe. */
 final class Failures {
   private static final Logger LOG = LoggerFactory.getLogger("io.vantage.seer");
 
@@ -35,7 +32,7 @@ final class Failures {
     }
   }
 
-  /** Returns the latest failure; empty if there is none. */
+  /** Returns the latest failure, or an empty string if there is none. */
   String newest() {
     return newest;
   }

@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prepares the handover to the next elector. Every few seconds, the active elector sends all other
- * replicas its track record, which its successor continues, and the preferred successors of every
- * leader: to the leader itself, which may be drained, those for the time while it goes on running,
- * and to the others those for the time after its process has ended. The last update may be lost.
+ * Prepares the other replicas to take over as elector or leader. Every few seconds, the elector
+ * sends each replica its track record, and the preferred successors of every leader. The last
+ * update may be lost.
+ *
+ * <p>A leader receives the ranking for the case that it keeps running, as when it is drained. The
+ * other replicas receive the ranking for the case that the leader has died.
  */
 final class Handover {
   static final String SUBJECT = "seer/record";
@@ -52,7 +54,7 @@ final class Handover {
     this.failures = failures;
   }
 
-  /** Takes the state of an elector. Thread-safe. */
+  /** Receives the state of an elector. Thread-safe. */
   synchronized CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
     try {
       ElectorState latest = Seer.CODEC.decode(message, ElectorState.class);
@@ -66,9 +68,7 @@ final class Handover {
     return CompletableFuture.completedFuture(new byte[0]);
   }
 
-  /**
-   * Makes the placement continue the track record of the electors since this replica's last term.
-   */
+  /** Makes the placement continue the track record that a more recent elector has sent. */
   void follow() {
     Received latest = newest;
     if (latest.state.term > lastTerm) {
@@ -76,14 +76,14 @@ final class Handover {
     }
   }
 
-  /** Sets the preferred successors of all leaders; none for those not listed. */
+  /** Sets the preferred successors for all partitions. Partitions that are not listed get none. */
   void prefer(Map<PartitionId, List<ReplicaId>> successors) {
     cluster
         .partitions()
         .forEach((id, log) -> log.preferSuccessors(successors.getOrDefault(id, List.of())));
   }
 
-  /** Sends the state if it is due. Must be called at every decision. */
+  /** Sends the state to the other replicas if that is due. Call it after every decision. */
   void broadcast(long term, double nowMillis) {
     lastTerm = term;
     TrackRecord record = placement.trackRecord(nowMillis);

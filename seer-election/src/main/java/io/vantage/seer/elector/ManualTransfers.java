@@ -13,16 +13,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Leaders that a person chose, which SEER leaves in place for a while. The cluster's configuration
- * records the term, so that every elector knows them and any later change of leader ends it. Each
- * replica measures the time since it learned of a transfer, because clocks differ; only for one
- * before its own start does it rely on them. Not thread-safe.
+ * Tracks the leaders that a user has chosen, which SEER leaves in place for a while. The cluster's
+ * configuration records the leader's term, so that every elector knows the choice, and any later
+ * change of leader ends it. Not thread-safe.
+ *
+ * <p>Clocks differ, so each replica measures the time from when it learned of a transfer. It uses
+ * the recorded time only for a transfer from before its own start.
  */
 public final class ManualTransfers {
   /** How long SEER leaves such a leader in place. */
   public static final Duration PIN_DURATION = Duration.ofMinutes(10);
 
-  /** Start of the configuration keys that record them. */
+  /** The prefix of the configuration keys that record manual transfers. */
   public static final String KEY = "seer.manual.";
 
   private final Map<String, Learned> learned = new HashMap<>();
@@ -69,11 +71,12 @@ public final class ManualTransfers {
   }
 
   /**
-   * Learns of new transfers. Must be called regularly, whether or not this replica decides.
+   * Reads new transfers from the configuration. Call it regularly, even if this replica is not the
+   * elector.
    *
    * @param upToDate whether the configuration has everything that was set before this replica
    *     started
-   * @param now wall-clock time
+   * @param now the wall-clock time
    */
   void learn(Map<String, String> configuration, boolean upToDate, double nowMillis, Instant now) {
     configuration.forEach(

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out decisions and reports their outcome, and any other change of leader, to the
- * placement. Remembers the latest changes, also those from the time of other electors. Runs on the
- * elector thread.
+ * Carries out SEER's decisions, and reports their results and all other changes of leader to the
+ * {@link Placement}. It also keeps a short history of these changes. Confined to the elector
+ * thread.
  */
 final class Moves {
   private static final Logger LOG = LoggerFactory.getLogger(Moves.class);
@@ -44,10 +44,10 @@ final class Moves {
   private final Map<PartitionId, Order> inFlight = new HashMap<>();
 
   /**
-   * An order to move a leader.
+   * A requested leadership transfer.
    *
-   * @param from leadership that it ends
-   * @param review what to remember if it is carried out
+   * @param from the leadership that it ends
+   * @param review the history entry to record if it succeeds
    */
   private record Order(Leadership from, ReplicaId to, MoveReview review) {
     boolean explains(Leadership before, Leadership now) {
@@ -69,9 +69,9 @@ final class Moves {
   }
 
   /**
-   * Records that a replica, this one or another, has become the leader of a partition.
+   * Records that a partition has a new leader.
    *
-   * @param informed whether this replica knows all orders of SEER
+   * @param informed whether this replica knows all transfers that SEER has requested
    */
   void leadershipChanged(Leadership now, boolean informed) {
     PartitionId partition = now.partition();
@@ -85,9 +85,9 @@ final class Moves {
   }
 
   /**
-   * Remembers a leadership unless it is outdated. Returns whether the leader has changed.
+   * Records a leadership unless it is outdated, and returns whether the leader has changed.
    *
-   * @param otherwise reason for the change if the order does not explain it
+   * @param otherwise the reason to record if the order does not explain the change
    */
   private boolean recordLeader(Leadership now, Optional<Order> order, String otherwise) {
     PartitionId partition = now.partition();
@@ -156,7 +156,8 @@ final class Moves {
     Leadership expected = order.from;
     if (result.orElse(null) instanceof TransferOutcome.Moved moved) {
       double pause = moved.pauseNanos() / 1e6;
-      // The answer may come before this replica hears of the new leader, or after the next one.
+      // The response may arrive before this replica learns of the new leader, or even after the
+      // next change of leader.
       expected = new Leadership(partition, order.from.term() + 1, Optional.of(order.to));
       recordLeader(expected, Optional.of(order), BY_OTHERS);
       MoveReview review = order.review;

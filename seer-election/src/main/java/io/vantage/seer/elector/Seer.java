@@ -41,20 +41,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SEER on one replica: measures with an {@link Agent}, shares the measurements, and decides which
- * replica leads each partition. Every replica receives everyone's telemetry, so that it is ready to
- * take over as the elector. Only the elector, which is the settled leader of the system partition,
- * decides; its requests carry the term of that leadership. The others do not even read the
- * telemetry, unless the strategy learns for long. The system partition itself is moved only to an
- * elector that reaches more replicas.
+ * Runs SEER on one replica. It measures with an {@link Agent}, shares the measurements, and decides
+ * which replica leads each partition.
  *
- * <p>Failures inside SEER are caught, counted and logged; the partitions work without it.
- * Thread-safe and non-blocking: all decisions are made on one thread of its own.
+ * <p>Only the elector decides. The elector is the settled leader of the system partition, and its
+ * requests carry its term. Every replica receives all telemetry, so that it can take over, but
+ * reads it only if the strategy learns over a long time. The system partition itself is moved only
+ * to a replica that reaches more replicas.
+ *
+ * <p>Failures inside SEER are caught, counted and logged, because the partitions work without it.
+ * The class is thread-safe and never blocks. All decisions are made on its own thread.
  */
 public final class Seer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Seer.class);
 
-  /** In this time, all replicas tell a new elector everything. */
+  /**
+   * A new elector waits this long before it decides, so that it has telemetry from all replicas.
+   */
   private static final double LISTENING_MILLIS = 1_000;
 
   /** The format of SEER's messages. */
@@ -65,7 +68,7 @@ public final class Seer implements AutoCloseable {
           TransferOutcome.class,
           Handover.ElectorState.class);
 
-  /** Takes the round-trip times from this replica to its switches. */
+  /** Receives the round-trip times from this replica to its switches. */
   public final Agent agent;
 
   private final Cluster cluster;
@@ -90,9 +93,9 @@ public final class Seer implements AutoCloseable {
   private volatile String strategy = SeerSettings.OFF;
 
   /**
-   * Creates SEER; nothing happens before {@link #start}.
+   * Creates SEER. Nothing happens until {@link #start} is called.
    *
-   * @param traffic request counters of this replica
+   * @param traffic the request counters of this replica
    * @param strategies creates a strategy by name, or throws {@link IllegalArgumentException}
    */
   public Seer(
@@ -137,7 +140,9 @@ public final class Seer implements AutoCloseable {
     return strategy.equals(SeerSettings.OFF);
   }
 
-  /** Returns whether the strategy ever moves leaders; {@code off} and {@code native} do not. */
+  /**
+   * Returns whether the strategy ever moves leaders, which {@code off} and {@code native} do not.
+   */
   public boolean movesLeaders() {
     return !isOff() && !strategy.equals("native");
   }
@@ -173,7 +178,8 @@ public final class Seer implements AutoCloseable {
 
   private void tick() {
     followConfiguration();
-    // In this order: once it is up to date, the configuration has all transfers before the start.
+    // Check this before reading the configuration. An up-to-date configuration has all transfers
+    // from before the start.
     boolean upToDate = cluster.isUpToDate();
     manualTransfers.learn(view.configuration(), upToDate, nowMillis(), Instant.now());
     OptionalLong term = electorTerm();
@@ -207,7 +213,10 @@ public final class Seer implements AutoCloseable {
     var unused = cluster.partition(PartitionId.SYSTEM).transfer(other, settings.transferTimeout());
   }
 
-  /** Applies the strategy set in the cluster configuration, or else in the node's own settings. */
+  /**
+   * Applies the strategy that is set in the cluster configuration, or else in this replica's
+   * settings.
+   */
   private void followConfiguration() {
     String configured =
         view.configuration().getOrDefault(SeerSettings.STRATEGY_KEY, settings.strategy());
@@ -219,13 +228,15 @@ public final class Seer implements AutoCloseable {
     }
     try {
       if (configured.equals(SeerSettings.OFF)) {
-        handover.prefer(Map.of()); // They would soon be obsolete.
+        // The successors would soon be outdated.
+        handover.prefer(Map.of());
         placement.reset();
         placement.use(situation -> List.of());
       } else {
         Strategy made = strategies.apply(configured);
         if (isOff()) {
-          listeningSince = nowMillis(); // Replicas that have not reported yet would pass for dead.
+          // Otherwise, replicas that have not reported yet would count as dead.
+          listeningSince = nowMillis();
         }
         placement.use(made);
       }
@@ -238,7 +249,7 @@ public final class Seer implements AutoCloseable {
     }
   }
 
-  /** Begins anew with the same strategy: each is made for certain members. */
+  /** Recreates the strategy, because each instance is built for a fixed set of replicas. */
   private void followReplicas() {
     replicas = cluster.ids();
     inbox.setReplicas(Set.copyOf(replicas));
@@ -289,10 +300,12 @@ public final class Seer implements AutoCloseable {
   }
 
   private SeerStatus describe() {
-    followConfiguration(); // Whoever has just set the strategy expects to see it.
+    // A user who has just set the strategy expects to see it.
+    followConfiguration();
     double now = nowMillis();
     OptionalLong term = electorTerm();
-    if (term.isEmpty() && !isOff()) { // The elector decides whenever it reads.
+    if (term.isEmpty() && !isOff()) {
+      // The elector reads telemetry only when it decides.
       readAll();
     }
     handover.follow();

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Settings of SEER on a replica. Must be the same on every replica.
+ * The settings of SEER. They must be the same on every replica.
  *
- * @param strategy name of the strategy to use unless the cluster configuration names one
- * @param period interval of measurements, telemetry messages and decisions ({@code T_M} in the
+ * @param strategy the strategy to use unless the cluster configuration names one
+ * @param period the interval of measurements, telemetry messages and decisions ({@code T_M} in the
  *     paper)
- * @param transferTimeout longest time for which a transfer may hold commands
+ * @param transferTimeout the longest time for which a transfer may hold commands
  */
 public record SeerSettings(
     String strategy,
@@ -19,13 +19,16 @@ public record SeerSettings(
     Duration transferTimeout,
     PlacementSettings limits,
     VantageSettings vantage) {
-  /** Name of the strategy that switches SEER off: it neither measures nor decides. */
+  /** The strategy name that turns SEER off, so that it neither measures nor decides. */
   public static final String OFF = "off";
 
   /** Key in the cluster configuration that names the strategy. */
   public static final String STRATEGY_KEY = "seer.strategy";
 
-  /** The defaults of the configuration file, for SEER's tests, which cannot read it. */
+  /**
+   * A copy of the defaults in the server's configuration file, for this module's tests. A test of
+   * the server checks that both are equal.
+   */
   public static final SeerSettings DEFAULTS =
       new SeerSettings(
           "vantage",

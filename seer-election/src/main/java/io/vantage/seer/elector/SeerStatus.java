@@ -13,16 +13,16 @@ import java.util.SortedMap;
 /**
  * The state of SEER as one replica sees it. Only the elector has decisions.
  *
- * @param strategy strategy in force; {@code off} if there is none
+ * @param strategy the strategy in use, or {@code off}
  * @param deciding whether this replica is the elector
  * @param electorTerm the elector's term, if {@code deciding}
- * @param nowMillis current time, on the clock of all times in this record
- * @param observations latest observation of every replica heard from
- * @param silent replicas without an observation that is recent enough to rely on
- * @param partitions latest decisions and their reasons
- * @param trackRecord what the moves of all electors have saved; empty if SEER is off and there were
- *     none
- * @param vantage settings of strategy {@code vantage}
+ * @param nowMillis the current time, on the clock of all times in this record
+ * @param observations the latest observation of every replica that has reported
+ * @param silent the replicas without a recent observation
+ * @param partitions the latest decisions and their reasons
+ * @param trackRecord what the moves of all electors have saved. It is empty if SEER is off and has
+ *     made no moves.
+ * @param vantage the settings of the strategy {@code vantage}
  */
 public record SeerStatus(
     ReplicaId replica,
@@ -38,13 +38,13 @@ public record SeerStatus(
     Counters counters) {
 
   /**
-   * Counters since the replica started.
+   * Counts problems since the replica started.
    *
-   * @param refusedRequests requests from other replicas that this one refused
-   * @param lostTelemetry messages dropped because they arrived faster than they were read
+   * @param refusedRequests transfer requests that this replica refused
+   * @param lostTelemetry messages that were dropped because they arrived faster than they were read
    * @param unreadableTelemetry messages that were corrupt or of another version
    * @param failures failures caught inside SEER, including unreadable telemetry
-   * @param newestFailure latest failure; empty if there was none
+   * @param newestFailure the latest failure, or an empty string
    */
   public record Counters(
       long refusedRequests,

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** The strategies, by the names used in commands and scripts. */
+/** Lists the built-in strategies by the names that commands and settings use. */
 public final class Strategies {
   private static final Strategy NATIVE =
       situation ->
@@ -72,13 +72,16 @@ public final class Strategies {
     return ALL.keySet().stream().filter(name -> !variants().contains(name)).toList();
   }
 
-  /** Returns what a cluster may be set to: these names and {@link SeerSettings#OFF}. */
+  /**
+   * Returns the valid values of the strategy setting: {@link #names} and {@link SeerSettings#OFF}.
+   */
   public static List<String> choices() {
     return Stream.concat(names().stream(), Stream.of(SeerSettings.OFF)).toList();
   }
 
   /**
-   * Returns the names of the paper's strategies with a part left out, which are for experiments.
+   * Returns the names of the variants of the paper's strategies, which leave out a part for
+   * experiments.
    */
   public static List<String> variants() {
     return List.copyOf(VARIANTS);
@@ -89,7 +92,7 @@ public final class Strategies {
     return ALL.containsKey(name);
   }
 
-  /** Returns whether an installed strategy cannot have this name. */
+  /** Returns whether a name is taken, so that an installed strategy cannot use it. */
   public static boolean isReserved(String name) {
     return isKnown(name) || name.equals(SeerSettings.OFF);
   }

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Carries out the elector's requests for the partitions that this replica leads. Refuses requests
- * with an older term than this replica knows of, so that an elector that does not know yet that it
- * has been replaced moves nothing. Thread-safe and non-blocking.
+ * Carries out the elector's requests for the partitions that this replica leads. It refuses
+ * requests from an older term, so that a deposed elector cannot move anything. Thread-safe, and
+ * never blocks.
  */
 final class TransferRequestHandler {
   static final String SUBJECT = "seer/transfer";
@@ -40,7 +40,7 @@ final class TransferRequestHandler {
         .thenApply(answer -> Seer.CODEC.decode(answer, TransferOutcome.class));
   }
 
-  /** Takes a request of another replica. */
+  /** Handles a request from the elector. */
   CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
     try {
       return handle(from, Seer.CODEC.decode(message, TransferRequest.class))

@@ -1,5 +1,5 @@
 /**
- * The only part of SEER that acts: reads the telemetry, asks the strategy, and transfers
- * leadership.
+ * The part of SEER that acts on the cluster. It reads the telemetry, asks the strategy for
+ * decisions, and transfers leadership.
  */
 package io.vantage.seer.elector;

@@ -24,23 +24,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Measures this replica and sends the measurements to all replicas (block MC of the paper), whose
- * answers tell the round-trip times over the channel that Raft uses. Runs on its own thread; memory
- * and message size are bounded, whatever the load.
+ * Measures this replica, and sends the measurements to all replicas as telemetry (block MC in the
+ * paper). The responses give the round-trip times over the connections that Raft uses. It runs on
+ * its own thread. Its memory and message size are limited, whatever the load.
  */
 public final class Agent {
   /** Subject of telemetry messages, which receivers answer at once. */
   public static final String SUBJECT = "seer/telemetry";
 
-  /** Interval of telemetry while there are no requests: there is little to gain. */
+  /** The interval of telemetry while there are no requests. */
   private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
 
-  /** The same on a replica whose requests need its whole CPU. */
+  /** The interval of telemetry on a replica that has no CPU time to spare. */
   private static final Duration STARVED_INTERVAL = Duration.ofMillis(300);
 
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
-  /** Limit on telemetry messages in flight to a replica; further ones are skipped. */
+  /**
+   * The maximum number of telemetry messages in flight to one replica. Further ones are skipped.
+   */
   private static final int MAX_IN_FLIGHT = 20;
 
   private final Cluster cluster;
@@ -52,7 +54,9 @@ public final class Agent {
   private final Measurements measurements;
   private final ScheduledExecutorService thread;
 
-  /** Samples since the last tick; handling each on arrival would wake the thread every time. */
+  /**
+   * The samples since the last tick. They are queued, so that each one does not wake the thread.
+   */
   private final Queue<Runnable> samples = new ConcurrentLinkedQueue<>();
 
   private final Map<ReplicaId, Peer> peers = new HashMap<>();
@@ -67,8 +71,10 @@ public final class Agent {
   }
 
   /**
-   * @param off whether SEER is switched off
-   * @param codec knows {@link Telemetry}
+   * Creates the agent.
+   *
+   * @param off returns whether SEER is turned off
+   * @param codec a codec that knows {@link Telemetry}
    */
   public Agent(
       Cluster cluster,
@@ -91,10 +97,10 @@ public final class Agent {
   /**
    * Starts to measure.
    *
-   * @param guard keeps the failure of a task from ending the timer
+   * @param guard wraps the periodic task, so that an exception does not stop the timer
    */
   public void start(Duration period, UnaryOperator<Runnable> guard) {
-    thread.scheduleWithFixedDelay( // after a pause of the process, missed ticks are over
+    thread.scheduleWithFixedDelay( // skips the ticks missed in a pause
         guard.apply(() -> tick(period)),
         period.toMillis(),
         period.toMillis(),
@@ -126,7 +132,8 @@ public final class Agent {
         traffic.isQuiet()
             ? IDLE_INTERVAL
             : measurements.load().isStarved() ? STARVED_INTERVAL : Duration.ZERO;
-    long ticks = Math.max(1, pause.dividedBy(period)); // longer pauses would count as silence
+    // Round down, because a longer pause would count as silence.
+    long ticks = Math.max(1, pause.dividedBy(period));
     if (now - sentNanos < (ticks - 0.5) * period.toNanos()) {
       return;
     }
@@ -153,7 +160,7 @@ public final class Agent {
     peers.forEach(
         (id, peer) -> {
           if (!peer.unanswered.isEmpty()) {
-            // A dead replica counts as this far away; a larger value would be dropped as an error.
+            // Cap the value for a dead replica, because a larger one would be dropped as invalid.
             double waited =
                 Math.min(Observation.MAX_MILLIS, (nowNanos - peer.unanswered.getFirst()) / 1e6);
             measurements.replicaWaiting(id, nowNanos / 1e6, waited);
@@ -177,7 +184,10 @@ public final class Agent {
             });
   }
 
-  /** A failed request stays unanswered, so that an unreachable replica counts as a distant one. */
+  /**
+   * Records the end of a request. A failed request stays unanswered, so that an unreachable replica
+   * counts as a distant one.
+   */
   private void ended(ReplicaId id, Peer peer, long at, long end, boolean answered) {
     peer.inFlight--;
     if (answered) {
@@ -186,7 +196,7 @@ public final class Agent {
     }
   }
 
-  /** Tells a new elector, who knows no switches, of all of them. */
+  /** Reports all switches again if there is a new elector, because it knows none of them. */
   private void checkElector() {
     Optional<Leadership> now = Optional.of(cluster.partition(PartitionId.SYSTEM).leadership());
     if (!now.equals(elector)) {

@@ -5,10 +5,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Accepts a step at the first sample if most paths of this replica show the same one: the replica's
- * own connection to the network has changed. A stall of this machine also delays the answers on all
- * paths, but they then arrive together, so that the samples themselves are similar rather than
- * their deviations.
+ * Detects a step in the round-trip time that most paths of this replica share, and accepts it after
+ * the first sample. Such a step means that the replica's own connection to the network has changed.
+ *
+ * <p>A stall of this machine also delays the responses on all paths. But those responses arrive
+ * together, so their round-trip times are similar, whereas after a real step the increases are
+ * similar.
  */
 final class CommonStep {
   /** Samples at most this far apart may show the same step. */
@@ -17,7 +19,7 @@ final class CommonStep {
   private static final double ALIKE_MILLIS = 1;
   private static final double ALIKE_SHARE = 0.1;
 
-  /** Factor by which the spread of the samples must exceed that of their deviations. */
+  /** The spread of the samples must exceed the spread of their deviations by this factor. */
   private static final double DISTINCT = 3;
 
   private CommonStep() {}
@@ -51,7 +53,7 @@ final class CommonStep {
     }
   }
 
-  /** Returns whether a path has shown no step although its probe left as late as the others'. */
+  /** Returns whether some path shows no step, although it was probed as recently as the others. */
   private static boolean isContradicted(Collection<PathRtt> paths, List<PathRtt> deviating) {
     double first =
         deviating.stream().mapToDouble(CommonStep::probedAt).min().orElse(Double.POSITIVE_INFINITY);

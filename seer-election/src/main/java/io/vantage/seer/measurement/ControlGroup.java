@@ -12,10 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The control group (version 1 or 2) of this process. Every call reads the files again, since
- * limits change and a process may be moved to another group. The limits of all groups up to the
- * root apply. Inside a container, where the upper part of the group's path is not visible, the root
- * is that of the container. Numbers that cannot be read, such as {@code max}, are NaN.
+ * Reads the Linux control group (version 1 or 2) of this process. The limits of all groups up to
+ * the root apply. Inside a container, the root is the container's group.
+ *
+ * <p>Every call reads the files again, because limits change and a process may be moved to another
+ * group. Values that are not numbers, such as {@code max}, are returned as NaN.
  */
 record ControlGroup(Path proc, Path groups) {
   /** Version 1 expresses "no limit" as a value near 2^63. */
@@ -37,7 +38,7 @@ record ControlGroup(Path proc, Path groups) {
     }
   }
 
-  /** Returns the CPU limits from the process's own group upwards; empty if there are none. */
+  /** Returns the CPU limits of the process's own group and the groups above it. */
   List<CpuLimit> cpuLimits() {
     Path mount = mount("cpu");
     Path accounting = mount("cpuacct");
@@ -90,7 +91,9 @@ record ControlGroup(Path proc, Path groups) {
     return found;
   }
 
-  /** Returns the number of cores that a group may use; NaN or negative if unlimited. */
+  /**
+   * Returns the number of cores that a group may use. It is NaN or negative if there is no limit.
+   */
   private static double cores(Path group) {
     String[] both = text(group.resolve("cpu.max")).split(" ");
     return both.length == 2
@@ -105,7 +108,10 @@ record ControlGroup(Path proc, Path groups) {
         : nanos;
   }
 
-  /** Returns the share of the memory limit in use, without the page cache; NaN if unlimited. */
+  /**
+   * Returns the share of the memory limit in use, without the page cache, or NaN if there is no
+   * limit.
+   */
   double memoryShare() {
     return levels("memory").stream()
         .mapToDouble(ControlGroup::memoryShareOf)
@@ -119,7 +125,7 @@ record ControlGroup(Path proc, Path groups) {
     if (!(limit > 0 && limit < NO_LIMIT)) {
       return Double.NaN;
     }
-    // Expensive, as the kernel first sums up what each core has counted.
+    // Reading this file is expensive, because the kernel first sums the counters of all cores.
     Map<String, String> parts = table(group.resolve("memory.stat"));
     String cache =
         parts.getOrDefault("total_inactive_file", parts.getOrDefault("inactive_file", "0"));
@@ -141,7 +147,7 @@ record ControlGroup(Path proc, Path groups) {
     return number == null ? Double.NaN : number;
   }
 
-  /** Returns the text of a file; none if it cannot be read. */
+  /** Returns the text of a file, or an empty string if it cannot be read. */
   private static String text(Path file) {
     try {
       return Files.readString(file).strip();
@@ -154,7 +160,7 @@ record ControlGroup(Path proc, Path groups) {
     return text(file).lines().toList();
   }
 
-  /** Returns the second word of each line, by the first one without its colon. */
+  /** Reads a file of lines such as {@code key: value} or {@code key value} into a map. */
   static Map<String, String> table(Path file) {
     Map<String, String> table = new HashMap<>();
     for (String line : lines(file)) {

@@ -11,13 +11,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Reads the load from Linux. The CPU load is the larger of two shares: how much is used of the
- * control-group limit (its own group's or one shared through a parent group), and how much of the
- * CPU time available to the replica is not idle on the cores that it may run on. On other systems,
- * and where a file cannot be read, falls back to what the JVM reports. Not thread-safe.
+ * Reads this replica's CPU and memory load from Linux. On other systems, or if a file cannot be
+ * read, it uses what the JVM reports. Not thread-safe.
+ *
+ * <p>The CPU load is the larger of two shares. The first is the used share of the control group's
+ * limit, including limits of parent groups. The second is the share of the replica's CPU allowance
+ * that is not covered by idle time on the cores that it may use.
  */
 public final class MachineLoad implements Load.Probe {
-  /** Limits, cores and memory change rarely and take a dozen files to read; CPU usage takes two. */
+  /**
+   * Limits, cores and memory are read only this often, because they change rarely and take a dozen
+   * files to read.
+   */
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path proc;
@@ -79,7 +84,8 @@ public final class MachineLoad implements Load.Probe {
     if (elapsed > 0) {
       double own = (process - lastProcessNanos) / allowedCores;
       double used = Math.max(own, usedOfLimits(usedNanos));
-      // Cores kept busy by others do no harm while the CPU time available to the replica is idle.
+      // Cores that other processes keep busy do no harm, as long as enough idle time is left for
+      // this replica.
       cpu = Math.min(1, Math.max(used / elapsed, 1 - idle / allowedCores));
       ownCpu = Math.min(cpu, own / elapsed);
     }
@@ -90,8 +96,8 @@ public final class MachineLoad implements Load.Probe {
   }
 
   /**
-   * Returns for how many nanoseconds since the last call the tightest limit was fully used; a group
-   * that the process has joined since then counts as 0.
+   * Returns the usage of the tightest limit since the last call, as nanoseconds of full use. A
+   * group that the process has joined since then counts as 0.
    */
   private double usedOfLimits(Map<Path, Double> usedNanos) {
     double max = 0;
@@ -103,7 +109,7 @@ public final class MachineLoad implements Load.Probe {
     return max;
   }
 
-  /** Returns the busy share of this process's cores since the last call; 0 if unknown. */
+  /** Returns the busy share of this process's cores since the last call, or 0 if it is unknown. */
   private double busyShare() {
     long busy = 0;
     long total = 0;
@@ -114,7 +120,8 @@ public final class MachineLoad implements Load.Probe {
       }
       String[] words = line.split(" +");
       if (cores.get(Integer.parseInt(words[0].substring(3)))) {
-        // user nice system idle iowait irq softirq steal; guest time is part of user time.
+        // The columns are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is
+        // part of user time.
         for (int i = 1; i < Math.min(9, words.length); i++) {
           long ticks = Long.parseLong(words[i]);
           total += ticks;

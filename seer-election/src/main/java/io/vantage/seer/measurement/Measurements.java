@@ -14,13 +14,13 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Turns the single values that a replica measures into its {@link Telemetry}. Memory is bounded by
+ * Turns the samples that a replica measures into its {@link Telemetry}. Its memory is limited by
  * the number of paths, partitions and switches.
  *
  * <p>Times are in milliseconds on any monotonic clock of this replica. Not thread-safe.
  */
 final class Measurements {
-  /** The load is the mean over this time. The latest sample counts however old it is. */
+  /** The load is averaged over this time. The latest sample is always included. */
   private static final double LOAD_MILLIS = 1_000;
 
   private static final int MAX_LOADS = 256;
@@ -36,8 +36,11 @@ final class Measurements {
   private record LoadSample(double atMillis, Load load) {}
 
   /**
-   * @param requests counts them while they pass
-   * @param led the partitions that this replica leads; commits of others do not count
+   * Creates empty measurements.
+   *
+   * @param requests the request counters of this replica
+   * @param led selects the partitions that this replica leads. Commits of other partitions are not
+   *     counted.
    */
   Measurements(RequestCounters requests, Predicate<PartitionId> led) {
     this.requests = requests;
@@ -74,7 +77,7 @@ final class Measurements {
     requests.packetIns.forget(dpid);
   }
 
-  /** Forgets the round trips to all other replicas. */
+  /** Forgets the round-trip times to all replicas except these. */
   void retain(List<ReplicaId> peers) {
     replicaRtts.keySet().retainAll(peers);
   }
@@ -87,7 +90,7 @@ final class Measurements {
     }
   }
 
-  /** Returns the mean load; 0 if there are no samples. */
+  /** Returns the mean load, or 0 if there are no samples. */
   Load load() {
     return new Load(mean(Load::cpu), mean(Load::ownCpu), mean(Load::memory));
   }
@@ -97,8 +100,8 @@ final class Measurements {
   }
 
   /**
-   * Returns the next message. Rates cover the time between calls: call it regularly, about every
-   * 100 ms. The first call only starts the clock for them.
+   * Returns the next telemetry message. Call it about every 100 ms, because the rates cover the
+   * time between calls. The first call only starts the clock for the rates.
    */
   Telemetry take(double nowMillis) {
     Load load = load();

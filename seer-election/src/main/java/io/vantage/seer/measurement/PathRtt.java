@@ -4,21 +4,23 @@ import java.util.Arrays;
 import java.util.OptionalDouble;
 
 /**
- * The round-trip time of one path: a low percentile of the samples since its last step. Spikes,
- * which busy machines cause, do not change it; a lasting step does after a few samples. Steps are
- * told from noise by the median difference between successive samples, which neither steps nor
- * spikes raise.
+ * Estimates the round-trip time of one path, as a low percentile of the samples since the last
+ * step. A step is a lasting change of the level, and is accepted after a few samples. Short spikes,
+ * which busy machines cause, do not change the estimate.
+ *
+ * <p>The noise is estimated from the median difference between successive samples, which neither
+ * steps nor spikes increase.
  */
 final class PathRtt {
   private static final int SAMPLES = 30;
 
-  /** Represents the path; low, because queues only add delay. */
+  /** The percentile that represents the path. It is low, because queues can only add delay. */
   private static final double PERCENTILE = 0.2;
 
   /**
-   * Consecutive samples, beyond the tolerance and similar to each other, that make an increase:
-   * twice as many if they differ, one fewer if the increase is large and the path free of spikes. A
-   * decrease, which no queue can cause, always takes one fewer.
+   * The number of consecutive, similar samples above the tolerance that count as an increase. Twice
+   * as many are needed if they differ from each other. One fewer is enough for a large increase on
+   * a path without spikes, and for any decrease, because queues cannot cause a decrease.
    */
   private static final int STEP = 3;
 
@@ -31,13 +33,16 @@ final class PathRtt {
   /** A path with this many spikes in its window still counts as free of them. */
   private static final int SPIKES = 1;
 
-  /** An answer that is overdue for this long makes the path slower before it arrives. */
+  /** A response that is overdue for this long raises the estimate even before it arrives. */
   private static final double OVERDUE_MILLIS = 700;
 
-  /** Samples of a new path that a starved replica waits for: the first ones tell of its queues. */
+  /**
+   * A starved replica waits for this many samples of a new path, because the first ones mostly
+   * measure its own queues.
+   */
   private static final int FIRST_SAMPLES = 5;
 
-  /** Samples after which those of a starved time no longer count. */
+  /** After this many samples, those from a time of CPU starvation no longer count. */
   private static final int CLEAN_SAMPLES = 2 * STEP;
 
   private static final double UNLOADED_VALID_MILLIS = 60_000;
@@ -56,7 +61,7 @@ final class PathRtt {
   private double low = Double.NaN;
   private double tolerance;
 
-  /** The level when this replica last had CPU time to spare, or the shortest answer since. */
+  /** The level when this replica last had CPU time to spare, or the shortest sample since then. */
   private double unloaded = Double.NaN;
 
   /** When a sample last confirmed {@link #unloaded}. */
@@ -74,7 +79,7 @@ final class PathRtt {
     this.heardAt = nowMillis;
   }
 
-  /** Records the round-trip time of an answer. */
+  /** Records the round-trip time of a response. */
   void sample(double nowMillis, double rttMillis) {
     heardAt = nowMillis;
     sampledAt = nowMillis;
@@ -95,7 +100,7 @@ final class PathRtt {
     return differences.length == 0 ? 0 : differences[differences.length / 2];
   }
 
-  /** Takes the level of the path from the latest samples. */
+  /** Computes the level of the path from this many of the latest samples. */
   private void settle(int latest) {
     fresh = latest;
     double[] sorted = Arrays.copyOf(samples, latest);
@@ -121,7 +126,10 @@ final class PathRtt {
     return STEP - 1 < latest && low - highest(STEP - 1) > tolerance ? STEP - 1 : latest;
   }
 
-  /** Samples of a new level are similar to each other; those of a burst of spikes are not. */
+  /**
+   * Returns whether the latest samples are a new, higher level. They must be similar to each other,
+   * which a burst of spikes is not.
+   */
   private boolean isIncrease(int step, int latest, double minIncrease) {
     return step < latest
         && lowest(step) - low > minIncrease
@@ -136,13 +144,17 @@ final class PathRtt {
     return Arrays.stream(samples, 0, latest).max().orElseThrow();
   }
 
-  /** Returns the number of samples far above the level; two of many may be similar by chance. */
+  /**
+   * Returns the number of samples far above the level. If there are many, two of them may be
+   * similar by chance.
+   */
   private long spikes(int latest) {
     return Arrays.stream(samples, 0, latest).filter(each -> each - low > 2 * tolerance).count();
   }
 
   /**
-   * Returns how far the latest sample deviates from the level of the path; 0 if that may be noise.
+   * Returns how far the latest sample deviates from the level of the path, or 0 if the deviation
+   * may be noise.
    */
   double shift() {
     double shift = count == 0 ? 0 : samples[0] - low;
@@ -154,7 +166,7 @@ final class PathRtt {
     settle(1);
   }
 
-  /** Presumes that the level has shifted, as other paths show, until the next sample. */
+  /** Assumes until the next sample that the level has shifted as much as on other paths. */
   void presume(double shift) {
     presumed = Math.max(0, low + shift);
   }
@@ -167,7 +179,7 @@ final class PathRtt {
     return sampledAt;
   }
 
-  /** Records how long an answer has been outstanding. */
+  /** Records how long a response has been outstanding. */
   void waiting(double nowMillis, double waitingMillis) {
     heardAt = nowMillis;
     double expected = Double.isNaN(low) ? 0 : low + tolerance;
@@ -177,9 +189,9 @@ final class PathRtt {
   }
 
   /**
-   * Returns the round-trip time; empty until there are samples or an answer is overdue.
+   * Returns the round-trip time, or empty until there are samples or a response is overdue.
    *
-   * @param starved whether this replica lacks CPU time, so that answers wait in its own queues
+   * @param starved whether this replica lacks CPU time, so that responses wait in its own queues
    */
   OptionalDouble value(boolean starved) {
     if (overdue > 0) {
@@ -196,7 +208,8 @@ final class PathRtt {
   }
 
   /**
-   * Takes a path for longer only if it has been for a minute: until then, queues may explain it.
+   * Returns the estimate for a starved replica. An increase is accepted only after a minute,
+   * because the replica's own queues may explain it.
    */
   private OptionalDouble withoutQueues() {
     boolean isNew = Double.isNaN(unloaded);

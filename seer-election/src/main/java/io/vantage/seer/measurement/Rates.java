@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
- * Counts events and returns them per second and key, as exponential moving averages. These are
- * linear: while the events of a key move from one replica to another, the sum over both stays the
- * same. {@link #count} is thread-safe; all other methods belong to one thread.
+ * Counts events by key, and returns their rates per second as exponential moving averages. The
+ * averages are linear, so the sum over two replicas stays the same when a key's events move from
+ * one to the other. {@link #count} is thread-safe, and all other methods are confined to one
+ * thread.
  */
 final class Rates<K> {
   private static final double TIME_CONSTANT_MILLIS = 5_000;
@@ -43,10 +44,10 @@ final class Rates<K> {
   }
 
   /**
-   * Returns the rates. The events since the last call count as spread over the time since then; the
-   * first call only starts the clock.
+   * Returns the rates. The events since the last call are treated as evenly spread over that time.
+   * The first call only starts the clock.
    *
-   * @param counted keys whose events since the last call count
+   * @param counted selects the keys whose new events are counted
    */
   Map<K, Double> perSecond(double nowMillis, Predicate<K> counted) {
     double elapsed = nowMillis - takenAt;

@@ -26,11 +26,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Counts requests as they pass and times some of them. Thread-safe. Costs a packet-in one counter,
- * and a commit two readings of the clock while the period's credit lasts.
+ * Counts requests, and measures the commit delay of a sample of them. The overhead is one counter
+ * increment for a packet-in, and two clock readings for a timed commit. Thread-safe.
  */
 public final class RequestCounters {
-  /** Number of commits timed per partition and period; any others are not timed. */
+  /** The maximum number of commits that are timed per partition and period. */
   private static final int TIMED_PER_PERIOD = 8;
 
   /** Commands that entered the cluster at this replica from outside. */
@@ -60,7 +60,10 @@ public final class RequestCounters {
     return new TimingNetwork(this, network, cluster, true);
   }
 
-  /** Wraps the network for this replica's own components, such as apps; commands are only timed. */
+  /**
+   * Wraps the network for this replica's own components, such as apps. Their commands are timed,
+   * but not counted.
+   */
   public Network fromInside(Network network, Cluster cluster) {
     return new TimingNetwork(this, network, cluster, false);
   }
@@ -131,7 +134,7 @@ public final class RequestCounters {
           : Optional.empty();
     }
 
-    /** Submits a command; the future completes after the report has been added. */
+    /** Submits a command and times it. The future completes after the report has been added. */
     private CompletableFuture<Receipt> timed(PartitionId partition, NetworkCommand command) {
       Leadership before = cluster.partition(partition).leadership();
       long start = System.nanoTime();

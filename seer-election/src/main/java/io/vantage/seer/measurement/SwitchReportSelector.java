@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Selects the switches to report in a telemetry message: a few in turn, and those whose readings
- * have changed. Reporting all of them every time would make every replica write and read far more
- * than there is to say. Not thread-safe.
+ * Selects the switches to report in a telemetry message. It takes those whose readings have
+ * changed, and a few others in turn. Reporting all switches every time would waste CPU time on
+ * every replica. Not thread-safe.
  */
 final class SwitchReportSelector {
   /** Keeps a telemetry message below about 12 KB. */
@@ -28,7 +28,7 @@ final class SwitchReportSelector {
   private final Map<DatapathId, SwitchReading> reported = new HashMap<>();
   private int nextSwitch;
 
-  /** Reports all switches again, for a reader who knows none. */
+  /** Reports all switches again, for a new elector that knows none. */
   void repeat() {
     reported.clear();
   }

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The message that a replica sends to all others every period: its load, paths and rates, and a
- * sample of the commit delays that it measured. Contains ages instead of times, because clocks
- * differ. Any message may be lost.
+ * The message that a replica sends to all others every period. It has the replica's load,
+ * round-trip times, request rates, and a sample of commit delays. It contains ages instead of
+ * times, because clocks differ. Any message may be lost.
  *
- * @param switches readings that have changed, as many as fit, and some of the others in turn
+ * @param switches the readings that have changed, as many as fit, and some others in turn
  */
 public record Telemetry(
     Load load,

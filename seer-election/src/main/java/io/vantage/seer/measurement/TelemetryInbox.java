@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The telemetry that has arrived from all replicas. Keeps messages until somebody reads them, and
- * assembles the observations of a replica from them, since each covers only some switches. Ignores
- * replicas and partitions that the cluster does not have. Any thread may add; one thread reads.
+ * Stores the telemetry from all replicas until it is read. It also assembles each replica's
+ * complete observation, because one message covers only some switches. Unknown replicas and
+ * partitions are ignored. Any thread may add messages, but only one thread may read.
  */
 public final class TelemetryInbox {
   /**
-   * A switch that a replica has not reported for this long is no longer connected to it: even an
-   * idle replica reports every switch within 5 s.
+   * A switch that a replica has not reported for this long counts as disconnected from it. Even an
+   * idle replica reports every switch within 5 seconds.
    */
   private static final double KEPT_MILLIS = 7_000;
 
-  /** Unread messages per replica: ten seconds of them, at the usual rate. */
+  /** The maximum number of unread messages per replica, which is ten seconds at the usual rate. */
   private static final int MAX_UNREAD = 100;
 
   private Set<ReplicaId> replicas;
@@ -40,7 +40,7 @@ public final class TelemetryInbox {
     this.partitions = partitions;
   }
 
-  /** Sets the members; on the thread that reads. */
+  /** Sets the replicas of the cluster. Call it on the reading thread. */
   public void setReplicas(Set<ReplicaId> now) {
     replicas = now;
     switches.keySet().retainAll(now);
@@ -56,7 +56,9 @@ public final class TelemetryInbox {
   public record TelemetryMessage(ReplicaId from, byte[] telemetry, double atMillis) {}
 
   /**
-   * @param all whether earlier messages of the same replica are still needed
+   * Adds a message.
+   *
+   * @param all whether to keep the earlier messages of the same replica
    */
   public synchronized void add(TelemetryMessage message, boolean all) {
     List<TelemetryMessage> kept = bySender.get(message.from);

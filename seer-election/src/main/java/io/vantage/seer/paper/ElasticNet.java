@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * time without changing the result. Not thread-safe.
  */
 public final class ElasticNet extends Predictor {
-  /** For the final coefficients; outputs have a standard deviation of 1. */
+  /** The tolerance for the final coefficients. Outputs have a standard deviation of 1. */
   private static final double TOLERANCE = 1e-7;
 
-  /** Sufficient to rank the points of the grid. */
+  /** The tolerance during cross-validation, which only needs to rank the points of the grid. */
   private static final double RANKING_TOLERANCE = 1e-3;
 
   private final Grid grid;
@@ -31,14 +31,15 @@ public final class ElasticNet extends Predictor {
   private double[] intercepts;
 
   /**
-   * The choices for cross-validation.
+   * The hyperparameters that cross-validation chooses from.
    *
-   * @param alphas strengths of the penalty, for outputs with a standard deviation of 1; above 0 and
-   *     the strongest first, because each solution is a good starting point for the next
-   * @param l1Ratios shares of the L1 penalty; above 0, up to 1
+   * @param alphas the strengths of the penalty, for outputs with a standard deviation of 1. They
+   *     must be above 0. The strongest comes first, because each solution is a good starting point
+   *     for the next.
+   * @param l1Ratios the shares of the L1 penalty, above 0 and up to 1
    * @param intercepts whether to fit an intercept
-   * @param folds number of contiguous blocks of samples that are held out in turn; at least 2
-   * @param choiceEvery number of fits from one selection to the next
+   * @param folds the number of contiguous blocks of samples that are held out in turn, at least 2
+   * @param choiceEvery the number of fits from one selection to the next
    */
   public record Grid(
       List<Double> alphas,
@@ -47,8 +48,8 @@ public final class ElasticNet extends Predictor {
       int folds,
       int choiceEvery) {
     /**
-     * Returns the paper's L1 ratios and intercepts; the strengths, which it leaves open, span two
-     * decades.
+     * Returns a grid with the paper's L1 ratios and intercepts. The paper does not give the
+     * strengths, so ours span two orders of magnitude.
      */
     public static Grid paper() {
       return new Grid(
@@ -59,7 +60,9 @@ public final class ElasticNet extends Predictor {
           20);
     }
 
-    /** Returns the middle of every list, for when there are too few samples to select by. */
+    /**
+     * Returns a point in the middle of the grid, for when there are too few samples to choose one.
+     */
     private Choice middle() {
       return new Choice(
           alphas.get(alphas.size() / 2), l1Ratios.get(l1Ratios.size() / 2), intercepts.get(0));

@@ -10,13 +10,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The performance model of one replica as a leader (PPM; paper, section IV-B). It does not
- * extrapolate: features outside the range seen by the last fit are clamped to it. The paper leaves
- * this open. Without it, a round-trip time that only ever varied by its jitter while the replica
- * led would, once standardised, be hundreds of deviations away as soon as its path is disturbed.
+ * The performance model of one replica as a leader (PPM in the paper, section IV-B).
+ *
+ * <p>It does not extrapolate. Features are clamped to the range that the last fit has seen, which
+ * the paper does not specify. Otherwise, a round-trip time that has only ever varied by its jitter
+ * would be hundreds of standard deviations away as soon as its path is disturbed.
  */
 final class LeaderModel {
-  /** Latest samples that are kept for the next fit, and as many old ones. */
+  /**
+   * The number of latest samples that are kept for the next fit. As many old ones are kept for
+   * rehearsal.
+   */
   static final int MAX_SAMPLES = 125;
 
   private final Predictor predictor;
@@ -24,18 +28,20 @@ final class LeaderModel {
   private final Deque<Sample> newest = new ArrayDeque<>();
   private int fresh;
 
-  /** What the last fit has seen of each feature. */
+  /** The range of each feature in the last fit. */
   private List<DoubleSummaryStatistics> seen = List.of();
 
   /**
-   * @param rehearsal memory for samples that are no longer among the latest
+   * Creates an unfitted model.
+   *
+   * @param rehearsal the memory for samples that are no longer among the latest
    */
   LeaderModel(Predictor predictor, Rehearsal rehearsal) {
     this.predictor = predictor;
     this.rehearsal = rehearsal;
   }
 
-  /** Begins a new term of the replica: samples of earlier ones are old. */
+  /** Begins a new term of the replica. The samples of earlier terms now count as old. */
   void begin() {
     fit();
     rehearsal.remember(List.copyOf(newest));
@@ -72,7 +78,7 @@ final class LeaderModel {
     fresh = 0;
   }
 
-  /** Predicts the delay per source; empty before the first fit. */
+  /** Predicts the delay for each source, or returns empty before the first fit. */
   Optional<double[]> predict(double[] x) {
     if (!predictor.isFitted()) {
       return Optional.empty();

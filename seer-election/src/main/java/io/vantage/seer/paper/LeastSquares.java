@@ -2,10 +2,12 @@ package io.vantage.seer.paper;
 
 /**
  * Minimises the Elastic Net objective of scikit-learn, {@code 1/(2n) |y - Xw|^2 + alpha r |w|_1 +
- * alpha (1 - r)/2 |w|^2}, given {@code X'X/n} and {@code X'y/n} (Friedman, Hastie and Tibshirani
- * 2010, covariance updates). Stops when no optimality condition is violated by more than a
- * tolerance, which bounds the distance to the minimum by {@code tolerance sqrt(p) / (alpha (1 -
- * r))}; a sweep limit bounds the time.
+ * alpha (1 - r)/2 |w|^2}, by coordinate descent with covariance updates (Friedman, Hastie and
+ * Tibshirani 2010).
+ *
+ * <p>It stops when no optimality condition is violated by more than a tolerance. The distance to
+ * the minimum is then at most {@code tolerance sqrt(p) / (alpha (1 - r))}. A limit on the number of
+ * sweeps bounds the time.
  */
 final class LeastSquares {
   private static final int MAX_SWEEPS = 5000;
@@ -16,9 +18,11 @@ final class LeastSquares {
   private final double[][] correlations;
 
   /**
-   * @param x regressors, a row per sample
-   * @param y targets, a row per sample
-   * @param intercept whether to centre them, or else to have the plane go through 0
+   * Prepares a problem.
+   *
+   * @param x the regressors, with one row per sample
+   * @param y the targets, with one row per sample
+   * @param intercept whether to fit an intercept
    */
   LeastSquares(double[][] x, double[][] y, boolean intercept) {
     this.meanX = new double[x[0].length];
@@ -48,9 +52,9 @@ final class LeastSquares {
   }
 
   /**
-   * Solves for one target.
+   * Solves the problem for one target.
    *
-   * @param w initial coefficients; overwritten with the solution
+   * @param w the initial coefficients, which are overwritten with the solution
    * @return the intercept
    */
   double solve(int target, double alpha, double l1Ratio, double tolerance, double[] w) {

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The Local Outlier Factor (Breunig et al. 2000; paper, section IV-C): how much sparser a point's
- * surroundings are than those of its neighbours. Near 1 inside a cluster, larger outside. Exact,
- * with Euclidean distances. Points are compared as given, so scale them first. Matches
- * scikit-learn's LocalOutlierFactor, whose scores are the negative of these. Immutable.
+ * Computes the Local Outlier Factor (Breunig et al. 2000, and section IV-C of the paper). The
+ * factor says how much sparser a point's surroundings are than those of its neighbours. It is near
+ * 1 inside a cluster, and larger outside. Immutable.
  *
- * <p>With {@code n} points of {@code d} values, construction takes {@code n^2 d} steps and scoring
- * a new point {@code n d}.
+ * <p>It uses exact Euclidean distances, so scale the points first. The results match scikit-learn's
+ * LocalOutlierFactor, with the opposite sign. With {@code n} points of {@code d} values,
+ * construction takes {@code n^2 d} steps, and scoring a new point takes {@code n d}.
  */
 final class LocalOutlierFactor {
-  /** As in scikit-learn: keeps the density of many equal points finite. */
+  /** Keeps the density of many equal points finite, as in scikit-learn. */
   private static final double MIN_REACH = 1e-10;
 
   private final double[][] points;
@@ -24,8 +24,10 @@ final class LocalOutlierFactor {
   private final double[] density;
 
   /**
-   * @param points at least 2 points of equal length; not copied
-   * @param neighbours k; reduced if there are not more than k points
+   * Builds the model.
+   *
+   * @param points at least 2 points of equal length, which are not copied
+   * @param neighbours the number k of neighbours. It is reduced if there are too few points.
    */
   LocalOutlierFactor(double[][] points, int neighbours) {
     this.points = points;

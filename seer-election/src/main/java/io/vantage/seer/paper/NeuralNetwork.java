@@ -8,9 +8,9 @@ import org.ejml.dense.row.CommonOps_DDRM;
 import org.ejml.dense.row.NormOps_DDRM;
 
 /**
- * A multi-layer perceptron with ELU units and a linear output, trained with ADAM on the mean
- * squared error of standardised inputs and outputs (paper, section IV-B). The first fit starts from
- * random weights; later ones continue from the last weights, with fewer epochs. Not thread-safe.
+ * A multi-layer perceptron with ELU units and a linear output (paper, section IV-B). It is trained
+ * with ADAM on the mean squared error of standardised inputs and outputs. The first fit starts from
+ * random weights. Later fits continue from the last weights, with fewer epochs. Not thread-safe.
  */
 public final class NeuralNetwork extends Predictor {
   private static final int BATCH = 32;
@@ -27,21 +27,21 @@ public final class NeuralNetwork extends Predictor {
   private final Settings settings;
   private final RandomGenerator random;
 
-  /** For each layer a row for every input, then one of biases. */
+  /** The weights of each layer, with one row per input and a last row of biases. */
   private DMatrixRMaj[] weights = {};
 
   /**
-   * Architecture and training parameters.
+   * The architecture and training parameters.
    *
-   * @param hiddenLayers number of hidden layers; the paper tried 2 to 4
-   * @param units number of units in each hidden layer; the paper tried 20, 50 and 100
-   * @param firstEpochs epochs of the first fit
-   * @param nextEpochs epochs of every later fit
-   * @param rate initial learning rate; falls linearly to a tenth
+   * @param hiddenLayers the number of hidden layers. The paper tried 2 to 4.
+   * @param units the number of units in each hidden layer. The paper tried 20, 50 and 100.
+   * @param firstEpochs the epochs of the first fit
+   * @param nextEpochs the epochs of every later fit
+   * @param rate the initial learning rate, which falls linearly to a tenth
    */
   public record Settings(
       int hiddenLayers, int units, int firstEpochs, int nextEpochs, double rate) {
-    /** Returns three hidden layers, as in the paper, of 20 units, its cheapest choice. */
+    /** Returns three hidden layers, as in the paper, with its smallest size of 20 units. */
     public static Settings paper() {
       return new Settings(3, 20, 60, 10, 0.01);
     }

@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Detects whether a replica is in a state that its performance model has not seen (SSD; paper,
- * section IV-C). Drops the outliers of a new window of observation vectors, compares the rest with
- * the state model (SSM), which is an earlier window, and calls the state novel if more than 98.5 %
- * of the rest deviate from it.
+ * Detects whether a replica is in a state that its performance model has not seen (SSD in the
+ * paper, section IV-C). It drops the outliers from a new window of observation vectors, and
+ * compares the rest with the state model (SSM), which is an earlier window. The state is novel if
+ * more than 98.5 % of the rest deviate from the model.
  *
- * <p>A sample deviates if its {@link LocalOutlierFactor} exceeds 1.5 and fewer than k samples are
- * within half a unit of it. The second condition is not in the paper. It keeps the jitter of nearly
- * constant features from counting, because the factor ignores absolute size. Units are those of
- * {@link Scaling}: of the window when its outliers are dropped, of the model for the comparison.
+ * <p>A sample deviates if its {@link LocalOutlierFactor} exceeds 1.5, and fewer than k samples are
+ * within half a unit of it. The second condition is not in the paper. It ignores the jitter of
+ * nearly constant features, which the factor alone would count. The units come from the {@link
+ * Scaling} of the window when outliers are dropped, and from that of the model in the comparison.
  *
- * <p>Longer windows are reduced to evenly spaced samples, which bounds memory and time. Not
+ * <p>Long windows are reduced to evenly spaced samples, which limits memory and time. Not
  * thread-safe.
  */
 final class NoveltyDetector {
   /** A window with fewer samples is not examined. */
   private static final int MIN_SAMPLES = 5;
 
-  /** k of the Local Outlier Factor, and the share of deviating samples that makes a state novel. */
+  /** The number k of neighbours for the Local Outlier Factor. */
   private static final int NEIGHBOURS = 20;
 
   private static final double NOVEL_SHARE = 0.985;
@@ -42,12 +42,12 @@ final class NoveltyDetector {
 
   private Scaling scale;
 
-  /** The state model (SSM); null before the first. */
+  /** The state model (SSM), or null before the first window. */
   private LocalOutlierFactor model;
 
   /**
-   * Examines a window and, if its state is novel, makes it the new model. The first window with
-   * enough samples is novel. A window with fewer than five samples is not, and changes nothing.
+   * Examines a window, and makes it the new model if its state is novel. The first window with
+   * enough samples is always novel. A window with fewer than five samples is ignored.
    *
    * @param window finite observation vectors of equal length
    * @return whether the state is novel

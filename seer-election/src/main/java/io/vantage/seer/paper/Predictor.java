@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * A regression from a feature vector to an output vector. Each call of {@link #fit} must pass all
- * samples. Models see both standardised. Not thread-safe.
+ * samples. Subclasses see standardised features and outputs. Not thread-safe.
  */
 public abstract class Predictor {
   private Scaling inputs;
@@ -18,7 +18,10 @@ public abstract class Predictor {
    */
   public record Sample(double[] x, double[] y) {}
 
-  /** Fits the model to samples, at least one; each has as many features and as many outputs. */
+  /**
+   * Fits the model. There must be at least one sample, and all samples must have the same
+   * dimensions.
+   */
   public final void fit(List<Sample> samples) {
     double[][] x = samples.stream().map(Sample::x).toArray(double[][]::new);
     double[][] y = samples.stream().map(Sample::y).toArray(double[][]::new);

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds training samples from commit reports: one as soon as every source has reported (paper,
- * section IV-B). A source that has been silent for a while is not waited for; the mean of the
- * others takes its place.
+ * Builds training samples from commit reports (paper, section IV-B). A sample is complete as soon
+ * as every source has reported. If a source has been silent for a while, the mean of the other
+ * sources is used in its place.
  */
 final class SampleAssembly {
   private static final double SILENT_MILLIS = 5_000;
@@ -65,8 +65,8 @@ final class SampleAssembly {
   }
 
   /**
-   * Returns the CPU load, memory load and round-trip time to every replica; empty until all are
-   * measured.
+   * Returns the CPU load, the memory load and the round-trip time to every replica, or empty until
+   * all are measured.
    */
   static Optional<double[]> features(List<ReplicaId> replicas, Observation leader) {
     double[] x = new double[replicas.size() + 2];

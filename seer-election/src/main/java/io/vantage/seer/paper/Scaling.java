@@ -27,7 +27,9 @@ final class Scaling {
   }
 
   /**
-   * @param leastShare each deviation counts as at least this share of its mean
+   * Computes the scaling of some rows.
+   *
+   * @param leastShare the minimum of each deviation, as a share of the column's mean
    */
   static Scaling of(double[][] rows, double leastShare) {
     int columns = rows[0].length;

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** SEER's models and plans for one partition. */
+/**
+ * Holds the models of one partition for {@link SeerStrategy}, and decides where its leader goes.
+ */
 final class SeerPartition {
   /** T_P: the interval between predictions, and the shortest term of a leader. */
   static final double TERM_MILLIS = 2_000;
 
-  /** Samples that a replica must have given in the term in which it is explored. */
+  /** The number of samples that a replica must provide while it is explored. */
   static final int TERM_SAMPLES = 3;
 
   /** Number of terms after which an exploration ends even without enough samples. */
@@ -43,7 +45,9 @@ final class SeerPartition {
   }
 
   /**
-   * @param atLeader features of the leader at the time
+   * Adds a commit report.
+   *
+   * @param atLeader the features of the leader at that time
    */
   void report(ReplicaId source, CommitReport report, double[] atLeader) {
     assembly.add(source, report, atLeader).ifPresent(models.get(report.leader())::add);
@@ -60,7 +64,9 @@ final class SeerPartition {
   }
 
   /**
-   * @param mayLead replicas that may lead
+   * Decides for the partition.
+   *
+   * @param mayLead the replicas that may lead
    */
   Decision decide(ReplicaId leader, double now, List<ReplicaId> mayLead) {
     if (!led.equals(Optional.of(leader))) {
@@ -79,7 +85,8 @@ final class SeerPartition {
       explored();
     }
     if (now - requestedAt > MAX_EXPLORATION_TERMS * TERM_MILLIS) {
-      explored(); // It has not become the leader.
+      // The replica did not become the leader in time.
+      explored();
     }
     if (!unexplored.isEmpty()) {
       requestedAt = Double.isNaN(requestedAt) ? now : requestedAt;
@@ -124,7 +131,9 @@ final class SeerPartition {
         id, leader, best, gain, "%s is predicted to save %.1f ms".formatted(best, gain));
   }
 
-  /** Returns f(r): the mean of the delays predicted for the sources; NaN if there is no model. */
+  /**
+   * Returns f(r), the mean of the delays predicted for the sources, or NaN if there is no model.
+   */
   private double score(ReplicaId replica) {
     return predict(replica)
         .map(delays -> Arrays.stream(delays).average().orElseThrow())

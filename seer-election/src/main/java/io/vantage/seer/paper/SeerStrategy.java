@@ -20,9 +20,10 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * SEER as the paper describes it. For each partition and replica, a regression predicts the commit
- * delay from the replica's observation. Every T_P, leadership moves to the replica with the lowest
- * predicted mean; every T_N, each replica found in a novel state gets to lead for a term.
+ * Implements SEER as the paper describes it. For each partition and replica, a regression predicts
+ * the commit delay from the replica's observation. Every T_P, leadership moves to the replica with
+ * the lowest predicted mean. Every T_N, each replica that is in a novel state gets to lead for a
+ * term.
  */
 public final class SeerStrategy implements Strategy {
   /** T_N, the interval between searches for novel states. */
@@ -34,7 +35,7 @@ public final class SeerStrategy implements Strategy {
   private final SplittableRandom random;
   private final Map<ReplicaId, Observation> newest = new HashMap<>();
 
-  /** What is known of the states of each replica (SSD; paper, section IV-C). */
+  /** The novelty detector of each replica (SSD in the paper, section IV-C). */
   private final Map<ReplicaId, NoveltyDetector> states = new HashMap<>();
 
   /** The features of each replica since the last search. */
@@ -53,6 +54,8 @@ public final class SeerStrategy implements Strategy {
   public record Parts(boolean predictions, boolean rehearsal) {}
 
   /**
+   * Creates the strategy.
+   *
    * @param predictor creates an unfitted predictor
    */
   public SeerStrategy(
@@ -102,7 +105,8 @@ public final class SeerStrategy implements Strategy {
   }
 
   /**
-   * Searches for novel states every T_N, and first T_P after the start, when every state is new.
+   * Searches for novel states every T_N. The first search is T_P after the start, when every state
+   * is new.
    */
   private void search(Situation situation, double now) {
     if (Double.isNaN(searchedAt)) {
@@ -122,13 +126,13 @@ public final class SeerStrategy implements Strategy {
         .examine(windows.get(replica));
   }
 
-  /** Returns the latest features of a replica; empty until all are measured. */
+  /** Returns the latest features of a replica, or empty until all are measured. */
   Optional<double[]> features(ReplicaId replica) {
     return Optional.ofNullable(newest.get(replica))
         .flatMap(observation -> SampleAssembly.features(replicas, observation));
   }
 
-  /** The next elector goes on with fitted models, since each replica fits its own. */
+  /** Returns true, so that every replica fits its own models, and the next elector can use them. */
   @Override
   public boolean learns() {
     return true;

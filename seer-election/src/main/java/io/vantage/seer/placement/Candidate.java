@@ -9,16 +9,16 @@ import java.util.Optional;
 /**
  * A replica as a possible leader of a partition.
  *
- * @param score value that the strategy minimises, in milliseconds; NaN if unknown
- * @param parts components of the score by name, in milliseconds, in display order
- * @param note why the replica cannot be judged or may not lead; empty otherwise
+ * @param score the value that the strategy minimises, in milliseconds, or NaN if it is unknown
+ * @param parts the components of the score by name, in milliseconds, in display order
+ * @param note why the replica has no score or may not lead, or an empty string
  */
 public record Candidate(ReplicaId replica, double score, Map<String, Double> parts, String note) {
   /** Orders the best first and those without a score last. */
   public static final Comparator<Candidate> BEST_FIRST =
       Comparator.comparingDouble(Candidate::score).thenComparing(Candidate::replica);
 
-  /** Returns the score of a replica; NaN if it is unknown. */
+  /** Returns the score of a replica, or NaN if it is unknown. */
   static double scoreOf(List<Candidate> all, Optional<ReplicaId> replica) {
     return all.stream()
         .filter(each -> replica.equals(Optional.of(each.replica)))
@@ -30,7 +30,7 @@ public record Candidate(ReplicaId replica, double score, Map<String, Double> par
   /**
    * Returns a candidate whose score is the sum of its parts.
    *
-   * @param parts of which any may be NaN, because its paths are not measured yet
+   * @param parts the components. A component is NaN if its paths are not measured yet.
    */
   static Candidate of(ReplicaId replica, Map<String, Double> parts) {
     double score = 0;

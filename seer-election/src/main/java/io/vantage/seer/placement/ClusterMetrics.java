@@ -12,24 +12,28 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * The latest observations of all replicas, combined into one view of the cluster. Replicas are
- * identified by their index in the list of members; unknown values are NaN.
+ * Combines the latest observations of all replicas into one view of the cluster. Replicas are
+ * identified by their index in the list of replicas. Unknown values are NaN.
  */
 final class ClusterMetrics {
   /**
-   * Of two measurements of one path, one that is older than the other by more than this is ignored.
+   * If the two measurements of a path are further apart in time than this, the older one is
+   * ignored.
    */
   private static final double OUTDATED_MILLIS = 1_000;
 
-  /** A new switch connects to all replicas, and they measure their way to it, within this time. */
+  /**
+   * Within this time, a new switch connects to all replicas, and they measure its round-trip time.
+   */
   private static final double CONNECTING_MILLIS = 5_000;
 
   /**
-   * A replica not heard from for this long sends no requests; longer than an idle replica's period.
+   * A replica that has not reported for this long counts as silent. It is longer than an idle
+   * replica's reporting interval.
    */
   static final double SILENT_MILLIS = 600;
 
-  /** Index of a replica that is no member, or of none. */
+  /** The index that stands for no replica, or an unknown one. */
   static final int NO_REPLICA = -1;
 
   /** Upper bound on the distance assumed between a switch and a replica that does not reach it. */
@@ -44,7 +48,7 @@ final class ClusterMetrics {
   /** Time constant with which a measured load follows the real one. */
   private static final double CPU_LAG_MILLIS = 500;
 
-  /** A move may be asked for again and again for this long before it is complete. */
+  /** A strategy may repeat a decision to move for this long before the move is complete. */
   private static final double MOVING_MILLIS = 1_000;
 
   private static final double STEP_MILLIS = 1;
@@ -53,7 +57,7 @@ final class ClusterMetrics {
   private final List<ReplicaId> replicas;
   private final Observation[] newest;
 
-  /** Load that has come or gone with leaders lately and is not measured yet. */
+  /** The load that recent leader moves have added or removed, and that is not measured yet. */
   private final double[] movedCpu;
 
   private final Map<PartitionId, Double> movedAt = new HashMap<>();
@@ -83,7 +87,7 @@ final class ClusterMetrics {
     return replicas.size();
   }
 
-  /** Returns the index of a replica; {@link #NO_REPLICA} if it is not a member. */
+  /** Returns the index of a replica, or {@link #NO_REPLICA} if it is not in the cluster. */
   int indexOf(ReplicaId replica) {
     return replicas.indexOf(replica);
   }
@@ -156,9 +160,9 @@ final class ClusterMetrics {
   }
 
   /**
-   * Combines the two measurements of a path, one from each end: their mean, or the recent one if
-   * the other is outdated, or that of the end with CPU time to spare. If they differ, the end with
-   * the latest step wins, because the other has not noticed it yet.
+   * Combines the measurements from the two ends of a path. The result is normally their mean. It
+   * uses only one end if the other is outdated or lacks CPU time. If they differ clearly, the end
+   * with the latest step wins, because the other end has not noticed the step yet.
    */
   private double join(int a, int b) {
     double there = measured(a, b);
@@ -206,8 +210,8 @@ final class ClusterMetrics {
   }
 
   /**
-   * Returns the same, through another replica if there is no direct path; at most {@link
-   * #UNREACHED_MILLIS}.
+   * Returns the round-trip time between a replica and a switch. Without a direct connection, it is
+   * the time through another replica, but at most {@link #UNREACHED_MILLIS}.
    */
   double pathRtt(int replica, DatapathId dpid) {
     double direct = rtt(replica, dpid);
@@ -222,17 +226,17 @@ final class ClusterMetrics {
     return shortest;
   }
 
-  /** Returns the share of the CPU in use; 0 while nothing is known. */
+  /** Returns the share of the CPU in use, or 0 if it is unknown. */
   double cpu(int replica) {
     return newest[replica] == null ? 0 : newest[replica].load().cpu();
   }
 
   /**
-   * Returns the CPU load that each replica would have as the leader of a partition; 1 or more if it
-   * could not serve it. Near replicas count as idle: they may share a machine, whose load each
-   * notices at another moment.
+   * Returns the CPU load that each replica would have as the leader of a partition. A value of 1 or
+   * more means overload. If the replicas are close together, all loads are 0, because they may
+   * share a machine and only notice its load at different moments.
    *
-   * @param leader current leader, whose load includes the partition, or {@link #NO_REPLICA}
+   * @param leader the current leader, whose load includes the partition, or {@link #NO_REPLICA}
    */
   double[] loads(PartitionId partition, int leader) {
     double[] loads = new double[size()];
@@ -243,7 +247,7 @@ final class ClusterMetrics {
     return loads;
   }
 
-  /** Takes account of a leader's move, once, before the measured loads show it. */
+  /** Adjusts the loads for a leader's move, once per move, until the measurements show it. */
   void moving(PartitionId partition, int from, int to) {
     if (newestAt - movedAt.getOrDefault(partition, Double.NEGATIVE_INFINITY) > MOVING_MILLIS) {
       double leading = leadingCpu(from, partition);
@@ -254,8 +258,9 @@ final class ClusterMetrics {
   }
 
   /**
-   * Returns the share of its CPU that a leader needs for a partition: what it uses more than the
-   * least busy replica does, as far as its commits are the partition's.
+   * Estimates the share of its CPU that a leader needs for a partition. It takes the leader's load
+   * above that of the least busy replica, and multiplies it by the partition's share of the
+   * leader's commits.
    */
   private double leadingCpu(int leader, PartitionId partition) {
     if (isSilent(leader)) {
@@ -285,15 +290,16 @@ final class ClusterMetrics {
     return distances[distances.length / 2] > FAR_MILLIS;
   }
 
-  /** Returns whether a switch sends packet-ins to a replica, which therefore reaches it. */
+  /**
+   * Returns whether a switch sends packet-ins to a replica, which proves that they are connected.
+   */
   boolean isHeard(int replica, DatapathId dpid) {
     return newest[replica] != null && newest[replica].packetInRates().containsKey(dpid);
   }
 
   /**
-   * Returns the time until a majority has answered a leader that asks all. The leader counts
-   * itself, so of {@code n} replicas the {@code n / 2} fastest others suffice. NaN if too few paths
-   * are known.
+   * Returns the time until a majority has answered a leader, or NaN if too few paths are known. The
+   * leader counts itself, so with {@code n} replicas, it needs the {@code n / 2} fastest others.
    */
   double majorityRtt(int leader) {
     double[] sorted = rtts[leader].clone();

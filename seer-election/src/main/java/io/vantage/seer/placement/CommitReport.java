@@ -4,13 +4,14 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 
 /**
- * The commit delay of one request, measured on the clock of its source, the replica where it
- * entered (paper, section III).
+ * The commit delay of one request, measured at its source, which is the replica where the request
+ * entered the cluster (paper, section III).
  *
- * @param leader leader of the partition when the request was answered
- * @param atMillis when the source learned of the commit, on the reader's clock; in a message, how
- *     long ago that was
- * @param delayMillis time from the request's arrival at the source until then
+ * @param leader the leader of the partition when the request was answered
+ * @param atMillis when the source learned of the commit, on the reader's clock. In a telemetry
+ *     message, it is the age instead.
+ * @param delayMillis the time from the request's arrival at the source until the commit was known
+ *     there
  */
 public record CommitReport(
     PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {

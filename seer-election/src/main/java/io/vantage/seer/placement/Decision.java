@@ -7,7 +7,7 @@ import io.vantage.cluster.ReplicaId;
 public sealed interface Decision {
   PartitionId partition();
 
-  /** Returns one sentence for people. */
+  /** Returns the reason, as one sentence for users. */
   String reason();
 
   /** Keeps the leader. */
@@ -22,10 +22,7 @@ public sealed interface Decision {
       PartitionId partition, ReplicaId from, ReplicaId to, double expectedGainMillis, String reason)
       implements Decision {}
 
-  /**
-   * Transfers leadership for a short term to learn how a replica serves that is not known well
-   * enough.
-   */
+  /** Transfers leadership for a short term, to measure how well a replica performs as leader. */
   record Explore(PartitionId partition, ReplicaId from, ReplicaId to, String reason)
       implements Decision {}
 }

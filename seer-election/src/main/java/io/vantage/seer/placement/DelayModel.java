@@ -8,13 +8,15 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Predicts the duration of a commit from the protocol: a round trip from the source to the leader,
- * one from the leader to the follower that completes the majority, and a wait for a processor at
- * each. Learns from measured delays how much CPU time a request takes and which leader is slow for
- * no visible reason; learning more has not helped. Replicas are identified by their index.
+ * Predicts the duration of a commit from the Raft protocol. A commit takes one round trip from the
+ * source to the leader, one from the leader to the follower that completes the majority, and a wait
+ * for the CPU on each of these replicas.
+ *
+ * <p>From measured delays, it learns how much CPU time a request takes, and which leaders are slow
+ * for no visible reason. Replicas are identified by their index.
  */
 final class DelayModel {
-  /** CPU time of a command at a replica that does not lead, and the load up to which it counts. */
+  /** The CPU time of a command on a replica that does not lead. */
   private static final double SERVICE_MILLIS = 0.03;
 
   private static final double FULL = 0.9;
@@ -41,13 +43,13 @@ final class DelayModel {
   }
 
   /**
-   * The parts of a response time, in milliseconds; all NaN until its paths are measured.
+   * The parts of a response time, in milliseconds. All are NaN until the paths are measured.
    *
-   * @param switches paths of packet-ins
-   * @param sources paths of commands to the leader and back
-   * @param majority path to the follower that completes the majority
-   * @param load waits for processors
-   * @param unexplained delay that the leader adds for no visible reason
+   * @param switches the round trips of packet-ins
+   * @param sources the round trips of commands to the leader
+   * @param majority the round trip to the follower that completes the majority
+   * @param load the waits for the CPU
+   * @param unexplained the delay that the leader adds for no visible reason
    */
   record Response(
       double switches, double sources, double majority, double load, double unexplained) {
@@ -71,8 +73,8 @@ final class DelayModel {
     }
 
     /**
-     * Returns how much sooner requests are answered under another leader. A lighter load counts
-     * only if it is clearly lighter: among replicas that are about equally busy, that may be noise.
+     * Returns how much sooner requests are answered under another leader. A lower load counts only
+     * if it is clearly lower, because a small difference may be noise.
      */
     double gain(Response other) {
       boolean clear = load < other.load || load > CLEAR_FACTOR * other.load;
@@ -95,10 +97,10 @@ final class DelayModel {
   }
 
   /**
-   * Predicts the duration of a request, including all unexplained delay of its leader; NaN until
-   * its paths are measured.
+   * Predicts the duration of a request, including all unexplained delay of its leader. It is NaN
+   * until the paths are measured.
    *
-   * @param loads as in {@link Demand}
+   * @param loads the CPU loads, as in {@link Demand}
    */
   double commitMillis(int source, int leader, double[] loads, double nowMillis) {
     return commit(source, leader, loads, nowMillis).explained()
@@ -110,7 +112,7 @@ final class DelayModel {
     Response expected = commit(leader, leader, loads, atMillis);
     if (expected.isKnown()) {
       leaders.learn(metrics.cpu(leader), delayMillis - expected.paths());
-      // If all lack CPU time, that explains any delay and says nothing about places.
+      // If all replicas lack CPU time, that explains any delay, and says nothing about this leader.
       if (!metrics.areAllBusy()) {
         unexplainedDelays[leader].add(atMillis, delayMillis - expected.explained());
       }
@@ -126,9 +128,9 @@ final class DelayModel {
   }
 
   /**
-   * Predicts the mean request of a partition under a leader.
+   * Predicts the mean response time of a partition under a leader.
    *
-   * @param gone replica whose process has ended, so that its clients use the nearest one
+   * @param gone a replica that is assumed to be down. Its clients then use the nearest replica.
    */
   Response response(Demand demand, int leader, int gone, double nowMillis) {
     int completing = completing(leader, gone);
@@ -162,10 +164,12 @@ final class DelayModel {
   }
 
   /**
-   * Only the excess over other leaders counts: what slows them all is no reason to move. One that
-   * has not led yet counts as fast, so that each is tried once. A replica that was slow gets
-   * another chance after minutes; but while the present leader is no slower than the others were,
-   * looking for a faster one waits for hours.
+   * Returns how much more unexplained delay a leader has than the best other one. Delay that all
+   * leaders have is no reason to move.
+   *
+   * <p>A replica that has never led counts as fast, so that each is tried once. A replica that was
+   * slow gets another chance after some minutes. But if the current leader is no slower than the
+   * others were, it takes hours before they are tried again.
    */
   private double excessDelay(int leader, double nowMillis) {
     UnexplainedDelay own = unexplainedDelays[leader];
@@ -180,7 +184,7 @@ final class DelayModel {
   }
 
   /**
-   * Returns the replica whose answer completes a majority, counting the leader; negative if
+   * Returns the replica whose response completes a majority, counting the leader, or -1 if that is
    * unknown.
    */
   private int completing(int leader, int gone) {
@@ -200,7 +204,9 @@ final class DelayModel {
     return -1;
   }
 
-  /** Returns the expected wait for a CPU of a replica that does not lead, as in a queue. */
+  /**
+   * Returns the expected wait for the CPU on a replica that does not lead, from a queueing model.
+   */
   private double waitMillis(int replica) {
     double load = Math.min(FULL, metrics.cpu(replica));
     return SERVICE_MILLIS * load / (1 - load);

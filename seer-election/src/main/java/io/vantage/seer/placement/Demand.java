@@ -6,15 +6,15 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * The requests of a partition and where they come from.
+ * The requests of a partition, and where they come from.
  *
- * @param switches switches of the partition
- * @param sources share of all requests that enter at each replica
- * @param switchMillis for each replica as leader, the contribution of packet-in paths to the mean
- *     response time of all requests
- * @param commits share of the requests that wait for a commit
- * @param perSecond rate of all requests
- * @param loads CPU load that each replica would have as the leader
+ * @param switches the switches of the partition
+ * @param sources the share of all requests that enters at each replica
+ * @param switchMillis for each possible leader, how much the round trips of packet-ins add to the
+ *     mean response time
+ * @param commits the share of the requests that wait for a commit
+ * @param perSecond the rate of all requests
+ * @param loads the CPU load that each replica would have as the leader
  */
 record Demand(
     Set<DatapathId> switches,
@@ -23,14 +23,17 @@ record Demand(
     double commits,
     double perSecond,
     double[] loads) {
-  /** Requests per second assumed in addition to those measured, so that idle counts as uniform. */
+  /**
+   * The requests per second that are added to the measured ones, so that an idle partition has a
+   * uniform demand.
+   */
   private static final double ASSUMED = 0.05;
 
   /**
    * Returns the measured demand.
    *
-   * @param leader current leader; a switch that may still be connecting does not count against it,
-   *     but does count against other replicas that it has not reached
+   * @param leader the current leader. It is not penalized for a switch that may still be connecting
+   *     to it, but other replicas are.
    */
   static Demand measured(
       ClusterMetrics metrics, PartitionId partition, Set<DatapathId> switches, int leader) {
@@ -62,7 +65,10 @@ record Demand(
     return new Demand(switches, sources, millis, answered, sum, loads);
   }
 
-  /** Returns the round-trip time from a switch to each replica; 0 if none reaches it. */
+  /**
+   * Returns the round-trip time from a switch to each replica. All are 0 if no replica is connected
+   * to it.
+   */
   private static double[] pathRtts(ClusterMetrics metrics, DatapathId dpid, int leader) {
     double[] pathRtts = new double[metrics.size()];
     double shortest = Double.POSITIVE_INFINITY;

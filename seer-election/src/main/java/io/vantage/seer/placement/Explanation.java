@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The reasons why a partition is led where it is.
+ * Explains why a partition has its current leader.
  *
- * @param atMillis time of the latest decision
- * @param leader leader at that time
- * @param stayed replica that would lead if SEER had not moved any leader; empty if not known yet
- * @param candidates best first
- * @param decision latest decision
- * @param moves latest changes of leader, whatever their cause, newest first
- * @param measuredMillis moving average of the commit delays measured under the current leader; NaN
- *     if there are none yet
- * @param predictedMillis what the strategy predicted for the same requests; NaN if there are none
- *     yet
- * @param medianErrorPercent median of |predicted - measured| / measured over the latest requests;
- *     NaN if there are none yet
+ * @param atMillis the time of the latest decision
+ * @param leader the leader at that time
+ * @param stayed the replica that would lead if SEER had not moved any leader, or empty if it is not
+ *     known yet
+ * @param candidates the possible leaders, best first
+ * @param decision the latest decision
+ * @param moves the latest changes of leader, whatever their cause, newest first
+ * @param measuredMillis the moving average of the commit delays under the current leader, or NaN if
+ *     there are none yet
+ * @param predictedMillis the strategy's prediction for the same requests, or NaN
+ * @param medianErrorPercent the median of |predicted - measured| / measured over the latest
+ *     requests, or NaN
  */
 public record Explanation(
     double atMillis,
@@ -32,10 +32,10 @@ public record Explanation(
     double medianErrorPercent) {
 
   /**
-   * A move. The delays before and after it are not compared, because load and paths change too.
+   * A past change of leader.
    *
-   * @param pauseMillis how long commands were held; NaN while the move is under way, or if SEER did
-   *     not order it
+   * @param pauseMillis how long commands were held. It is NaN while the move is in progress, or if
+   *     SEER did not request it.
    */
   public record MoveReview(double atMillis, Decision decision, double pauseMillis) {}
 }

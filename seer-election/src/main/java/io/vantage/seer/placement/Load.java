@@ -1,12 +1,11 @@
 package io.vantage.seer.placement;
 
 /**
- * The load of a replica. Shares above 1 count as 1.
+ * The load of a replica. Each value is a share from 0 to 1, and larger values count as 1.
  *
- * @param cpu share in use of the CPU time available to the replica on its cores, by itself or by
- *     others, 0..1
- * @param ownCpu share of that CPU time that the replica uses itself, 0..1
- * @param memory share in use of the memory available to the replica, 0..1
+ * @param cpu the share of the replica's available CPU time that it or other processes use
+ * @param ownCpu the share of that CPU time that the replica uses itself
+ * @param memory the share of the replica's available memory that is in use
  */
 public record Load(double cpu, double ownCpu, double memory) {
   /** A replica with a higher load lacks CPU time. */

@@ -8,24 +8,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when another leader is worth a transfer. The cost of staying adds up request by request;
- * once it reaches the cost of a transfer, leadership moves. So whatever happens next, moves cost at
- * most about as much as staying would have (the ski rental rule). Noise adds up to nothing, and an
- * idle partition moves late and only for a large gain.
+ * Decides when a better leader is worth the cost of a transfer. It adds up the time that requests
+ * lose under the current leader, and moves when that loss reaches the cost of a transfer. This is
+ * the ski rental rule: whatever happens next, moving costs at most about as much as staying would
+ * have.
+ *
+ * <p>Noise does not accumulate, and an idle partition moves late and only for a large gain.
  */
 final class MoveDecider {
   private static final double PAUSE_MILLIS = 50;
   private static final double PAUSE_SMOOTHING = 0.2;
 
   /**
-   * Cost of a transfer besides its pause, in requests times milliseconds, and that of each switch's
-   * new master.
+   * The fixed cost of a transfer besides its pause, in requests times milliseconds. Each switch
+   * that gets a new master adds {@link #SWITCH_COST}.
    */
   private static final double TRANSFER_COST = 10;
 
   private static final double SWITCH_COST = 1;
 
-  /** Larger gains count only as this much: they may come from a stall that is about to end. */
+  /**
+   * Gains are capped at this value, because a larger one may come from a stall that is about to
+   * end.
+   */
   private static final double MAX_GAIN_MILLIS = 100;
 
   /** Time constant with which losses are forgotten. */
@@ -33,7 +38,10 @@ final class MoveDecider {
 
   private static final double MAX_STEP_MILLIS = 1_000;
 
-  /** Merit counts even without requests, as if there were this many. */
+  /**
+   * The minimum request rate that is assumed for {@link MoveOptions.Other#merit}, so that the
+   * user's settings also apply to an idle partition.
+   */
   private static final double MERIT_PER_SECOND = 1;
 
   private final VantageSettings settings;
@@ -126,7 +134,8 @@ final class MoveDecider {
               double margin = margin(options, other);
               double more = value > margin ? Math.min(MAX_GAIN_MILLIS, value) : value - margin;
               double before = balance.lost.getOrDefault(id, 0.0);
-              // What is set by the user counts for good; only measured delays may have been noise.
+              // A loss caused by the user's settings does not decay. Only measured delays may be
+              // noise.
               double left = other.merit() > 0 && value > settings.marginMillis() ? 1 : kept;
               balance.lost.put(id, Math.max(0, left * before + more * requests));
             });

@@ -4,21 +4,22 @@ import io.vantage.cluster.ReplicaId;
 import java.util.Map;
 
 /**
- * The expected effect of moving the leadership of a partition.
+ * The expected effects of moving the leadership of a partition to other replicas.
  *
- * @param leadMillis expected response time under the current leader
- * @param demand requests that would benefit, and switches that would get another master
- * @param others replicas that may lead and can be judged
+ * @param leadMillis the expected response time under the current leader
+ * @param demand the requests that would benefit, and the switches that would get another master
+ * @param others the replicas that may lead and have a prediction
  */
 record MoveOptions(
     ReplicaId leader, double leadMillis, Demand demand, Map<ReplicaId, Other> others) {
 
   /**
-   * Another replica as the leader, with values in milliseconds per request.
+   * The benefits of moving to one replica, in milliseconds per request. A negative value is a
+   * disadvantage.
    *
-   * @param gain expected reduction of the response time; negative if it would rise
-   * @param spread worth of spreading the leaders over the sites; negative if they would be less so
-   * @param tail worth of having the slowest requests answered sooner; negative if it is later
+   * @param gain the expected reduction of the response time
+   * @param spread the value of spreading the leaders better over the sites
+   * @param tail the value of a lower tail latency
    */
   record Other(double gain, double spread, double tail) {
     /** Returns the additional value of meeting the user's settings better. */

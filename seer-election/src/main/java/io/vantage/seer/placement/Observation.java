@@ -7,21 +7,21 @@ import io.vantage.model.DatapathId;
 import java.util.Map;
 
 /**
- * The latest measurements of a replica: its load, its network paths and its work (the observation
- * vector of the paper, section IV, and the request rates that weight it).
+ * The latest measurements of a replica: its load, its round-trip times and its request rates. It
+ * contains the observation vector of the paper (section IV).
  *
- * <p>The values come from another machine and may be NaN, negative or absurd. Such entries of the
- * maps are dropped.
+ * <p>The values come from another machine, so map entries that are NaN, negative or too large are
+ * dropped.
  *
  * @param atMillis when it was taken, on the reader's clock
- * @param replicaRtts round-trip time in milliseconds to every other replica, over the channel that
- *     Raft uses
- * @param switchRtts round-trip time in milliseconds to every connected switch
- * @param commandRates commands per second that entered the cluster at this replica from outside, by
+ * @param replicaRtts the round-trip time in milliseconds to every other replica, over the
+ *     connection that Raft uses
+ * @param switchRtts the round-trip time in milliseconds to every connected switch
+ * @param commandRates the commands per second that entered the cluster at this replica, by
  *     partition
- * @param commitRates commits per second, whatever their source, by partition that this replica
+ * @param commitRates the commits per second from any source, for each partition that this replica
  *     leads
- * @param packetInRates packet-ins per second, by switch whose master is this replica
+ * @param packetInRates the packet-ins per second, for each switch whose master is this replica
  */
 public record Observation(
     ReplicaId replica,
@@ -37,7 +37,7 @@ public record Observation(
 
   private static final double MAX_RATE = 1e9;
 
-  /** An answer that is overdue for this long will not come. */
+  /** A response that is overdue for this long counts as lost. */
   private static final double LOST_MILLIS = 1_000;
 
   public Observation {
@@ -52,13 +52,16 @@ public record Observation(
     return Map.copyOf(Maps.filterValues(values, value -> value >= 0 && value <= largest));
   }
 
-  /** Returns whether the load and the time make sense; if not, nothing else should be trusted. */
+  /**
+   * Returns whether the load and the time are plausible. If not, the whole observation should be
+   * ignored.
+   */
   public boolean isValid() {
     double least = Math.min(load.cpu(), Math.min(load.ownCpu(), load.memory()));
     return least >= 0 && Double.isFinite(atMillis);
   }
 
-  /** Returns whether another replica, to which there is a round-trip time, answers this one. */
+  /** Returns whether another replica answers this one. It must be in {@link #replicaRtts}. */
   public boolean reaches(ReplicaId other) {
     return replicaRtts.get(other) < LOST_MILLIS;
   }

@@ -6,12 +6,12 @@ import io.vantage.seer.placement.Explanation.MoveReview;
 import java.util.List;
 import java.util.Optional;
 
-/** The decisions for a partition and the delays measured under its leader. */
+/** Records the latest decision for a partition, and the delays measured under its leader. */
 final class PartitionRecord {
   private static final int ERRORS = 512;
   private static final double SMOOTHING = 0.05;
 
-  /** Differences between predicted and measured delays, as shares of these. */
+  /** The latest relative errors of the predictions. */
   private final EvictingQueue<Double> errors = EvictingQueue.create(ERRORS);
 
   private Decision decision;
@@ -31,7 +31,9 @@ final class PartitionRecord {
   }
 
   /**
-   * @param expected what the strategy predicted, in milliseconds; NaN if nothing
+   * Records a measured delay.
+   *
+   * @param expected the strategy's prediction in milliseconds, or NaN if it has none
    */
   void measured(CommitReport report, double expected) {
     if (leader.isEmpty() || !leader.get().equals(report.leader())) {

@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Decides where leaders sit, with one strategy and within hard limits, and records the reasons.
+ * Runs a strategy within hard limits, and records the reasons for its decisions.
  *
- * <p>Any measurement may be wrong or missing: impossible values are dropped, silent replicas are
- * not offered to the strategy as targets, and no strategy can exceed the limit on transfers. Pure;
- * not thread-safe.
+ * <p>Any measurement may be wrong or missing. So impossible values are dropped, silent replicas are
+ * not offered to the strategy as targets, and no strategy can exceed the rate limit on transfers.
+ * It uses no clock, thread or I/O, and is not thread-safe.
  */
 public final class Placement {
   private final PlacementSettings settings;
@@ -43,23 +43,24 @@ public final class Placement {
     this.savings = new Savings(settings.staleMillis());
   }
 
-  /** Replaces the strategy; limits, observations and the track record stay. */
+  /** Replaces the strategy, and keeps the limits, observations and track record. */
   public void use(Strategy other) {
     newest.values().forEach(other::observe);
     strategy = other;
     records.clear();
   }
 
-  /** Forgets the observations of all other replicas. */
+  /** Forgets the observations of all replicas except these. */
   public void retain(List<ReplicaId> replicas) {
     newest.keySet().retainAll(replicas);
   }
 
-  /** Forgets all but the track record, before a time in which nothing is decided. */
+  /** Forgets everything except the track record. Call it when SEER is turned off. */
   public void reset() {
     TrackRecord record = savings.record(0);
     savings = new Savings(settings.staleMillis());
-    savings.take(record, 0); // Any other time would round the start of the record.
+    // Using 0 on both sides keeps the start of the record free of rounding errors.
+    savings.take(record, 0);
     rateLimiter = new TransferRateLimiter(settings);
     newest.clear();
   }
@@ -83,7 +84,7 @@ public final class Placement {
     }
   }
 
-  /** Returns whether replicas that do not decide must {@link #follow} nevertheless. */
+  /** Returns whether replicas other than the elector must call {@link #follow}. */
   public boolean learns() {
     return strategy.learns();
   }
@@ -122,12 +123,17 @@ public final class Placement {
     return allowed;
   }
 
-  /** Returns whether to undo earlier moves only, since those of the last hour saved nothing. */
+  /**
+   * Returns whether SEER is suspended because its moves in the last hour saved nothing. It may then
+   * only undo earlier moves.
+   */
   private boolean isSuspended(double nowMillis) {
     return strategy.maySuspend() && savings.isSuspendedAt(nowMillis);
   }
 
-  /** Lets the strategy choose the next best replica instead of one that would be refused. */
+  /**
+   * Removes the targets that would be refused, so that the strategy chooses the next best replica.
+   */
   private Situation withoutRefused(Situation situation) {
     double now = situation.nowMillis();
     boolean suspended = isSuspended(now);
@@ -144,7 +150,7 @@ public final class Placement {
     return new Situation(now, situation.replicas(), partitions);
   }
 
-  /** Returns why a decision must not be carried out; empty if it may. */
+  /** Returns why a decision must not be carried out, or an empty string if it may. */
   private String objection(Decision proposal, Situation.Partition led, Situation situation) {
     PartitionId partition = proposal.partition();
     double now = situation.nowMillis();
@@ -199,8 +205,8 @@ public final class Placement {
   }
 
   /**
-   * Records that a partition has a new leader, by a decision of this placement or otherwise. The
-   * latter also counts towards the limit: it may have been the decision of a previous elector.
+   * Records that a partition has a new leader. A change that this placement did not decide also
+   * counts towards the rate limit, because a previous elector may have decided it.
    */
   public void moved(PartitionId partition, ReplicaId to, double nowMillis, double pauseMillis) {
     if (moving.remove(partition)) {
@@ -250,11 +256,11 @@ public final class Placement {
   }
 
   /**
-   * Returns the replicas that should lead each partition next, best first, as far as they can be
-   * judged.
+   * Returns the preferred successors for each partition, best first. Replicas without a score are
+   * left out.
    *
-   * @param reader replica that is to know: its own process goes on running, while that of any other
-   *     leader has ended
+   * @param reader the replica that receives the result. It is assumed to keep running, and any
+   *     other leader is assumed to be down.
    */
   public Map<PartitionId, List<ReplicaId>> successors(ReplicaId reader) {
     return ImmutableMap.copyOf(

@@ -1,11 +1,11 @@
 package io.vantage.seer.placement;
 
 /**
- * Predicts how long requests wait for processors at a busy leader: as in a queue, the longer the
- * less CPU time is idle. How much CPU time a request takes is learned from measured delays.
+ * Predicts how long requests wait for the CPU on a busy leader, with a queueing model. The CPU time
+ * per request is learned from measured delays.
  */
 final class ProcessorWait {
-  /** At higher loads, the wait depends on more than the load. */
+  /** Loads are capped at this value, because above it the load alone does not predict the wait. */
   private static final double FULL = 0.95;
 
   /** Up to this load, a request hardly waits. */
@@ -19,15 +19,18 @@ final class ProcessorWait {
 
   private double serviceMillis = 0.5;
 
-  /** What requests take at a calm leader besides their paths, such as flushes to its disk. */
+  /**
+   * The time that requests take on a lightly loaded leader besides their round trips, for example
+   * for disk flushes.
+   */
   private double baseMillis;
 
-  /** Returns the expected wait at a leader with this CPU load; 1 or more is overload. */
+  /** Returns the expected wait on a leader with this CPU load. */
   double millis(double load) {
     return serviceMillis * queue(load);
   }
 
-  /** Learns from how long a request took at a leader, besides its paths. */
+  /** Learns from the time that a request took on a leader, not counting its round trips. */
   void learn(double load, double millis) {
     double queue = queue(load);
     if (queue == 0) {
@@ -38,7 +41,7 @@ final class ProcessorWait {
     }
   }
 
-  /** Returns the requests that wait before one, beyond those at a calm leader. */
+  /** Returns the expected queue length, minus that of a lightly loaded leader. */
   private static double queue(double load) {
     double busy = Math.max(LIGHT_LOAD, Math.min(FULL, load));
     return busy / (1 - busy) - LIGHT_LOAD / (1 - LIGHT_LOAD);

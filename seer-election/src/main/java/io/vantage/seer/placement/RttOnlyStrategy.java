@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Places leaders by round-trip times alone: those to the sources of the requests, weighted, plus
- * that to the majority. Ignores load and learns nothing. A baseline.
+ * A baseline strategy that places leaders by round-trip times alone. It adds the weighted round
+ * trips to the sources of requests and the round trip to a majority. It ignores load, and learns
+ * nothing.
  */
 public final class RttOnlyStrategy implements Strategy {
   private static final double PERIOD_MILLIS = 2_000;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maintains the {@link TrackRecord}: once a second, adds up the response times that the strategy
- * expects under the current leaders and under those that would lead if SEER had not moved any.
+ * Maintains the {@link TrackRecord}. Once a second, it adds up the response times that the strategy
+ * predicts for the current leaders, and for the leaders that there would be without SEER.
  */
 final class Savings {
   private static final double PERIOD_MILLIS = 1_000;
@@ -38,7 +38,9 @@ final class Savings {
   private Mark minute;
   private Mark hour;
 
-  /** End of the hour after one in which the moves cost more than they saved. */
+  /**
+   * The end of a suspension, which follows an hour in which the moves cost more than they saved.
+   */
   private double suspendedUntil;
 
   /** The sums at the beginning of a minute or an hour. */
@@ -55,9 +57,9 @@ final class Savings {
   }
 
   /**
-   * Continues another record, except for leaders that were elected or placed since then.
+   * Continues another elector's record, except for leaders that were elected or placed since.
    *
-   * @param atMillis when it was taken
+   * @param atMillis when the record was taken
    */
   void take(TrackRecord before, double atMillis) {
     since = atMillis - before.ageMillis();
@@ -73,7 +75,7 @@ final class Savings {
             before.stayed(), id -> putAt.getOrDefault(id, Double.NEGATIVE_INFINITY) < atMillis));
   }
 
-  /** Must be called at every decision. */
+  /** Updates the sums. Call it after every decision. */
   void count(Situation situation, Strategy strategy, List<Observation> newest) {
     double now = situation.nowMillis();
     if (Double.isNaN(since)) {
@@ -100,7 +102,8 @@ final class Savings {
           double requests = requests(id, situation.partitions().get(id), heard, now);
           requestsPerSecond.put(id, requests);
           if (!situation.replicas().contains(stayed.get(id))) {
-            stayed.put(id, leader); // a drained one would have handed over
+            // A drained replica would have handed over, even without SEER.
+            stayed.put(id, leader);
           }
           List<Candidate> candidates = strategy.candidates(id, Optional.empty());
           count(id, leader, requests * seconds, candidates, heard);
@@ -112,7 +115,7 @@ final class Savings {
       minute = mark(now);
     }
     if (now - hour.atMillis >= HOUR_MILLIS) {
-      // An hour that began during a rest tells nothing.
+      // An hour that began during a suspension is not evaluated.
       if (hour.atMillis >= suspendedUntil && moves > hour.moves && savedMillis < hour.savedMillis) {
         suspendedUntil = now + HOUR_MILLIS;
       }
@@ -120,7 +123,7 @@ final class Savings {
     }
   }
 
-  /** Returns whether this is the hour after one in which the moves cost more than they saved. */
+  /** Returns whether SEER is suspended because its moves cost more than they saved. */
   boolean isSuspendedAt(double nowMillis) {
     return nowMillis < suspendedUntil;
   }
@@ -145,7 +148,7 @@ final class Savings {
       stayed.put(partition, leader);
       return;
     }
-    // The answers of a dead replica are overdue for ever longer, which is no response time.
+    // The round-trip times of a dead replica keep growing, and are not real response times.
     if (isSilent(leader, heard) || isSilent(other, heard)) {
       return;
     }
@@ -191,7 +194,9 @@ final class Savings {
     failedMoves++;
   }
 
-  /** Records a leader chosen by an election or a person: without SEER, it would have stayed. */
+  /**
+   * Records a leader that an election or a user has chosen. Without SEER, it would stay the leader.
+   */
   void put(PartitionId partition, ReplicaId leader, double nowMillis) {
     stayed.put(partition, leader);
     putAt.put(partition, nowMillis);

@@ -7,10 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Spreads leaders over sites, so that the loss of a site ends as few leaderships as possible. For
- * each leader that a site has more than another one after a move, a request may take a set number
- * of milliseconds longer. Since that grows linearly, leaders cannot circle. Does nothing if no
- * sites are configured.
+ * Spreads leaders over sites, so that the loss of one site affects as few partitions as possible.
+ * The value of a move grows linearly with the difference between the numbers of leaders at the two
+ * sites, so leaders cannot move in circles. It does nothing if no sites are configured.
  */
 final class SiteSpread {
   /** A decided move counts as done for this long. */

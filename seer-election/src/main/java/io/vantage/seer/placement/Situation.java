@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * The leaders at the time of a decision.
+ * The state of the cluster at the time of a decision.
  *
- * @param nowMillis current time, on the clock that stamps the measurements
- * @param replicas members that may lead
- * @param partitions partitions whose leadership may be moved
+ * @param nowMillis the current time, on the clock of the measurements
+ * @param replicas the replicas that may lead
+ * @param partitions the partitions whose leadership may be moved
  */
 public record Situation(
     double nowMillis, List<ReplicaId> replicas, SortedMap<PartitionId, Partition> partitions) {
@@ -26,7 +26,7 @@ public record Situation(
     return leaders;
   }
 
-  /** Returns what a rule decides for each partition. */
+  /** Applies a function to each partition, and returns its decisions. */
   public List<Decision> decideEach(BiFunction<PartitionId, Partition, Decision> rule) {
     return partitions.entrySet().stream()
         .map(each -> rule.apply(each.getKey(), each.getValue()))
@@ -34,12 +34,13 @@ public record Situation(
   }
 
   /**
-   * The leadership of a partition.
+   * The state of one partition.
    *
-   * @param leader empty while unknown
-   * @param switches switches whose master is the leader
-   * @param targets members to which leadership may move, none while the leader is one that a person
-   *     chose; {@link Placement} leaves out those that are silent or have just failed to take over
+   * @param leader the leader, or empty while it is unknown
+   * @param switches the switches whose master is the leader
+   * @param targets the replicas to which leadership may move. There are none while a user's choice
+   *     of leader is in force. {@link Placement} leaves out replicas that are silent or have just
+   *     failed to take over.
    */
   public record Partition(
       Optional<ReplicaId> leader, Set<DatapathId> switches, List<ReplicaId> targets) {}

@@ -6,16 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides where leaders sit. Pure: time is passed as an argument, randomness to the constructor.
- * Not thread-safe. {@link Placement} has checked the input: values are finite and not negative, but
- * any may be missing.
+ * Decides which replica leads each partition. A strategy must be deterministic: time is passed as
+ * an argument, and randomness to the constructor. It need not be thread-safe.
+ *
+ * <p>{@link Placement} checks the input, so all values are finite and not negative. Any value may
+ * be missing.
  */
 public interface Strategy {
 
   /**
-   * Returns a decision for every partition of the situation. Called about every 100 ms; strategies
-   * with longer periods keep track of them themselves. Returning a move again while it is under way
-   * is harmless.
+   * Returns a decision for every partition of the situation. It is called about every 100 ms, so a
+   * strategy with a longer period must keep track of the time itself. Returning a move again while
+   * it is in progress is harmless.
    */
   List<Decision> decide(Situation situation);
 
@@ -28,34 +30,37 @@ public interface Strategy {
   /**
    * Called when a partition has a new leader, whatever the cause.
    *
-   * @param pauseMillis how long commands were held; NaN if unknown
+   * @param pauseMillis how long commands were held, or NaN if that is unknown
    */
   default void moved(PartitionId partition, ReplicaId to, double nowMillis, double pauseMillis) {}
 
   /**
-   * Returns all members as candidates to lead a partition, best first, by current knowledge.
+   * Returns all replicas as candidates to lead a partition, best first.
    *
-   * @param gone replica whose process will have ended by then, if any
+   * @param gone a replica that should be assumed to be down, if any
    */
   default List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> gone) {
     return List.of();
   }
 
-  /** Returns the expected duration of a commit in milliseconds; NaN if not predicted. */
+  /**
+   * Returns the expected duration of a commit in milliseconds, or NaN if there is no prediction.
+   */
   default double commitDelay(PartitionId partition, ReplicaId source, ReplicaId leader) {
     return Double.NaN;
   }
 
   /**
-   * Returns whether it learns for long, so that the next elector can only go on with it if it has
-   * learned and decided all along.
+   * Returns whether the strategy learns over a long time. It then runs on every replica, so that
+   * the next elector has already learned the same.
    */
   default boolean learns() {
     return false;
   }
 
   /**
-   * Returns whether its moves serve only to save time, so that it can rest while they save none.
+   * Returns whether the strategy's moves only aim to save time. SEER then suspends it while they
+   * save none.
    */
   default boolean maySuspend() {
     return false;

@@ -12,7 +12,7 @@ import io.vantage.northbound.AppContext;
  * than 100 ms for a round of calls. Its moves obey the same limits as those of every strategy.
  */
 public interface StrategyApp extends App, Strategy {
-  /** Does nothing; override it to have settings or shared state. */
+  /** Does nothing by default. Override it to use settings or shared state. */
   @Override
   default void start(AppContext context) {}
 }

@@ -7,20 +7,20 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Keeps the 99th percentile of the response time within a bound set by the user, if some leader
- * can. Pure; assumes that a request takes as long as its path.
+ * Keeps the 99th percentile of the response time within a bound that the user has set, if any
+ * leader can achieve that. It assumes that all requests on the same path take the same time.
  */
 final class TailBound {
   private static final double SHARE = 0.99;
   private static final double CLEARLY_BELOW = 0.95;
 
-  /** The same for the share of requests above the bound. */
+  /** For a strict check, the share of requests above the bound is reduced by this factor. */
   private static final double CLEARLY_FEWER = 0.25;
 
-  /** More than any mean that a leader within the bound could cost. */
+  /** The penalty for exceeding the bound. It outweighs any difference in the mean response time. */
   private static final double EXCEEDED_MILLIS = 1_000;
 
-  /** Where no leader keeps to the bound, they must differ by more than this share of it. */
+  /** If no leader meets the bound, differences below this share of the bound are noise. */
   private static final double NOISE_SHARE = 0.1;
 
   /** Each millisecond above the bound counts as this many milliseconds of the mean. */
@@ -42,8 +42,8 @@ final class TailBound {
   /**
    * Returns the penalty for exceeding the bound under a leader, in milliseconds per request.
    *
-   * @param strict whether it must be clearly within the bound, or leadership would go to and fro
-   *     where two are near it
+   * @param strict whether the leader must be clearly within the bound. This keeps leadership from
+   *     oscillating between two replicas near the bound.
    */
   double excess(
       PartitionId partition, Demand demand, int leader, boolean strict, double nowMillis) {
@@ -56,8 +56,8 @@ final class TailBound {
   }
 
   /**
-   * Returns how much less another leader exceeds the bound; if both do, a small difference is
-   * noise.
+   * Returns how much lower another leader's penalty is. If both exceed the bound, a small
+   * difference counts as noise.
    */
   double relief(double excess, double other) {
     double less = excess - other;

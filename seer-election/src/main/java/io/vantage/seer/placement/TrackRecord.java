@@ -5,17 +5,18 @@ import io.vantage.cluster.ReplicaId;
 import java.util.Map;
 
 /**
- * The time saved by moving leaders, compared with leaving each where an election or a person placed
- * it. Each elector passes it on to the next.
+ * The time that SEER has saved by moving leaders, compared with leaving each leader where an
+ * election or a user placed it. Each elector passes the record on to the next.
  *
- * @param ageMillis time since counting began; NaN if it has not
- * @param moves number of completed moves
- * @param failedMoves number of failed moves
- * @param stayedMillis total time that all requests would have taken if no leader had been moved
- * @param savedMillis how much less they took, minus the pauses of the moves; negative if more
- * @param restMillis how much longer SEER rests; 0 if it does not
- * @param minutes variation between minutes
- * @param stayed replica that would lead each partition if no leader had been moved
+ * @param ageMillis the time since counting began, or NaN if it has not begun
+ * @param moves the number of completed moves
+ * @param failedMoves the number of failed moves
+ * @param stayedMillis the total time that all requests would have taken if no leader had been moved
+ * @param savedMillis how much less they took, minus the pauses of the moves. It is negative if they
+ *     took longer.
+ * @param restMillis how much longer SEER is suspended, or 0 if it is not
+ * @param minutes the variation between minutes
+ * @param stayed the replica that would lead each partition if no leader had been moved
  */
 public record TrackRecord(
     double ageMillis,
@@ -41,7 +42,7 @@ public record TrackRecord(
    * @param products products of both
    */
   public record Minutes(long count, double stayedSquares, double savedSquares, double products) {
-    /** Fewer minutes say nothing about the variation. */
+    /** The minimum number of minutes for a confidence interval. */
     private static final int MIN_COUNT = 5;
 
     static final Minutes NONE = new Minutes(0, 0, 0, 0);
@@ -56,16 +57,16 @@ public record TrackRecord(
   }
 
   /**
-   * Returns the share of the response time saved, in percent; NaN while there are no requests.
-   * Means little while {@link #savedPercentError} is NaN.
+   * Returns the saved share of the response time in percent, or NaN while there are no requests.
+   * The value is unreliable while {@link #savedPercentError} is NaN.
    */
   public double savedPercent() {
     return stayedMillis > 0 ? 100 * savedMillis / stayedMillis : Double.NaN;
   }
 
   /**
-   * Returns half the width of the 95 % confidence interval of {@link #savedPercent}, a ratio of
-   * sums over minutes; NaN for fewer than five minutes.
+   * Returns half the width of the 95 % confidence interval of {@link #savedPercent}, or NaN if
+   * there are fewer than five minutes of data.
    */
   public double savedPercentError() {
     if (minutes.count < Minutes.MIN_COUNT || !(stayedMillis > 0)) {

@@ -8,11 +8,11 @@ import io.vantage.cluster.ReplicaId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A hard limit on leadership transfers: a maximum per minute, and a minimum term. */
+/** Limits leadership transfers to a maximum number per minute, and enforces a minimum term. */
 final class TransferRateLimiter {
   private static final double MINUTE = 60_000;
 
-  /** Back-off after a failed transfer; for the same target, it doubles with each failure. */
+  /** The back-off after a failed transfer. It doubles with each failure for the same target. */
   private static final double FIRST_PAUSE = 2_000;
 
   private static final double MAX_PAUSE = 300_000;
@@ -54,7 +54,7 @@ final class TransferRateLimiter {
     transfers.add(nowMillis);
   }
 
-  /** Backs off after a failed transfer, because it held commands too. */
+  /** Starts a back-off after a failed transfer, because a failed transfer also holds commands. */
   void failed(PartitionId partition, ReplicaId target, double nowMillis) {
     Pause old = pauses.get(partition, target);
     boolean again = old != null && nowMillis - old.sinceMillis <= 2 * MAX_PAUSE;

@@ -3,8 +3,8 @@ package io.vantage.seer.placement;
 import java.util.Arrays;
 
 /**
- * The delay that a leader adds to requests beyond what its paths and load explain: the median of
- * many seconds, so that neither stalls nor a cold start count.
+ * Estimates the delay that a leader adds to requests beyond what its paths and load explain. It
+ * takes a median over many seconds, so that stalls and a cold start are ignored.
  */
 final class UnexplainedDelay {
   private static final double CHUNK_MILLIS = 2_000;
@@ -34,7 +34,7 @@ final class UnexplainedDelay {
     count++;
   }
 
-  /** Returns the delay; 0 until the replica has led long enough to be judged. */
+  /** Returns the delay, or 0 until the replica has led long enough to estimate it. */
   double millis() {
     double[] sorted = Arrays.copyOf(means, Math.min(kept, CHUNKS));
     Arrays.sort(sorted);
@@ -42,8 +42,8 @@ final class UnexplainedDelay {
   }
 
   /**
-   * Returns the delay that still counts: it fades with a time constant, so that a replica that has
-   * recovered gets another chance.
+   * Returns the delay after exponential decay, so that a replica that has recovered gets another
+   * chance.
    */
   double remembered(double nowMillis, double memoryMillis) {
     return Math.max(0, millis()) * Math.exp(-Math.max(0, nowMillis - keptAt) / memoryMillis);

@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Settings of {@link VantageStrategy}.
+ * The settings of {@link VantageStrategy}.
  *
- * @param marginMillis minimum gain per request for a move
- * @param marginShare the same, as a share of the current response time
- * @param sites groups of replicas that can fail together; a replica in no group is a site by itself
- * @param spreadMillis how much longer a request may take if its leader moves to a site that has two
- *     fewer; twice that with three fewer, and so on
- * @param tailMillis bound on the 99th percentile of the response time; infinite for none
+ * @param marginMillis the minimum gain per request for a move
+ * @param marginShare the minimum gain as a share of the current response time
+ * @param sites groups of replicas that can fail together. A replica in no group is a site by
+ *     itself.
+ * @param spreadMillis how much longer a request may take if its leader moves to a site with two
+ *     fewer leaders. It is twice as much for three fewer, and so on.
+ * @param tailMillis the bound on the 99th percentile of the response time, or infinity for none
  */
 public record VantageSettings(
     double marginMillis,

@@ -17,10 +17,13 @@ import java.util.Optional;
 public final class VantageStrategy implements Strategy {
   private static final double MINUTE_MILLIS = 60_000;
 
-  /** Smaller gains say nothing about places among near replicas without CPU time to spare. */
+  /**
+   * Smaller gains are ignored if all replicas are busy and close together, because they are then
+   * noise.
+   */
   private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
 
-  /** A leader that is gone for longer has not just stalled. */
+  /** A leader that is unresponsive for longer than this has more than a short stall. */
   private static final double MAX_STALL_MILLIS = 3_000;
 
   private final VantageSettings settings;
@@ -31,7 +34,7 @@ public final class VantageStrategy implements Strategy {
   private final TailBound tail;
   private final Map<PartitionId, Demand> demands = new HashMap<>();
 
-  /** When each replica began its latest stall that was excused. */
+  /** The start of each replica's latest stall that was ignored. */
   private final double[] stalledAt;
 
   private double now;
@@ -92,7 +95,10 @@ public final class VantageStrategy implements Strategy {
     return decision;
   }
 
-  /** A single stall is over before a transfer, which needs the leader, can even begin. */
+  /**
+   * Returns whether the leader is in its first short stall within a minute. Such a stall is
+   * ignored, because it ends before a transfer could begin, which needs the leader.
+   */
   private boolean isFirstStall(int leader) {
     if (!metrics.isStalled(leader)) {
       return false;
@@ -107,7 +113,7 @@ public final class VantageStrategy implements Strategy {
       PartitionId partition, int leader, Situation.Partition led, DelayModel.Response present) {
     Demand demand = demands.get(partition);
     double excess = tail.excess(partition, demand, leader, false, now);
-    // Others need not be clearly better than a leader that is not clearly within.
+    // Apply the strict check to other replicas only if the current leader passes it.
     boolean strict = tail.excess(partition, demand, leader, true, now) == 0;
     ReplicaId from = metrics.replicas().get(leader);
     Map<ReplicaId, MoveOptions.Other> others = new HashMap<>();
@@ -116,7 +122,7 @@ public final class VantageStrategy implements Strategy {
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
       if (index != leader && other.isKnown()) {
         double less = tail.relief(excess, tail.excess(partition, demand, index, strict, now));
-        // A follower that stalls slows its leader down, and would itself be no faster one.
+        // A stalled follower slows its leader down, but would not be a faster leader itself.
         double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
         double gain = present.gain(other);
         if (gain > 0

@@ -45,7 +45,9 @@ class SilentLinkTest {
       // Which of them has the log depends on the logging configuration on the class path.
       Path log = Files.exists(replica.logFile()) ? replica.logFile() : replica.outputFile();
       count +=
-          Files.readAllLines(log).stream().filter(line -> line.contains("carries nothing")).count();
+          Files.readAllLines(log).stream()
+              .filter(line -> line.contains("carries no traffic"))
+              .count();
     }
     return count;
   }
