@@ -39,7 +39,7 @@ class ClusterSettingsTest {
     assertThatThrownBy(() -> ClusterSettings.Timing.of(100, 80))
         .hasMessageContaining("at most a third of the election timeout");
     assertThatThrownBy(() -> TestSettings.lan(R1, MEMBERS, Path.of("x")).withCompactBytes(10))
-        .hasMessageContaining("below the segment size");
+        .hasMessageContaining("at least the segment size");
     assertThatThrownBy(() -> new ClusterSettings.Limits(0, 1, 4096, 8192, 8192))
         .hasMessageContaining("queues must be 1..64, not 0");
   }

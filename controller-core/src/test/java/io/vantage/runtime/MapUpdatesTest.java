@@ -169,7 +169,8 @@ class MapUpdatesTest {
                   return Optional.of("ours");
                 });
 
-    assertThatThrownBy(starved::join).hasMessageContaining("others always changed it first");
+    assertThatThrownBy(starved::join)
+        .hasMessageContaining("other replicas always changed it first");
     assertThat(nodes.get(0).map.get("all")).contains("theirs");
   }
 

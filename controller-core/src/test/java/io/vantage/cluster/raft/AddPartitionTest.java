@@ -158,7 +158,8 @@ class AddPartitionTest {
             !subject.endsWith("p2-append") || !to.equals(id(4)));
     added.join();
     cluster.at(1).changeMembers(change).join();
-    assertRefused(cluster.at(1).addPartition(P3), "another change is in progress (r4 joins)");
+    assertRefused(
+        cluster.at(1).addPartition(P3), "another change is in progress (r4 joins and r3 leaves)");
     assertThat(cluster.at(1).membership().isChanging()).as("r4 lacks p2").isTrue();
 
     network.filter((from, to, subject, answer, payload) -> true);
