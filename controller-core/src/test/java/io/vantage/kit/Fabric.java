@@ -110,7 +110,7 @@ public final class Fabric implements AutoCloseable {
    * Returns a network without switches under replicas r1, r2, ..., of which r1 leads. All see a
    * commit at the same moment.
    *
-   * @param apps called for each replica in turn; must return new instances
+   * @param apps called once for each replica
    */
   public static Fabric cluster(int replicas, Supplier<List<App>> apps) {
     return new Fabric(replicas, apps);

@@ -4,7 +4,6 @@ import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
-import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,19 +41,25 @@ final class Checks {
   private static final Duration SEARCH = Duration.ofSeconds(5);
 
   private final AppContext context;
-  private final MacAddress mac;
+
+  /**
+   * Has an entry for each healthy server, with a key such as {@code 10.0.0.1:80}. The values are
+   * unused.
+   */
   private final AppMap<String> serving;
+
   private final ConcurrentMap<String, Integer> unanswered = new ConcurrentHashMap<>();
   private final ExpiringSet<String> searched;
 
   /**
-   * @param mac MAC address of the virtual addresses
-   * @param serving has an entry for each server that serves, such as {@code 10.0.0.1:80}
+   * Creates the health checks.
+   *
+   * @param onChange is called when a backend becomes healthy or unhealthy
    */
-  Checks(AppContext context, MacAddress mac, AppMap<String> serving) {
+  Checks(AppContext context, Runnable onChange) {
     this.context = context;
-    this.mac = mac;
-    this.serving = serving;
+    this.serving = context.map("serving", Function.identity(), Function.identity());
+    serving.onChange((server, value) -> onChange.run());
     this.searched = new ExpiringSet<>(MAX_SEARCHED, SEARCH, context::nanoTime);
   }
 
@@ -123,7 +129,7 @@ final class Checks {
     }
     if (!serves && context.leadsCluster() && searched.add(server)) {
       // The host may not have been seen yet, or may have moved silently.
-      byte[] search = Frames.arpRequest(mac, service.address(), backend.address(), 0);
+      byte[] search = Frames.arpRequest(Balancer.MAC, service.address(), backend.address(), 0);
       context.broadcast(search, host.map(Host::location).orElse(ConnectPoint.NOWHERE));
     }
   }
@@ -131,11 +137,12 @@ final class Checks {
   /** The sequence number of a SYN comes back with its answer, which identifies the backend. */
   private byte[] question(Service service, Backend backend, Host host) {
     if (service.tcpPort().isEmpty()) {
-      return Frames.arpRequest(mac, service.address(), backend.address(), host.vlan());
+      return Frames.arpRequest(Balancer.MAC, service.address(), backend.address(), host.vlan());
     }
     int port = service.tcpPort().get();
     TcpSegment first = new TcpSegment(PORT, port, backend.number(), 0, TcpSegment.SYN);
-    return Frames.tcp(host.mac(), mac, host.vlan(), service.address(), backend.address(), first);
+    return Frames.tcp(
+        host.mac(), Balancer.MAC, host.vlan(), service.address(), backend.address(), first);
   }
 
   /**
@@ -158,7 +165,7 @@ final class Checks {
               backend -> {
                 answered(server(backend, Optional.of(port)));
                 from.packetOut(
-                    Frames.tcp(frame.src(), mac, frame.vlan(), ip.dst(), backend, end),
+                    Frames.tcp(frame.src(), Balancer.MAC, frame.vlan(), ip.dst(), backend, end),
                     to(packet.inPort()));
               });
     }
@@ -178,7 +185,7 @@ final class Checks {
     boolean asked = unanswered.computeIfPresent(server, (same, missed) -> 0) != null;
     if (asked && serving.get(server).isEmpty()) {
       LOG.info("{} serves", server);
-      serving.put(server, "serves");
+      serving.put(server, "");
     }
   }
 

@@ -46,7 +46,7 @@ public record Pair(MacAddress src, MacAddress dst, int vlan) {
   public static Optional<Pair> of(FlowRule rule) {
     Optional<MacAddress> src = rule.match().get(Field.ETH_SRC).map(MatchField::mac);
     Optional<MacAddress> dst = rule.match().get(Field.ETH_DST).map(MatchField::mac);
-    // Rules of older releases do not match on the VLAN of untagged frames.
+
     int vlan = rule.match().get(Field.VLAN_VID).map(MatchField::number).orElse(0);
     return src.flatMap(from -> dst.map(to -> new Pair(from, to, vlan)));
   }

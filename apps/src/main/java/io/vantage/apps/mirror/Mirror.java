@@ -18,6 +18,7 @@ import io.vantage.northbound.CheckedSettings.Finding;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Makes switches send copies of some packets to another port, in addition to forwarding them. Only
@@ -28,9 +29,6 @@ import java.util.Set;
 public final class Mirror implements App {
   static final String NAME = Egress.MIRROR;
   private static final int MAX_MIRRORS = 500;
-
-  /** Used on the app's thread only. */
-  private Optional<MirrorRules> rules = Optional.empty();
 
   /**
    * The settings.
@@ -120,13 +118,15 @@ public final class Mirror implements App {
         settings -> {
           List<Copies> mirrors = Settings.parse(settings.mirrors);
           hosts.follow(mirrors.stream().flatMap(copies -> copies.traffic().stream()));
+          // The rules of all switches follow from the same paths, so these are computed once per
+          // topology.
+          AtomicReference<MirrorRules> cached = new AtomicReference<>();
           reconciler.want(
               (sw, topology) -> {
-                rules =
-                    rules
-                        .filter(known -> known.isOf(mirrors, topology))
-                        .or(() -> Optional.of(new MirrorRules(mirrors, hosts, topology)));
-                return DesiredRules.of(rules.orElseThrow().on(sw, context.network()));
+                if (cached.get() == null || !cached.get().isFor(topology)) {
+                  cached.set(new MirrorRules(mirrors, hosts, topology));
+                }
+                return DesiredRules.of(cached.get().on(sw, context.network()));
               });
         });
     context.intercept(new PacketOutCopies(context));

@@ -37,7 +37,6 @@ final class MirrorRules {
 
   private static final MatchField CARRIED = Field.VLAN_VID.is(4095);
 
-  private final List<Copies> all;
   private final List<Copies> mirrors;
   private final NamedHosts hosts;
   private final Topology topology;
@@ -54,15 +53,15 @@ final class MirrorRules {
         all.stream()
             .filter(copies -> anyLinks.isEdge(copies.to()) && !copies.isToItself(topology))
             .toList();
-    this.all = all;
+
     this.hosts = hosts;
     this.topology = topology;
     this.paths = carriers(topology);
     this.remote = topology.links().isEmpty() ? Map.of() : numbers(mirrors);
   }
 
-  boolean isOf(List<Copies> lines, Topology now) {
-    return now.version() == topology.version() && lines.equals(all);
+  boolean isFor(Topology current) {
+    return current.version() == topology.version();
   }
 
   /** Returns the paths over the switches that can carry copies. */

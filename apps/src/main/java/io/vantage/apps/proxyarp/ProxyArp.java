@@ -23,8 +23,6 @@ import java.util.Optional;
  */
 @AutoService(App.class)
 public final class ProxyArp implements App {
-  private volatile AppContext context;
-  private volatile Neighbours neighbours;
 
   @Override
   public String name() {
@@ -32,13 +30,13 @@ public final class ProxyArp implements App {
   }
 
   @Override
-  public void start(AppContext given) {
-    context = given;
-    neighbours = new Neighbours(given);
-    given.onPacketIn(this::handle);
+  public void start(AppContext context) {
+    Neighbours neighbours = new Neighbours(context);
+    context.onPacketIn((packet, from) -> handle(packet, from, context, neighbours));
   }
 
-  private boolean handle(PacketIn packet, Switch from) {
+  private static boolean handle(
+      PacketIn packet, Switch from, AppContext context, Neighbours neighbours) {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     ConnectPoint ingress = packet.receivedAt();
     if (parsed.isEmpty() || !isOfNeighbours(parsed.get()) || !context.isEdge(ingress)) {

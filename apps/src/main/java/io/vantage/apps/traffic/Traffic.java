@@ -1,46 +1,9 @@
 package io.vantage.apps.traffic;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.forwarding.Pair;
-import io.vantage.apps.forwarding.Rerouting;
-import io.vantage.apps.support.PortPoller;
-import io.vantage.apps.support.PortRates;
-import io.vantage.apps.traffic.LinkLoad.Share;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Host;
-import io.vantage.model.Link;
-import io.vantage.model.Port;
-import io.vantage.model.TableLayout;
-import io.vantage.network.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.AppMap;
-import io.vantage.path.ConstrainedPaths;
-import io.vantage.path.Constraints;
-import io.vantage.path.NoPathException;
-import io.vantage.path.Path;
-import io.vantage.path.Reservations;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves pairs of hosts from congested links to paths that have room. Every replica measures the
@@ -50,28 +13,8 @@ import org.slf4j.LoggerFactory;
  */
 @AutoService(App.class)
 public final class Traffic implements App {
-  private static final Logger LOG = LoggerFactory.getLogger(Traffic.class);
 
-  private static final String NAME = "traffic";
-  private static final String FORWARDING = "forwarding";
-  private static final int WORTH_TELLING_PERCENT = 10;
-  private static final int MAX_SHARES = 20;
-
-  /** Number of polls after a move until the loads of all switches reflect it. */
-  private static final int SETTLING = 3;
-
-  private final ConcurrentMap<DatapathId, Sample> samples = new ConcurrentHashMap<>();
-  private volatile TrafficSettings settings = TrafficSettings.DEFAULT;
-  private volatile AppContext context;
-  private volatile AppMap<LinkLoad> loads;
-  private volatile Rerouting rerouting;
-  private volatile long relievedNanos;
-
-  /** Polls from then until the next look. */
-  private volatile int pause = 1;
-
-  /** Number of bytes matched by rules, at a moment of {@link AppContext#nanoTime}. */
-  private record Sample(Map<FlowKey, Long> bytes, long nanos) {}
+  static final String NAME = "traffic";
 
   @Override
   public String name() {
@@ -84,186 +27,7 @@ public final class Traffic implements App {
   }
 
   @Override
-  public void start(AppContext given) {
-    context = given;
-    loads = given.map("loads", LinkLoad::text, LinkLoad::parse);
-    given.configure(TrafficSettings.DEFAULT, now -> settings = now);
-    rerouting = new Rerouting(given, NAME, TableLayout.REROUTED_PRIORITY);
-    PortPoller.begin(given, () -> settings.pollSeconds(), this::measure);
-    relievedNanos = given.nanoTime();
-    given.every(Duration.ofSeconds(1), this::relieve);
-  }
-
-  private void measure(DatapathId dpid, Map<Port, Optional<PortRates>> rates) {
-    if (rates.values().stream().allMatch(Optional::isEmpty)) {
-      samples.remove(dpid); // The previous leader has counted what came since.
-      return; // What it reported still holds.
-    }
-    Map<Integer, Long> sent = new TreeMap<>();
-    boolean crowded = false;
-    for (Map.Entry<Port, Optional<PortRates>> each : rates.entrySet()) {
-      Port port = each.getKey();
-      long kbps = each.getValue().map(rate -> (long) rate.sentBitsPerSecond() / 1000).orElse(0L);
-      double percent = settings.percent(kbps, port.speedKbps());
-      if (percent >= WORTH_TELLING_PERCENT && !context.paths().isEdge(port.connectPoint())) {
-        sent.put(port.number(), kbps);
-        crowded |= percent >= settings.congestedPercent();
-      }
-    }
-    if (crowded) {
-      context.flowCounters(dpid).thenAccept(rules -> measureRules(dpid, sent, rules));
-    } else {
-      samples.remove(dpid);
-      tell(dpid, new LinkLoad(sent, List.of()));
-    }
-  }
-
-  private void measureRules(DatapathId dpid, Map<Integer, Long> sent, List<FlowCounters> counters) {
-    Map<FlowKey, Long> bytes = new HashMap<>();
-    counters.forEach(each -> bytes.put(each.rule().key(), each.bytes()));
-    Sample now = new Sample(bytes, context.nanoTime());
-    Sample before = samples.put(dpid, now);
-    if (before == null) {
-      return; // Momentary congestion is ignored.
-    }
-    List<Share> shares = new ArrayList<>();
-    long millis = Math.max(1, (now.nanos() - before.nanos()) / 1_000_000);
-    for (FlowCounters counted : counters) {
-      FlowKey key = counted.rule().key();
-      long more = counted.bytes() - before.bytes().getOrDefault(key, 0L);
-      long kbps = 8 * more / millis;
-      context
-          .network()
-          .flow(key)
-          .map(FlowEntry::rule)
-          .filter(rule -> kbps > 0 && Set.of(NAME, FORWARDING).contains(rule.owner()))
-          .flatMap(rule -> share(rule, kbps))
-          .filter(share -> sent.containsKey(share.port()))
-          .ifPresent(shares::add);
-    }
-    shares.sort(Comparator.comparingLong(Share::kbps).reversed());
-    tell(dpid, new LinkLoad(sent, shares.stream().limit(MAX_SHARES).toList()));
-  }
-
-  private static Optional<Share> share(FlowRule rule, long kbps) {
-    return Pair.of(rule)
-        .flatMap(pair -> Pair.output(rule).map(out -> new Share(out.port(), pair, kbps)));
-  }
-
-  private void tell(DatapathId dpid, LinkLoad load) {
-    if (!load.equals(loads.get(dpid.toString()).orElse(LinkLoad.NONE))) {
-      loads.put(dpid.toString(), load);
-    }
-  }
-
-  private void relieve() {
-    long now = context.nanoTime();
-    if (now - relievedNanos < TimeUnit.SECONDS.toNanos((long) pause * settings.pollSeconds())) {
-      return;
-    }
-    relievedNanos = now;
-    pause = 1;
-    if (context.leadsCluster()) {
-      Selection selection = new Selection(context.network().topology());
-      selection.next().ifPresent(move -> make(move, selection.percent(move.crowded(), 0)));
-    }
-  }
-
-  private void make(Move move, double congestedPercent) {
-    LOG.info(
-        "rerouting {} to {} over {} links, which takes {} Mbit/s off {} (utilisation {} %)",
-        move.pair().src(),
-        move.pair().dst(),
-        move.path().links().size(),
-        move.kbps() / 1000,
-        move.crowded(),
-        Math.round(congestedPercent));
-    rerouting.move(move.pair(), move.path());
-    pause = SETTLING;
-  }
-
-  /** Moves a pair, which sends {@code kbps}, from a congested port to a path. */
-  private record Move(Pair pair, long kbps, ConnectPoint crowded, Path path) {}
-
-  /**
-   * Selects the next pair of hosts to move: on the fullest congested link, the heaviest pair for
-   * which there is a path whose links, with the pair on them, are all used clearly less than the
-   * congested one is now. So a move always relieves the fuller link, and the next move never undoes
-   * it; a pair that fills a link by itself stays. Nor does a path enter an external switch where
-   * {@linkplain io.vantage.path.Paths#mayEnter rerouting} would take it back.
-   */
-  private final class Selection {
-    private final Topology topology;
-    private final Map<DatapathId, LinkLoad> known = new TreeMap<>();
-
-    /** Considers the loads of connected switches, and forgets those of others. */
-    Selection(Topology topology) {
-      this.topology = topology;
-      for (Map.Entry<String, LinkLoad> each : loads.all().entrySet()) {
-        DatapathId dpid = DatapathId.parse(each.getKey());
-        if (topology.connected().contains(dpid)) {
-          known.put(dpid, each.getValue());
-        } else {
-          loads.remove(each.getKey());
-        }
-      }
-    }
-
-    Optional<Move> next() {
-      return known.entrySet().stream()
-          .flatMap(
-              each ->
-                  each.getValue().ports().keySet().stream()
-                      .map(port -> new ConnectPoint(each.getKey(), port)))
-          .filter(port -> percent(port, 0) >= settings.congestedPercent())
-          .sorted(Comparator.comparingDouble(port -> -percent(port, 0)))
-          .flatMap(
-              port ->
-                  known.get(port.dpid()).shares().stream()
-                      .filter(share -> share.port() == port.port())
-                      .flatMap(share -> move(share, port).stream()))
-          .findFirst();
-    }
-
-    private Optional<Move> move(Share share, ConnectPoint crowded) {
-      Pair pair = share.pair();
-      double most = percent(crowded, 0) - settings.gainPercent();
-      Set<ConnectPoint> present = outputs(pair); // where it is already counted
-      Optional<ConnectPoint> from = topology.host(pair.src(), pair.vlan()).map(Host::location);
-      Optional<ConnectPoint> to = topology.host(pair.dst(), pair.vlan()).map(Host::location);
-      Predicate<Link> hasRoom =
-          link ->
-              percent(link.from(), present.contains(link.from()) ? 0 : share.kbps()) <= most
-                  && from.filter(it -> context.paths().mayEnter(it, link.from())).isPresent();
-      ConstrainedPaths withRoom = new ConstrainedPaths(topology, Reservations.NONE, hasRoom);
-      try {
-        return from.flatMap(a -> to.map(b -> withRoom.shortest(a, b, Constraints.NONE)))
-            .map(path -> new Move(pair, share.kbps(), crowded, path));
-      } catch (NoPathException e) {
-        return Optional.empty();
-      }
-    }
-
-    /** Returns the utilisation of a link with additional traffic, by the port where it starts. */
-    double percent(ConnectPoint start, long moreKbps) {
-      LinkLoad load = known.getOrDefault(start.dpid(), LinkLoad.NONE);
-      long speed = Optional.ofNullable(topology.ports().get(start)).map(Port::speedKbps).orElse(0L);
-      return settings.percent(load.ports().getOrDefault(start.port(), 0L) + moreKbps, speed);
-    }
-  }
-
-  /** Returns the ports by which switches send the packets of a pair. */
-  private Set<ConnectPoint> outputs(Pair pair) {
-    Map<String, Set<ConnectPoint>> byOwner = new HashMap<>();
-    for (DatapathId dpid : context.network().topology().switches().keySet()) {
-      for (FlowEntry entry : context.network().flows(dpid)) {
-        FlowRule rule = entry.rule();
-        if (Pair.of(rule).filter(pair::equals).isPresent()) {
-          Set<ConnectPoint> outputs = byOwner.computeIfAbsent(rule.owner(), o -> new HashSet<>());
-          Pair.output(rule).ifPresent(outputs::add);
-        }
-      }
-    }
-    return byOwner.getOrDefault(NAME, byOwner.getOrDefault(FORWARDING, Set.of()));
+  public void start(AppContext context) {
+    new CongestionRelief(context).start();
   }
 }

@@ -216,7 +216,7 @@ class ReroutingTest {
   }
 
   @Test
-  void shouldMoveTheRulesOfAnOlderReleaseToTheirTable() {
+  void shouldMoveRulesFromTableZeroToTheForwardingTable() {
     List<FakeHost> hosts = fabric.linear(2);
     fabric.introduce(hosts.get(0), hosts.get(1));
     List<FlowRule> right = List.copyOf(fabric.rules(1));

@@ -15,9 +15,10 @@ import java.util.Set;
 
 /** The apps that are part of Vantage and that a configuration can list. */
 public final class BuiltInApps {
-  private static final Map<String, Provider<App>> BY_NAME =
+  private static final Map<String, App> BY_NAME =
       ServiceLoader.load(App.class).stream()
-          .collect(toImmutableSortedMap(naturalOrder(), app -> app.get().name(), app -> app));
+          .map(Provider::get)
+          .collect(toImmutableSortedMap(naturalOrder(), App::name, app -> app));
 
   private BuiltInApps() {}
 
@@ -33,12 +34,12 @@ public final class BuiltInApps {
   }
 
   /**
-   * Creates an app.
+   * Returns the descriptor of an app, which can be started any number of times.
    *
    * @throws IllegalArgumentException if there is none with this name
    */
   public static App create(String name) {
     checkArgument(BY_NAME.containsKey(name), "this replica has no app %s", name);
-    return BY_NAME.get(name).get();
+    return BY_NAME.get(name);
   }
 }

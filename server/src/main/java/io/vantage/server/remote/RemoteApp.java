@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * its home, and does with them what it answers. If the home is gone, they wait until their deadline
  * for the app to subscribe elsewhere. Thread-safe; never blocks.
  */
-final class RemoteApp implements App {
+final class RemoteApp {
   /** Bytes of packets that may wait for the app; further ones skip it. */
   private static final int ROOM_BYTES = 4 << 20;
 
@@ -39,31 +39,42 @@ final class RemoteApp implements App {
 
   private final Set<CompletableFuture<Verdict>> unanswered = ConcurrentHashMap.newKeySet();
   volatile Lease lease;
-  volatile AppContext context;
   volatile boolean stopped;
-  private volatile Neighbours neighbours;
+  final AppContext context;
+  final Descriptor descriptor;
+  private final Neighbours neighbours;
 
-  RemoteApp(RemoteApps all, Lease lease) {
-    this.all = all;
-    this.lease = lease;
+  /** Describes the remote app to the runtime, which starts a {@link RemoteApp} for it. */
+  record Descriptor(RemoteApps all, Lease lease) implements App {
+    @Override
+    public String name() {
+      return lease.app();
+    }
+
+    @Override
+    public boolean takesAllPackets() {
+      return lease.subscription().late();
+    }
+
+    @Override
+    public void start(AppContext context) {
+      RemoteApp app = new RemoteApp(this, context);
+      context.onPacketIn(app::handle);
+      context.onStop(app::stop);
+      all.register(app);
+    }
   }
 
-  @Override
-  public String name() {
+  private RemoteApp(Descriptor descriptor, AppContext context) {
+    this.descriptor = descriptor;
+    this.all = descriptor.all();
+    this.lease = descriptor.lease();
+    this.context = context;
+    this.neighbours = new Neighbours(context);
+  }
+
+  String name() {
     return lease.app();
-  }
-
-  @Override
-  public boolean takesAllPackets() {
-    return lease.subscription().late();
-  }
-
-  @Override
-  public void start(AppContext given) {
-    context = given;
-    neighbours = new Neighbours(given);
-    given.onPacketIn(this::handle);
-    given.onStop(this::stop);
   }
 
   private void stop() {

@@ -187,7 +187,7 @@ public final class RemoteApps implements AutoCloseable {
     for (RemoteApp app : running.values()) {
       if (!newest.containsKey(app.name())) {
         running.remove(app.name());
-        apps.stop(app);
+        apps.stop(app.descriptor);
       }
     }
     newest.values().forEach(this::run);
@@ -200,17 +200,23 @@ public final class RemoteApps implements AutoCloseable {
 
   private void run(Lease lease) {
     RemoteApp app = running.get(lease.app());
-    if (app != null && !app.stopped && app.takesAllPackets() == lease.subscription().late()) {
+    if (app != null
+        && !app.stopped
+        && app.descriptor.takesAllPackets() == lease.subscription().late()) {
       app.renew(lease);
       return;
     }
-    RemoteApp next = new RemoteApp(this, lease);
+
     try {
-      apps.start(next, Apps.Isolation.OTHER_PROCESS);
-      running.put(lease.app(), next);
+      apps.start(new RemoteApp.Descriptor(this, lease), Apps.Isolation.OTHER_PROCESS);
     } catch (AppFailedException stopping) {
       // So does this replica.
     }
+  }
+
+  /** Records a proxy that the runtime has started. */
+  void register(RemoteApp app) {
+    running.put(app.name(), app);
   }
 
   private void tick() {

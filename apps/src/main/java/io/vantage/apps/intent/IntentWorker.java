@@ -1,0 +1,97 @@
+package io.vantage.apps.intent;
+
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.model.FlowState;
+import io.vantage.network.NetworkEvent;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.AppMap;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Runs the {@link Intents} app on one replica. While this replica leads the cluster, it runs an
+ * {@link IntentReconciler} on the app's thread. Events that arrive during a run are handled
+ * together in the next one.
+ */
+final class IntentWorker {
+
+  /** A new leader of the cluster notices its role within this time. */
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  /** Prevents a defect from keeping the processor busy. */
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+  private final Set<String> changed = ConcurrentHashMap.newKeySet();
+  private final AppContext context;
+  private final CoalescingTask wakeup;
+  private final AppMap<Optional<Intent>> intents;
+  private final AppMap<IntentStatus> statuses;
+
+  // Used on the app's thread only.
+  private Optional<IntentReconciler> reconciler = Optional.empty();
+  private long nextTryNanos;
+
+  IntentWorker(AppContext context) {
+    this.context = context;
+    wakeup = new CoalescingTask(context, Duration.ZERO, this::look);
+    nextTryNanos = context.nanoTime();
+    intents =
+        context.map(
+            Intents.MAP,
+            intent -> IntentCodec.encode(intent.orElseThrow()),
+            text -> IntentCodec.decode(text).intent());
+    statuses =
+        context.map(
+            Intents.STATUS_MAP,
+            IntentCodec::encode,
+            text -> IntentCodec.decodeStatus(text).orElseGet(() -> IntentStatus.unknown(0)));
+  }
+
+  void start() {
+    intents.onChange(
+        (key, intent) -> {
+          changed.add(key);
+          wakeup.request();
+        });
+    wakeup.follow(event -> concernsIntents(event) && context.leadsCluster());
+    context.every(TICK, this::look);
+  }
+
+  private static boolean concernsIntents(NetworkEvent event) {
+    if (event instanceof NetworkEvent.FlowChanged flow) {
+      return flow.entry().rule().owner().equals(Intent.OWNER)
+          && flow.entry().state() != FlowState.PENDING_ADD;
+    }
+    if (event instanceof NetworkEvent.GroupChanged group) {
+      return group.entry().group().owner().equals(Intent.OWNER)
+          && group.entry().state() != FlowState.PENDING_ADD;
+    }
+    return CoalescingTask.isTopologyChange(event);
+  }
+
+  private void look() {
+    if (!context.leadsCluster()) {
+      reconciler = Optional.empty();
+      changed.clear();
+      return;
+    }
+    long now = context.nanoTime();
+    if (now - nextTryNanos < 0) {
+      return;
+    }
+    Optional<IntentReconciler> before = reconciler;
+    reconciler = Optional.empty();
+    nextTryNanos = now + AFTER_FAILURE.toNanos(); // in case one of these throws
+    Set<String> keys = new HashSet<>(changed);
+    changed.removeAll(keys);
+    IntentReconciler mine =
+        before.orElseGet(
+            () -> new IntentReconciler(context, intents, statuses, wakeup::request, now));
+    mine.look(keys, now);
+    reconciler = Optional.of(mine);
+    nextTryNanos = now;
+  }
+}
