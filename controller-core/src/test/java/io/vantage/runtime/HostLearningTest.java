@@ -194,7 +194,7 @@ class HostLearningTest {
   }
 
   @Test
-  void shouldLearnAtOtherPortsWhileOneHasSpentItsBudget() {
+  void shouldLearnAtOtherPortsWhileOneExceedsItsRateLimit() {
     for (int i = 0; i < 2 * HostLearning.BURST; i++) {
       learn(new MacAddress(0x100 + i), Set.of(), 1);
     }

@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 
 /**
  * Drops IP traffic on the switches according to an ordered list of rules. The first matching rule
- * decides; traffic that matches none passes, and so does everything that is not IP, such as ARP.
- * Denied packets reach no controller: the first stage of the switch drops them.
+ * decides. Traffic that matches no rule passes, and so does all traffic that is not IP, such as
+ * ARP. Denied packets are dropped in the first table, and never reach the controller.
  *
  * <p>A switch with a single table cannot continue after an allow. There, allowed packets that a
  * later denial would drop go through the controller.
@@ -41,10 +41,11 @@ public final class Acl implements App {
   private static final String ALL = "all";
 
   /**
-   * The settings.
+   * The settings of the app.
    *
-   * @param rules in order, such as {@code deny src=10.0.0.1 dst=10.0.1.0/24 proto=tcp dport=80}
-   * @param switches {@code edge} for switches with ports to hosts, or {@code all}
+   * @param rules the rules in order, such as {@code deny src=10.0.0.1 dst=10.0.1.0/24 proto=tcp
+   *     dport=80}
+   * @param switches {@code edge} for the switches with edge ports, or {@code all}
    */
   public record Settings(List<String> rules, String switches) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of(), EDGE);
@@ -68,7 +69,7 @@ public final class Acl implements App {
         return List.of();
       }
       Findings findings = new Findings(network, "rules");
-      findings.eachLine(
+      findings.forEachLine(
           rules,
           AccessRule::parse,
           rule -> findings.checkHosts(rule.traffic, "the line covers only that address"));
@@ -81,11 +82,11 @@ public final class Acl implements App {
           sw -> sw.version() == OpenFlowVersion.OF_1_0,
           "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
       findings.checkBypasses(Stage.ACCESS);
-      return findings.andRefusalsOf(NAME);
+      return findings.withRejectedRulesOf(NAME);
     }
   }
 
-  /** Allows or denies some traffic. */
+  /** One rule of the access list, which allows or denies the selected traffic. */
   private record AccessRule(boolean allow, TrafficSelector traffic, long cookie) {
     /**
      * Parses {@code allow} or {@code deny} and a traffic selector, in any order.
@@ -106,20 +107,23 @@ public final class Acl implements App {
           word.equals("allow"), traffic, RuleList.cookie(word + traffic.identity()));
     }
 
-    /** OpenFlow 1.0 cannot look into IPv6 packets, so it errs on the side of dropping them. */
+    /**
+     * Returns the matches of this rule on a switch. OpenFlow 1.0 cannot match the fields of IPv6
+     * packets, so there a deny matches more, and an allow matches less.
+     */
     List<Match> matches(SwitchInfo sw, NamedHosts hosts) {
       List<Match> matches = traffic.matches(hosts, allow);
       if (sw.version() != OpenFlowVersion.OF_1_0) {
         return matches;
       }
       return matches.stream()
-          .filter(match -> !allow || visible(match).equals(match))
-          .map(AccessRule::visible)
+          .filter(match -> !allow || withoutIpv6Fields(match).equals(match))
+          .map(AccessRule::withoutIpv6Fields)
           .distinct()
           .toList();
     }
 
-    private static Match visible(Match match) {
+    private static Match withoutIpv6Fields(Match match) {
       return match.fields().contains(MatchField.IPV6)
           ? new Match(
               match.fields().stream()
@@ -147,10 +151,11 @@ public final class Acl implements App {
         Settings.DEFAULT,
         settings -> {
           List<AccessRule> rules = Settings.parse(settings.rules);
-          hosts.follow(rules.stream().map(AccessRule::traffic));
+          hosts.track(rules.stream().map(AccessRule::traffic));
           boolean everywhere = settings.switches.equals(ALL);
-          // Also where ports are down: rules must be there before the first packet of a host.
-          reconciler.want(
+          // Ports that are down count too, because the rules must be in place before a host sends
+          // its first packet.
+          reconciler.setDesired(
               (sw, topology) ->
                   everywhere || RuleReconciler.isAtEdge(context, sw, topology, port -> true)
                       ? DesiredRules.of(list(sw, rules, hosts).rules(context.network()))
@@ -161,21 +166,22 @@ public final class Acl implements App {
   private static RuleList list(SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
     RuleList list = new RuleList(sw, Stage.ACCESS, NAME);
     List<List<Match>> matches = rules.stream().map(rule -> rule.matches(sw, hosts)).toList();
-    for (int at = 0; at < rules.size(); at++) {
-      AccessRule rule = rules.get(at);
+    for (int index = 0; index < rules.size(); index++) {
+      AccessRule rule = rules.get(index);
       if (!rule.allow) {
-        list.add(rule.cookie, matches.get(at), drop -> {});
+        list.add(rule.cookie, matches.get(index), drop -> {});
       } else if (sw.hasStages()) {
-        list.add(rule.cookie, matches.get(at), pass -> pass.gotoTable(sw.tableAfter(Stage.ACCESS)));
+        list.add(
+            rule.cookie, matches.get(index), pass -> pass.gotoTable(sw.tableAfter(Stage.ACCESS)));
       } else {
         List<Match> denied =
-            IntStream.range(at, rules.size())
+            IntStream.range(index, rules.size())
                 .filter(later -> !rules.get(later).allow)
                 .boxed()
                 .flatMap(later -> matches.get(later).stream())
                 .toList();
         List<Match> exceptions =
-            matches.get(at).stream()
+            matches.get(index).stream()
                 .filter(match -> denied.stream().anyMatch(match::overlaps))
                 .toList();
         list.add(rule.cookie, exceptions, pass -> pass.output(PortNumbers.CONTROLLER));

@@ -1,2 +1,2 @@
-/** A firewall: an ordered list of rules decides which IP traffic the switches let pass. */
+/** Implements a firewall, in which an ordered list of rules decides which IP traffic may pass. */
 package io.vantage.apps.acl;

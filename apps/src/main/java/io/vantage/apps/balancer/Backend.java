@@ -28,13 +28,16 @@ record Backend(InetAddress address, int weight) {
   }
 
   /**
-   * Returns the host, if it is known. Services are outside all VLANs, and so outside all segments.
+   * Returns the host, if it is known and untagged. Services do not work inside VLANs or segments.
    */
   Optional<Host> host(Topology topology) {
     return topology.hostByAddress(address).filter(host -> host.vlan() == 0);
   }
 
-  /** Returns a number that no other host has: the hash of an IPv4 address is the address itself. */
+  /**
+   * Returns a number that is unique to this backend. The hash code of an IPv4 address is the
+   * address itself.
+   */
   int number() {
     return address.hashCode();
   }

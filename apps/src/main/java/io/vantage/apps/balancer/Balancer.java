@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Distributes connections to virtual addresses over the hosts that serve them. The client's switch
- * selects a host through a group of type {@code SELECT}, rewrites the packets to the host's address
- * and sends them on their way; from the next switch on, they are forwarded like any others. The
- * host's switch restores the virtual address in the answers.
+ * Distributes connections to a virtual address over several backend hosts. The client's switch
+ * selects a backend with a select group, and rewrites the destination of the packets. From there on
+ * they are forwarded like any other packets. The backend's switch restores the virtual address in
+ * the replies.
  *
- * <p>Where the switch can, rewritten packets take a {@link SecondPass} through its tables instead.
+ * <p>If the client's switch can resubmit, rewritten packets take a {@link SecondPass} through its
+ * tables, so that policies apply to the real address.
  */
 @AutoService(App.class)
 public final class Balancer implements App {
-  /** MAC address of all virtual addresses, given to hosts that ask for one. */
+  /** The MAC address of all virtual addresses. */
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:42");
 
   static final String NAME = "balancer";
@@ -30,11 +31,12 @@ public final class Balancer implements App {
   private static final int MAX_SERVICES = 100;
 
   /**
-   * The settings.
+   * The settings of the app.
    *
-   * @param services such as {@code dst=10.0.0.100 proto=tcp dport=80 to=10.0.0.1,10.0.0.2*3}
-   * @param checkMillis interval between checks of a host
-   * @param misses number of consecutive unanswered checks after which a host gets no more
+   * @param services one line per service, such as {@code dst=10.0.0.100 proto=tcp dport=80
+   *     to=10.0.0.1,10.0.0.2*3}
+   * @param checkMillis the interval between health checks of a backend
+   * @param misses the number of consecutive unanswered checks after which a backend gets no more
    *     connections
    */
   public record Settings(List<String> services, int checkMillis, int misses)
@@ -58,10 +60,10 @@ public final class Balancer implements App {
         return List.of();
       }
       Findings findings = new Findings(network, "services");
-      findings.eachLine(services, Service::parse, service -> service.check(findings));
+      findings.forEachLine(services, Service::parse, service -> service.check(findings));
       findings.checkSwitches(
           sw -> !sw.hasStages(), "hosts there can neither use services nor provide them");
-      return findings.andRefusalsOf(NAME);
+      return findings.withRejectedRulesOf(NAME);
     }
   }
 

@@ -10,37 +10,41 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Assigns the buckets of a group to backends. A switch selects a bucket by a hash of the
- * connection, and may select others for all connections when the number of buckets or a weight
- * changes. So the number of buckets is fixed, all have the same weight, and each belongs to a
- * backend. A backend that stops serving leaves its buckets to the others and gets the same ones
- * back; the connections of all others stay where they are.
+ * Assigns the buckets of a select group to backends, with consistent hashing.
+ *
+ * <p>A switch selects a bucket by a hash of the connection. If the number of buckets or a weight
+ * changed, all connections could move. So the number of buckets is fixed, and all have the same
+ * weight. When a backend fails, only its buckets go to other backends, and it gets the same ones
+ * back when it recovers.
  */
 final class BucketAssignment {
-  /** A power of two, and no more than Open vSwitch hashes in its data path since release 2.10. */
+  /**
+   * The number of buckets. It is a power of two, and small enough for Open vSwitch 2.10 and later
+   * to hash in its datapath.
+   */
   static final int NUMBER = 64;
 
   private BucketAssignment() {}
 
   /**
-   * Returns the backend of each bucket; empty if none serves. Depends only on the arguments, so all
-   * replicas and switches agree.
+   * Returns the backend of each bucket, or an empty list if no backend is healthy. The result
+   * depends only on the arguments, so all replicas and switches agree.
    *
    * @param all backends whose weights add up to at most {@link #NUMBER}
    */
-  static List<Backend> of(List<Backend> all, Predicate<Backend> serves) {
-    List<Backend> serving = all.stream().filter(serves).toList();
+  static List<Backend> of(List<Backend> all, Predicate<Backend> isHealthy) {
+    List<Backend> healthy = all.stream().filter(isHealthy).toList();
     List<Backend> slots = new ArrayList<>();
-    Map<Backend, Integer> left = shares(all);
-    for (int slot = 0; slot < NUMBER && !serving.isEmpty(); slot++) {
-      Backend owner = best(slot, all.stream().filter(each -> left.get(each) > 0).toList());
-      left.merge(owner, -1, Integer::sum);
-      slots.add(serves.test(owner) ? owner : best(slot, serving));
+    Map<Backend, Integer> remaining = shares(all);
+    for (int slot = 0; slot < NUMBER && !healthy.isEmpty(); slot++) {
+      Backend owner = best(slot, all.stream().filter(each -> remaining.get(each) > 0).toList());
+      remaining.merge(owner, -1, Integer::sum);
+      slots.add(isHealthy.test(owner) ? owner : best(slot, healthy));
     }
     return slots;
   }
 
-  /** Returns the number of buckets of each backend while all serve. */
+  /** Returns the number of buckets that each backend gets while all are healthy. */
   private static Map<Backend, Integer> shares(List<Backend> all) {
     int total = all.stream().mapToInt(Backend::weight).sum();
     Map<Backend, Integer> shares = new HashMap<>();
@@ -53,13 +57,16 @@ final class BucketAssignment {
     return shares;
   }
 
-  /** Uses rendezvous hashing: adding or removing a backend changes little for the others. */
-  private static Backend best(int slot, List<Backend> among) {
+  /**
+   * Picks the backend for a bucket by rendezvous hashing, so that adding or removing a backend
+   * changes little for the others.
+   */
+  private static Backend best(int slot, List<Backend> candidates) {
     ToDoubleFunction<Backend> score =
         backend -> {
           long seed = ((long) backend.number() << 8) + slot;
           return Math.pow(new SplittableRandom(seed).nextDouble(), 1.0 / backend.weight());
         };
-    return among.stream().max(Comparator.comparingDouble(score)).orElseThrow();
+    return candidates.stream().max(Comparator.comparingDouble(score)).orElseThrow();
   }
 }

@@ -44,14 +44,14 @@ import java.util.concurrent.TimeUnit;
 final class LoadBalancer {
 
   /** How long a change of the settings waits for new hosts to answer their first check. */
-  private static final Duration FIRST_CHECK = Duration.ofSeconds(1);
+  private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration TICK = Duration.ofMillis(100);
 
   private volatile Balancer.Settings settings = Balancer.Settings.DEFAULT;
   private volatile List<Service> services = List.of();
   private final AppContext context;
-  private final Checks checks;
+  private final HealthChecks checks;
   private final RuleReconciler reconciler;
   private final Neighbours neighbours;
   private volatile long nextCheckNanos;
@@ -61,7 +61,7 @@ final class LoadBalancer {
     this.context = context;
     neighbours = new Neighbours(context);
     reconciler = new RuleReconciler(context, Balancer.NAME, CoalescingTask::isTopologyChange);
-    checks = new Checks(context, reconciler::request);
+    checks = new HealthChecks(context, reconciler::request);
   }
 
   void start() {
@@ -75,8 +75,8 @@ final class LoadBalancer {
     nextCheckNanos = context.nanoTime();
     services = Balancer.Settings.parse(changed.services());
     changedNanos = context.nanoTime();
-    reconciler.want(this::desired);
-    context.schedule(FIRST_CHECK, reconciler::request);
+    reconciler.setDesired(this::desired);
+    context.schedule(FIRST_CHECK_TIMEOUT, reconciler::request);
     if (context.leadsCluster()) {
       // If a real host has a virtual address, it answers this request. It then becomes known and
       // causes a warning.
@@ -93,11 +93,10 @@ final class LoadBalancer {
       return;
     }
     nextCheckNanos = now + TimeUnit.MILLISECONDS.toNanos(settings.checkMillis());
-    checks.ask(services, settings.misses());
+    checks.check(services, settings.misses());
     if (context.leadsCluster()) {
-      // The leader has applied all settings, but this app may not have been notified yet: that
-      // comes first.
-      context.schedule(Duration.ZERO, () -> checks.forgetAllBut(services));
+      // Queue the work, so that it runs after any pending notification of new settings.
+      context.schedule(Duration.ZERO, () -> checks.retainOnly(services));
     }
   }
 
@@ -116,25 +115,25 @@ final class LoadBalancer {
       rules.addAll(SecondPass.rules(sw, Balancer.NAME));
     }
     for (Service service : services) {
-      Map<Backend, Group.Bucket> ways = new HashMap<>();
+      Map<Backend, Group.Bucket> bucketByBackend = new HashMap<>();
       for (Backend backend : service.backends()) {
         Optional<Host> host =
             backend
                 .host(topology)
                 .filter(found -> Neighbours.isReachable(found, topology, context.paths()))
                 .filter(found -> topology.table(found.location().dpid(), Stage.SERVICES) > 0);
-        if (host.filter(near -> near.location().dpid().equals(sw.id())).isPresent()) {
-          rules.add(answers(service, backend, sw));
+        if (host.filter(found -> found.location().dpid().equals(sw.id())).isPresent()) {
+          rules.add(replyRule(service, backend, sw));
         }
-        host.filter(known -> checks.serves(service, backend))
-            .flatMap(known -> way(sw, backend, known))
-            .ifPresent(bucket -> ways.put(backend, bucket));
+        host.filter(known -> checks.isHealthy(service, backend))
+            .flatMap(known -> bucketFor(sw, backend, known))
+            .ifPresent(bucket -> bucketByBackend.put(backend, bucket));
       }
       if (edge) {
-        rules.add(requests(service, sw));
+        rules.add(requestRule(service, sw));
         List<Group.Bucket> buckets =
-            BucketAssignment.of(service.backends(), ways::containsKey).stream()
-                .map(ways::get)
+            BucketAssignment.of(service.backends(), bucketByBackend::containsKey).stream()
+                .map(bucketByBackend::get)
                 .toList();
         groups.add(new Group(sw.id(), service.group(), Group.Type.SELECT, buckets, Balancer.NAME));
       }
@@ -142,17 +141,20 @@ final class LoadBalancer {
     return new DesiredRules(rules, List.of(), groups);
   }
 
-  /** A service whose hosts are all new would drop what both the old and the new settings serve. */
+  /**
+   * Returns whether to keep the current rules until new backends have answered their first check.
+   * Otherwise a service whose backends are all new would briefly drop all connections.
+   */
   private boolean awaitsFirstCheck() {
-    return context.nanoTime() - changedNanos < FIRST_CHECK.toNanos()
+    return context.nanoTime() - changedNanos < FIRST_CHECK_TIMEOUT.toNanos()
         && services.stream()
             .anyMatch(
                 service ->
-                    service.backends().stream().noneMatch(each -> checks.serves(service, each)));
+                    service.backends().stream().noneMatch(each -> checks.isHealthy(service, each)));
   }
 
   /** Returns a bucket that sends packets from a switch towards a backend, with its address. */
-  private Optional<Group.Bucket> way(SwitchInfo from, Backend backend, Host host) {
+  private Optional<Group.Bucket> bucketFor(SwitchInfo from, Backend backend, Host host) {
     return context
         .paths()
         .toHost(new ConnectPoint(from.id(), 0), host.location())
@@ -168,12 +170,12 @@ final class LoadBalancer {
             });
   }
 
-  private FlowRule requests(Service service, SwitchInfo sw) {
+  private FlowRule requestRule(Service service, SwitchInfo sw) {
     return rule(sw, service.requests()).actions(new Action.ToGroup(service.group())).build();
   }
 
-  private FlowRule answers(Service service, Backend backend, SwitchInfo sw) {
-    return rule(sw, service.answers(backend))
+  private FlowRule replyRule(Service service, Backend backend, SwitchInfo sw) {
+    return rule(sw, service.replies(backend))
         .actions(new Action.SetField(Field.IP_SRC.is(IpPrefix.of(service.address()))))
         .gotoTable(sw.tableAfter(Stage.SERVICES))
         .build();
@@ -185,13 +187,14 @@ final class LoadBalancer {
   }
 
   /**
-   * Handles packets to a virtual address that no group has handled: requests for its Balancer.MAC
-   * address, answers to checks, and packets for which no host serves.
+   * Handles the packets to a virtual address that no group has handled: ARP requests, replies to
+   * health checks, and packets for a service without a healthy backend.
    */
   private boolean handle(PacketIn packet, Switch from) {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     if (parsed.isPresent() && parsed.get().src().equals(Balancer.MAC)) {
-      return true; // Our own search for a backend, back over a link that is not known yet.
+      return true; // This is our own ARP request, which came back over a link that is not known
+                   // yet.
     }
     if (parsed.isEmpty() || !isForService(parsed.get())) {
       return false;
@@ -199,14 +202,14 @@ final class LoadBalancer {
     EthernetFrame frame = parsed.get();
     if (frame.payload() instanceof Arp arp) {
       if (context.isEdge(packet.receivedAt())) {
-        neighbours.meet(frame, packet.receivedAt());
+        neighbours.learnSender(frame, packet.receivedAt());
       }
       if (arp.operation() == Arp.REQUEST) {
         List<Action> back = List.of(new Action.Output(packet.inPort()));
         return from.packetOut(Neighbours.answer(frame, Balancer.MAC), back);
       }
     }
-    checks.hear(frame, packet, from, services);
+    checks.onPacket(frame, packet, from, services);
     return true;
   }
 

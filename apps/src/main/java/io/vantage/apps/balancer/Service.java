@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A virtual address and the hosts behind it.
+ * A virtual address and the backends behind it.
  *
- * @param name for people, such as {@code 10.0.0.100/tcp/80}
- * @param traffic traffic to the address, optionally only that of a protocol and a port
+ * @param name the name in messages, such as {@code 10.0.0.100/tcp/80}
+ * @param traffic the traffic to the address, optionally restricted to a protocol and a port
  */
 record Service(String name, TrafficSelector traffic, List<Backend> backends) {
 
-  /** First byte of the addresses that no single host can have, from here on. */
+  /** The first byte of the lowest multicast address. No address from there on is unicast. */
   private static final int FIRST_MULTICAST = 224;
 
   Service {
@@ -53,8 +53,9 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
         "proto=icmpv6 is for IPv6 only");
     int first = traffic.dst().prefix().orElseThrow().address().getAddress()[0] & 0xff;
     checkArgument(first > 0 && first < FIRST_MULTICAST, "dst must be a unicast address");
-    if (traffic.dstPort().equals(Optional.of(Checks.PORT))) {
-      throw new IllegalArgumentException("dport must not be " + Checks.PORT + ": checks use it");
+    if (traffic.dstPort().equals(Optional.of(HealthChecks.PORT))) {
+      throw new IllegalArgumentException(
+          "dport must not be " + HealthChecks.PORT + ": checks use it");
     }
     String name =
         Stream.of("dst", "proto", "dport")
@@ -90,7 +91,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
       }
       for (Service other : services.subList(0, i)) {
         checkArgument(
-            !one.meets(other),
+            !one.conflictsWith(other),
             "%s and %s share the address or a host, and a port",
             one.name,
             other.name);
@@ -98,15 +99,15 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
     }
   }
 
-  private boolean meets(Service other) {
+  private boolean conflictsWith(Service other) {
     Set<InetAddress> hosts = new HashSet<>(other.backends.stream().map(Backend::address).toList());
     return (address().equals(other.address())
             || backends.stream().map(Backend::address).anyMatch(hosts::contains))
-        && meet(traffic.protocol(), other.traffic.protocol())
-        && meet(traffic.dstPort(), other.traffic.dstPort());
+        && overlap(traffic.protocol(), other.traffic.protocol())
+        && overlap(traffic.dstPort(), other.traffic.dstPort());
   }
 
-  private static boolean meet(Optional<?> one, Optional<?> other) {
+  private static boolean overlap(Optional<?> one, Optional<?> other) {
     return one.isEmpty() || other.isEmpty() || one.equals(other);
   }
 
@@ -114,17 +115,15 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
     return traffic.dst().prefix().orElseThrow().address();
   }
 
-  /**
-   * Returns the port at which backends can be checked with a connection; empty if there is none.
-   */
+  /** Returns the TCP port for health checks, or empty if the service has none. */
   Optional<Integer> tcpPort() {
     boolean isTcp = traffic.protocol().equals(Optional.of(MatchField.TCP));
     return traffic.dstPort().filter(port -> isTcp);
   }
 
   /**
-   * Returns the group id, derived from the name so that no other service gets the group when the
-   * list changes.
+   * Returns the group ID. It is derived from the name, so that it stays the same when the list of
+   * services changes.
    */
   int group() {
     return TableLayout.SERVICE_GROUPS
@@ -138,7 +137,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   }
 
   /** Returns the match for packets from a backend. */
-  Match answers(Backend backend) {
+  Match replies(Backend backend) {
     MatchField from = Field.IP_SRC.is(IpPrefix.of(backend.address()));
     return new TrafficSelector(
             Endpoint.ANY,

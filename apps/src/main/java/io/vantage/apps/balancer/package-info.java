@@ -1,2 +1,5 @@
-/** A load balancer: virtual addresses served by several hosts, as long as these respond. */
+/**
+ * Implements a load balancer, which spreads the connections to a virtual address over healthy
+ * backend hosts.
+ */
 package io.vantage.apps.balancer;

@@ -31,83 +31,85 @@ import java.util.function.LongPredicate;
  */
 final class DhcpResponder {
 
-  private static final InetAddress NONE = Address.of(0);
-  private static final InetAddress EVERYBODY = Address.of(0xffff_ffffL);
+  private static final InetAddress NONE = Ipv4.of(0);
+  private static final InetAddress BROADCAST = Ipv4.of(0xffff_ffffL);
 
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
   private volatile Optional<Pool> pool = Optional.empty();
   private final AppContext context;
   private final Leases leases;
-  private final PortRateLimiter messages;
+  private final PortRateLimiter rateLimiter;
 
   /** A client's message and the port by which it came in. */
-  private record Request(DhcpMessage message, EthernetFrame frame, ConnectPoint at, Pool pool) {
+  private record Request(DhcpMessage message, EthernetFrame frame, ConnectPoint port, Pool pool) {
     String client() {
       return message.clientId();
     }
 
     Optional<Long> requested() {
-      return message.address(DhcpMessage.REQUESTED_ADDRESS).map(Address::number);
+      return message.address(DhcpMessage.REQUESTED_ADDRESS).map(Ipv4::number);
     }
 
     Optional<Long> current() {
       return message.current().isAnyLocalAddress()
           ? Optional.empty()
-          : Optional.of(Address.number(message.current()));
+          : Optional.of(Ipv4.number(message.current()));
     }
 
     /**
-     * Returns the frame that answers the message.
+     * Builds the frame that answers the message.
      *
-     * @param address address given to the client; empty for a refusal and for a client that already
-     *     has one
+     * @param address the address assigned to the client. It is empty for a NAK, and for the reply
+     *     to an INFORM
      */
     byte[] answer(Kind kind, Optional<Long> address) {
-      boolean has = current().isPresent();
-      boolean toAll = kind == Kind.NAK || (!has && (message.broadcast() || address.isEmpty()));
-      InetAddress given = address.map(Address::of).orElse(NONE);
+      boolean hasAddress = current().isPresent();
+      boolean isBroadcast =
+          kind == Kind.NAK || (!hasAddress && (message.broadcast() || address.isEmpty()));
+      InetAddress assigned = address.map(Ipv4::of).orElse(NONE);
       DhcpMessage answer =
           new DhcpMessage(
               true,
               message.transaction(),
               message.broadcast(),
               kind == Kind.NAK ? NONE : message.current(),
-              given,
+              assigned,
               NONE,
               message.hardware(),
               options(kind, address));
       return Frames.udp(
-          toAll ? MacAddress.BROADCAST : message.hardware(),
+          isBroadcast ? MacAddress.BROADCAST : message.hardware(),
           DhcpServer.MAC,
           frame.vlan(),
-          new Endpoint(Address.of(pool.server()), DhcpMessage.SERVER_PORT),
+          new Endpoint(Ipv4.of(pool.server()), DhcpMessage.SERVER_PORT),
           new Endpoint(
-              toAll ? EVERYBODY : has ? message.current() : given, DhcpMessage.CLIENT_PORT),
+              isBroadcast ? BROADCAST : hasAddress ? message.current() : assigned,
+              DhcpMessage.CLIENT_PORT),
           answer.toBytes());
     }
 
     private SortedMap<Integer, byte[]> options(Kind kind, Optional<Long> address) {
       SortedMap<Integer, byte[]> options = new TreeMap<>();
       options.put(DhcpMessage.MESSAGE_TYPE, new byte[] {(byte) kind.code()});
-      options.put(DhcpMessage.SERVER, Address.bytes(pool.server()));
+      options.put(DhcpMessage.SERVER, Ipv4.bytes(pool.server()));
       Optional.ofNullable(message.options().get(DhcpMessage.CLIENT_ID))
           .ifPresent(id -> options.put(DhcpMessage.CLIENT_ID, id)); // RFC 6842
       if (kind == Kind.NAK) {
         return options;
       }
-      options.put(DhcpMessage.SUBNET_MASK, Address.bytes(pool.mask()));
-      pool.router().ifPresent(router -> options.put(DhcpMessage.ROUTER, Address.bytes(router)));
+      options.put(DhcpMessage.SUBNET_MASK, Ipv4.bytes(pool.mask()));
+      pool.router().ifPresent(router -> options.put(DhcpMessage.ROUTER, Ipv4.bytes(router)));
       if (!pool.dns().isEmpty()) {
         ByteBuffer servers = ByteBuffer.allocate(4 * pool.dns().size());
-        pool.dns().forEach(server -> servers.put(Address.bytes(server)));
+        pool.dns().forEach(server -> servers.put(Ipv4.bytes(server)));
         options.put(DhcpMessage.DNS, servers.array());
       }
       if (address.isPresent()) {
         int lease = pool.leaseSeconds();
-        options.put(DhcpMessage.LEASE_SECONDS, Address.bytes(lease));
-        options.put(DhcpMessage.RENEWAL_SECONDS, Address.bytes(lease / 2));
-        options.put(DhcpMessage.REBINDING_SECONDS, Address.bytes(lease - lease / 8));
+        options.put(DhcpMessage.LEASE_SECONDS, Ipv4.bytes(lease));
+        options.put(DhcpMessage.RENEWAL_SECONDS, Ipv4.bytes(lease / 2));
+        options.put(DhcpMessage.REBINDING_SECONDS, Ipv4.bytes(lease - lease / 8));
       }
       return options;
     }
@@ -116,7 +118,8 @@ final class DhcpResponder {
   DhcpResponder(AppContext context) {
     this.context = context;
     leases = new Leases(context.map("leases", Lease::text, Lease::parse), context.clock());
-    messages = new PortRateLimiter("DHCP messages", DhcpServer.BURST, INTERVAL, context::nanoTime);
+    rateLimiter =
+        new PortRateLimiter("DHCP messages", DhcpServer.BURST, INTERVAL, context::nanoTime);
   }
 
   void start() {
@@ -127,8 +130,8 @@ final class DhcpResponder {
   private boolean handle(PacketIn packet, Switch from) {
     Optional<Pool> now = pool;
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
-    ConnectPoint at = packet.receivedAt();
-    if (now.isEmpty() || parsed.isEmpty() || !context.isEdge(at)) {
+    ConnectPoint port = packet.receivedAt();
+    if (now.isEmpty() || parsed.isEmpty() || !context.isEdge(port)) {
       return false;
     }
     EthernetFrame frame = parsed.get();
@@ -136,34 +139,36 @@ final class DhcpResponder {
       // A client renews its lease by unicast, so it needs the server's DhcpServer.MAC address.
       return asksForServer(arp, now.get())
           && from.packetOut(
-              Neighbours.answer(frame, DhcpServer.MAC), List.of(new Action.Output(at.port())));
+              Neighbours.answer(frame, DhcpServer.MAC), List.of(new Action.Output(port.port())));
     }
-    boolean forUs = frame.dst().isMulticast() || frame.dst().equals(DhcpServer.MAC);
-    return forUs
+    boolean isForServer = frame.dst().isMulticast() || frame.dst().equals(DhcpServer.MAC);
+    return isForServer
         && DhcpMessage.parse(packet.data(), frame)
             .filter(message -> !message.reply() && message.relay().isAnyLocalAddress())
             .filter(
                 message ->
-                    !messages.tryAcquire(at) || serve(new Request(message, frame, at, now.get())))
+                    !rateLimiter.tryAcquire(port)
+                        || serve(new Request(message, frame, port, now.get())))
             .isPresent();
   }
 
   private static boolean asksForServer(Arp arp, Pool pool) {
     return arp.operation() == Arp.REQUEST
-        && Address.number(arp.targetAddress()) == pool.server()
+        && Ipv4.number(arp.targetAddress()) == pool.server()
         && !arp.senderAddress().equals(arp.targetAddress());
   }
 
-  /** Returns false if the message is not from a client. */
+  /** Handles a message. Returns false if it is not of a type that clients send. */
   private boolean serve(Request request) {
     switch (request.message().kind()) {
       case DISCOVER -> offer(request);
       case REQUEST -> lease(request);
-      case RELEASE -> request.current().ifPresent(mine -> leases.release(request.client(), mine));
+      case RELEASE ->
+          request.current().ifPresent(address -> leases.release(request.client(), address));
       case DECLINE ->
           request
               .requested()
-              .ifPresent(mine -> leases.decline(request.client(), mine, request.pool()));
+              .ifPresent(address -> leases.decline(request.client(), address, request.pool()));
       case INFORM -> answer(request, Kind.ACK, Optional.empty());
       default -> {
         return false;
@@ -177,52 +182,52 @@ final class DhcpResponder {
         .offer(request.client(), request.requested(), request.pool(), unavailable(request))
         .ifPresent(
             address -> {
-              leases.charge(address, request.at(), request.pool());
+              leases.assignToPort(address, request.port(), request.pool());
               answer(request, Kind.OFFER, Optional.of(address));
             });
   }
 
   private void lease(Request request) {
-    boolean othersOffer =
+    boolean choseOtherServer =
         request
             .message()
             .address(DhcpMessage.SERVER)
-            .filter(server -> Address.number(server) != request.pool().server())
+            .filter(server -> Ipv4.number(server) != request.pool().server())
             .isPresent();
     Optional<Long> address = request.current().or(request::requested);
-    if (othersOffer || address.isEmpty()) {
+    if (choseOtherServer || address.isEmpty()) {
       return;
     }
-    leases.charge(address.get(), request.at(), request.pool());
+    leases.assignToPort(address.get(), request.port(), request.pool());
     leases
-        .take(request.client(), address.get(), request.pool(), unavailable(request))
+        .acquire(request.client(), address.get(), request.pool(), unavailable(request))
         .thenAccept(
             done -> {
               if (done) {
                 learn(request, address.get());
               }
               answer(request, done ? Kind.ACK : Kind.NAK, done ? address : Optional.empty());
-            }); // If it fails, the lease may not be committed: the client will ask again.
+            }); // If the commit fails, no answer is sent, and the client will ask again.
   }
 
   /** Returns the addresses that a client cannot get, unless it has a lease for them. */
   private LongPredicate unavailable(Request request) {
-    if (!leases.hasItsShare(request.at(), request.pool())) {
+    if (!leases.hasReachedLimit(request.port(), request.pool())) {
       return address -> isUsed(address, request);
     }
-    messages.warn(request.at(), "DHCP addresses: the rest of the pool is for other ports");
+    rateLimiter.warn(request.port(), "DHCP addresses: the rest of the pool is for other ports");
     return address -> !leases.isOfferedTo(request.client(), address) || isUsed(address, request);
   }
 
   /** Returns whether another host of the client's broadcast domain is known to have an address. */
   private boolean isUsed(long address, Request request) {
-    return context.network().topology().hostsWith(Address.of(address)).stream()
+    return context.network().topology().hostsWith(Ipv4.of(address)).stream()
         .filter(host -> host.vlan() == request.frame().vlan())
-        .filter(host -> context.paths().areJoined(host.location().dpid(), request.at().dpid()))
+        .filter(host -> context.paths().areJoined(host.location().dpid(), request.port().dpid()))
         .anyMatch(host -> !host.mac().equals(request.message().hardware()));
   }
 
-  /** Makes the host known to others before it has sent any other packet. */
+  /** Records the client as a host, so that it is known before it sends any other packet. */
   private void learn(Request request, long address) {
     MacAddress mac = request.message().hardware();
     if (!mac.isMulticast() && mac.equals(request.frame().src())) {
@@ -230,13 +235,13 @@ final class DhcpResponder {
           new Host(
               mac,
               request.frame().vlan(),
-              Set.of(Address.of(address)),
-              request.at(),
+              Set.of(Ipv4.of(address)),
+              request.port(),
               context.clock().millis()));
     }
   }
 
   private void answer(Request request, Kind kind, Optional<Long> address) {
-    context.send(request.at(), request.answer(kind, address));
+    context.send(request.port(), request.answer(kind, address));
   }
 }

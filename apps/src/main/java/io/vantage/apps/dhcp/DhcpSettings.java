@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The settings of the server. Addresses are IPv4; an empty string means none.
+ * The settings of the server. All addresses are IPv4, and an empty string means none.
  *
- * @param subnet with its prefix length, such as {@code 10.0.0.0/24}; while empty, no addresses are
+ * @param subnet the subnet, such as {@code 10.0.0.0/24}. While it is empty, no addresses are
  *     assigned
  * @param first first address to assign
  * @param last last address to assign
- * @param server address of the server itself, for which it answers ARP; no host may have it
+ * @param server address of the server itself, for which it answers ARP. No host may have it
  * @param router router of the clients
  * @param dns name servers of the clients, separated by commas
  * @param leaseSeconds how long a client may keep an address without renewing its lease
@@ -44,7 +44,7 @@ public record DhcpSettings(
     var unused = pool(subnet, first, last, server, router, dns, leaseSeconds);
   }
 
-  /** Returns the pool; empty while no subnet is set. */
+  /** Returns the pool, or empty while no subnet is set. */
   Optional<Pool> pool() {
     return pool(subnet, first, last, server, router, dns, leaseSeconds);
   }
@@ -92,8 +92,8 @@ public record DhcpSettings(
   }
 
   private static long within(String what, String text, IpPrefix subnet) {
-    long address = Address.parse(what, text);
-    long from = Address.number(subnet.address());
+    long address = Ipv4.parse(what, text);
+    long from = Ipv4.number(subnet.address());
     long size = 1L << (32 - subnet.length());
     if (address <= from || address >= from + size - 1) {
       throw new IllegalArgumentException(
@@ -105,7 +105,7 @@ public record DhcpSettings(
   private static long outside(String what, long address, long low, long high) {
     if (address >= low && address <= high) {
       throw new IllegalArgumentException(
-          what + " must not be between first and last, got " + Address.text(address));
+          what + " must not be between first and last, got " + Ipv4.text(address));
     }
     return address;
   }
@@ -114,7 +114,7 @@ public record DhcpSettings(
     List<Long> servers =
         Arrays.stream(dns.split(",", -1))
             .filter(text -> !text.isBlank())
-            .map(text -> Address.parse("dns", text))
+            .map(text -> Ipv4.parse("dns", text))
             .toList();
     checkArgument(
         servers.size() <= MAX_DNS, "dns may name at most %s servers, got %s", MAX_DNS, dns);

@@ -3,12 +3,15 @@ package io.vantage.apps.dhcp;
 /**
  * The current or last lease of an address.
  *
- * @param client client identifier, or {@link #NOBODY}
- * @param untilMillis wall-clock time at which it ends or has ended; if the client has released the
- *     address, the negative time of that
+ * @param client the client identifier, or {@link #NOBODY}
+ * @param untilMillis the wall-clock time at which the lease expires. If the client has released the
+ *     address, it is the negated time of the release
  */
 record Lease(String client, long untilMillis) {
-  /** Reserves an address that is in use by a host unknown to the server. */
+  /**
+   * The client of a lease that blocks an address, because a host that the server does not know uses
+   * it.
+   */
   static final String NOBODY = "-";
 
   static Lease released(String client, long nowMillis) {
@@ -19,11 +22,11 @@ record Lease(String client, long untilMillis) {
     return untilMillis < 0 && -untilMillis > millis;
   }
 
-  boolean isOf(String other) {
+  boolean belongsTo(String other) {
     return client.equals(other);
   }
 
-  boolean runs(long nowMillis) {
+  boolean isActive(long nowMillis) {
     return untilMillis > nowMillis;
   }
 

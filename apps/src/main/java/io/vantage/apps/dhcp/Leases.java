@@ -16,9 +16,10 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongPredicate;
 
 /**
- * The leases of all addresses. Each change is committed under its address, against the version on
- * which it is based: if two clients ask two replicas for the same address, one gets it. Offers are
- * known to this replica only, for {@link #OFFERED}. Memory is bounded by the pool. Thread-safe.
+ * Manages the leases of all addresses. Each change is a compare-and-set on the entry of its
+ * address, so if two clients ask two replicas for the same address, only one gets it. Offers are
+ * not replicated, and last for {@link #OFFERED}. The size of the pool bounds the memory.
+ * Thread-safe.
  */
 final class Leases {
   static final Duration OFFERED = Duration.ofSeconds(10);
@@ -26,36 +27,42 @@ final class Leases {
   /** How long an address stays reserved after its lease, because the clocks of replicas differ. */
   static final Duration GRACE = Duration.ofSeconds(60);
 
-  /** How long a host that has released its address may still be known with it. */
-  private static final Duration REMEMBERED = Duration.ofSeconds(60);
+  /** How long the topology may still show a host with an address that it has released. */
+  private static final Duration RELEASE_MEMORY = Duration.ofSeconds(60);
 
-  /** A port may hold this many times the addresses that are free: four fifths of the pool. */
-  private static final int SHARE = 4;
+  /**
+   * A port may hold up to this many times the number of free addresses, which is four fifths of the
+   * pool.
+   */
+  private static final int PORT_LIMIT_FACTOR = 4;
 
   private final AppMap<Lease> committed;
   private final Clock clock;
   private final ConcurrentMap<Long, Lease> leases = new ConcurrentHashMap<>();
   private final ConcurrentMap<Long, Lease> offers = new ConcurrentHashMap<>();
 
-  /** Where this replica was last asked for each address, or has offered it. */
+  /** The port at which each address was last requested or offered on this replica. */
   private final ConcurrentMap<Long, ConnectPoint> ports = new ConcurrentHashMap<>();
 
   /**
-   * @param committed leases by address, as text
+   * Starts to follow the stored leases.
+   *
+   * @param committed the leases, with the address as their key
    */
   Leases(AppMap<Lease> committed, Clock clock) {
     this.committed = committed;
     this.clock = clock;
     committed.onChange(
         (key, lease) -> {
-          long address = Address.parse("a lease", key);
+          long address = Ipv4.parse("a lease", key);
           lease.ifPresentOrElse(now -> leases.put(address, now), () -> leases.remove(address));
         });
   }
 
   /**
-   * Selects an address for a client and reserves it briefly: the one that it has or had last, else
-   * the one that it requests, else one never leased before, else one whose lease has ended.
+   * Selects an address for a client, and reserves it briefly. In order of preference, it is the
+   * client's current or last address, the address that it requests, an address that was never
+   * leased, or an address whose lease has expired.
    *
    * @param used whether a host has the address without a lease
    * @return empty if there is none
@@ -63,7 +70,7 @@ final class Leases {
   Optional<Long> offer(String client, Optional<Long> requested, Pool pool, LongPredicate used) {
     Optional<Long> known =
         leases.entrySet().stream()
-            .filter(each -> each.getValue().isOf(client) && pool.contains(each.getKey()))
+            .filter(each -> each.getValue().belongsTo(client) && pool.contains(each.getKey()))
             .max(Comparator.comparingLong(each -> Math.abs(each.getValue().untilMillis())))
             .map(Map.Entry::getKey);
     for (Optional<Long> first : List.of(known, requested)) {
@@ -74,10 +81,11 @@ final class Leases {
     return search(client, pool, used, false).or(() -> search(client, pool, used, true));
   }
 
-  private Optional<Long> search(String client, Pool pool, LongPredicate used, boolean again) {
+  private Optional<Long> search(
+      String client, Pool pool, LongPredicate used, boolean reuseExpired) {
     for (int distance = 0; distance < pool.size(); distance++) {
       long address = pool.candidate(client, distance);
-      if ((again || !leases.containsKey(address)) && offerTo(client, address, pool, used)) {
+      if ((reuseExpired || !leases.containsKey(address)) && offerTo(client, address, pool, used)) {
         return Optional.of(address);
       }
     }
@@ -85,70 +93,75 @@ final class Leases {
   }
 
   private boolean offerTo(String client, long address, Pool pool, LongPredicate used) {
-    if (!isFor(client, address, pool, used)) {
+    if (!isAvailableTo(client, address, pool, used)) {
       return false;
     }
     long now = clock.millis();
-    Lease mine = new Lease(client, now + OFFERED.toMillis());
+    Lease offer = new Lease(client, now + OFFERED.toMillis());
     return offers
-        .merge(address, mine, (old, next) -> old.runs(now) && !old.isOf(client) ? old : next)
-        .isOf(client);
+        .merge(
+            address, offer, (old, next) -> old.isActive(now) && !old.belongsTo(client) ? old : next)
+        .belongsTo(client);
   }
 
-  private boolean isFor(String client, long address, Pool pool, LongPredicate used) {
+  private boolean isAvailableTo(String client, long address, Pool pool, LongPredicate used) {
     Lease lease = leases.get(address);
-    if (lease != null && isKept(lease)) {
-      return pool.contains(address) && lease.isOf(client);
+    if (lease != null && isReserved(lease)) {
+      return pool.contains(address) && lease.belongsTo(client);
     }
     boolean released = lease != null && isJustReleased(lease);
     return pool.contains(address) && (released || !used.test(address));
   }
 
-  /** Counts an address towards the share of a port, for as long as it is offered or leased. */
-  void charge(long address, ConnectPoint port, Pool pool) {
+  /** Counts an address towards the limit of a port, for as long as it is offered or leased. */
+  void assignToPort(long address, ConnectPoint port, Pool pool) {
     if (pool.contains(address)) {
       ports.put(address, port);
     }
   }
 
-  /** Returns whether a port has its share, so that the rest of the pool is for other ports. */
-  boolean hasItsShare(ConnectPoint port, Pool pool) {
+  /**
+   * Returns whether a port holds so many addresses that the rest of the pool is reserved for other
+   * ports.
+   */
+  boolean hasReachedLimit(ConnectPoint port, Pool pool) {
     long now = clock.millis();
     Set<Long> held = new HashSet<>();
     leases.forEach(
         (address, lease) -> {
-          if (isKept(lease) || isJustReleased(lease)) {
+          if (isReserved(lease) || isJustReleased(lease)) {
             held.add(address);
           }
         });
     offers.entrySet().stream()
-        .filter(it -> it.getValue().runs(now))
+        .filter(it -> it.getValue().isActive(now))
         .forEach(it -> held.add(it.getKey()));
     held.removeIf(address -> !pool.contains(address));
-    long here = held.stream().filter(address -> port.equals(ports.get(address))).count();
-    return held.size() < pool.size() && here > (long) SHARE * (pool.size() - held.size());
+    long atPort = held.stream().filter(address -> port.equals(ports.get(address))).count();
+    return held.size() < pool.size()
+        && atPort > (long) PORT_LIMIT_FACTOR * (pool.size() - held.size());
   }
 
   boolean isOfferedTo(String client, long address) {
     Lease offer = offers.get(address);
-    return offer != null && offer.isOf(client) && offer.runs(clock.millis());
+    return offer != null && offer.belongsTo(client) && offer.isActive(clock.millis());
   }
 
   private boolean isJustReleased(Lease lease) {
-    return lease.wasReleasedAfter(clock.millis() - REMEMBERED.toMillis());
+    return lease.wasReleasedAfter(clock.millis() - RELEASE_MEMORY.toMillis());
   }
 
-  private boolean isKept(Lease lease) {
-    return lease.runs(clock.millis() - GRACE.toMillis());
+  private boolean isReserved(Lease lease) {
+    return lease.isActive(clock.millis() - GRACE.toMillis());
   }
 
   /**
    * Leases an address to a client, or renews its lease.
    *
    * @param used whether a host has the address without a lease
-   * @return completes with whether the client's lease is committed; fails if that is unknown
+   * @return whether the client's lease is committed. The future fails if that is unknown
    */
-  CompletableFuture<Boolean> take(String client, long address, Pool pool, LongPredicate used) {
+  CompletableFuture<Boolean> acquire(String client, long address, Pool pool, LongPredicate used) {
     long now = clock.millis();
     if (!offerTo(client, address, pool, used)) {
       return CompletableFuture.completedFuture(false);
@@ -157,10 +170,11 @@ final class Leases {
     return commit(client, address, lease, Optional.empty())
         .whenComplete(
             (taken, error) ->
-                offers.computeIfPresent(address, (a, given) -> given.isOf(client) ? null : given));
+                offers.computeIfPresent(
+                    address, (a, given) -> given.belongsTo(client) ? null : given));
   }
 
-  /** Ends a client's lease; the address remains the client's first choice. */
+  /** Ends a client's lease. The address remains the client's first choice. */
   CompletableFuture<Boolean> release(String client, long address) {
     return replace(client, address, Lease.released(client, clock.millis()));
   }
@@ -173,26 +187,28 @@ final class Leases {
 
   private CompletableFuture<Boolean> replace(String client, long address, Lease next) {
     Lease present = leases.get(address);
-    return present != null && present.isOf(client)
+    return present != null && present.belongsTo(client)
         ? commit(client, address, next, Optional.empty())
         : CompletableFuture.completedFuture(false);
   }
 
   /**
-   * Commits a lease; completes with false if another client has a lease that has not ended.
+   * Commits a lease. Completes with false if another client still holds the address.
    *
-   * @param stale version on which an attempt was based that failed because there is a later one
+   * @param stale the version with which the previous attempt has failed, if there was one
    */
   private CompletableFuture<Boolean> commit(
       String client, long address, Lease next, Optional<Long> stale) {
-    String key = Address.text(address);
+    String key = Ipv4.text(address);
     Optional<AppMap.Versioned<Lease>> before = committed.versioned(key);
     long version = before.map(AppMap.Versioned::version).orElse(0L);
-    if (before.filter(entry -> !entry.value().isOf(client) && isKept(entry.value())).isPresent()) {
+    if (before
+        .filter(entry -> !entry.value().belongsTo(client) && isReserved(entry.value()))
+        .isPresent()) {
       return CompletableFuture.completedFuture(false);
     }
     if (stale.filter(known -> known == version).isPresent()) {
-      // Refusing now could hit the rightful owner.
+      // Do not send a NAK, because this client may be the owner of the newer lease.
       return CompletableFuture.failedFuture(
           new IllegalStateException("this replica does not know yet which client has " + key));
     }

@@ -29,10 +29,10 @@ record Pool(
    * every client, so that two replicas serving two new clients rarely choose the same address.
    */
   long candidate(String client, int distance) {
-    return first + Math.floorMod(spread(client.hashCode()) + (long) distance, (long) size());
+    return first + Math.floorMod(mix(client.hashCode()) + (long) distance, (long) size());
   }
 
-  private static int spread(int hash) {
+  private static int mix(int hash) {
     int mixed = hash * 0x9e37_79b9;
     return mixed ^ mixed >>> 16;
   }

@@ -32,48 +32,50 @@ import java.util.concurrent.Semaphore;
  */
 final class Forwarder {
 
-  private static final Duration INSTALLING = Duration.ofSeconds(1);
+  private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(1);
   private static final int MAX_INSTALLING = 65_536;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(25);
-  private static final Duration LAST_PAUSE = Duration.ofMillis(1600);
-  private static final Duration LAST_PAUSE_FOR_HOSTS = Duration.ofMillis(200);
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(25);
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(1600);
+  private static final Duration MAX_BACKOFF_FOR_HOSTS = Duration.ofMillis(200);
   private static final Duration COMMIT_TIME = Duration.ofMillis(50);
   private static final int MAX_WAITING = 512;
 
-  private static final Duration SWEEP = Duration.ofSeconds(10);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
 
   private final Semaphore waiting = new Semaphore(MAX_WAITING);
   private final AppContext context;
-  private final ExpiringSet<Pair> installing;
+  private final ExpiringSet<HostPair> installing;
 
   /** Pairs whose rules another replica is probably committing. */
-  private final ExpiringSet<Pair> awaited;
+  private final ExpiringSet<HostPair> awaited;
 
   /**
-   * Hosts that stayed unknown while a packet waited for them, so that the next one need not wait.
+   * Hosts that stayed unknown while a packet waited for them. Further packets to them are flooded
+   * at once.
    */
   private final ExpiringSet<MacAddress> unknown;
 
   private final Rerouting rerouting;
   private final Neighbours neighbours;
-  private final Strays strays;
-  private final RuleBudget budget;
+  private final StrayPackets strays;
+  private final PairLimiter pairLimiter;
 
   Forwarder(AppContext context) {
     this.context = context;
     neighbours = new Neighbours(context);
-    strays = new Strays(context);
-    budget = new RuleBudget(context, Forwarding.NAME);
-    installing = new ExpiringSet<>(MAX_INSTALLING, INSTALLING, context::nanoTime);
+    strays = new StrayPackets(context);
+    pairLimiter = new PairLimiter(context, Forwarding.NAME);
+    installing = new ExpiringSet<>(MAX_INSTALLING, INSTALL_TIMEOUT, context::nanoTime);
     awaited = new ExpiringSet<>(MAX_WAITING / 2, COMMIT_TIME, context::nanoTime);
-    unknown = new ExpiringSet<>(MAX_INSTALLING, SWEEP, context::nanoTime);
+    unknown = new ExpiringSet<>(MAX_INSTALLING, SWEEP_INTERVAL, context::nanoTime);
     rerouting = new Rerouting(context, Forwarding.NAME, TableLayout.FORWARDING_PRIORITY);
   }
 
   void start() {
-    context.configure(Forwarding.Settings.DEFAULT, now -> rerouting.multipath.on = now.multipath());
-    context.every(SWEEP, rerouting.multipath::sweep);
-    context.every(SWEEP, budget::count);
+    context.configure(
+        Forwarding.Settings.DEFAULT, now -> rerouting.multipath.enabled = now.multipath());
+    context.every(SWEEP_INTERVAL, rerouting.multipath::sweep);
+    context.every(SWEEP_INTERVAL, pairLimiter::count);
     context.onPacketIn(this::handle);
   }
 
@@ -86,20 +88,20 @@ final class Forwarder {
     ConnectPoint ingress = packet.receivedAt();
     boolean edge = context.isEdge(ingress);
     if (edge) {
-      neighbours.meet(frame, ingress);
+      neighbours.learnSender(frame, ingress);
     }
     if (frame.dst().isMulticast()) {
       multicast(frame, packet, from, edge);
     } else if (from.continueFlood(packet)) {
-      strays.reteach(frame, ingress);
+      strays.correctLearning(frame, ingress);
     } else {
-      unicast(frame, packet, from, FIRST_PAUSE);
+      unicast(frame, packet, from, FIRST_BACKOFF);
     }
     return true;
   }
 
   private void multicast(EthernetFrame frame, PacketIn packet, Switch from, boolean edge) {
-    if (strays.reteach(frame, packet.receivedAt())) {
+    if (strays.correctLearning(frame, packet.receivedAt())) {
       from.flood(packet); // without a rule, because the next frame needs the same correction
     } else if (!edge || !neighbours.answer(frame, packet, from)) {
       from.floodMulticast(packet);
@@ -107,24 +109,25 @@ final class Forwarder {
   }
 
   /**
-   * Forwards or floods a packet, or tries again after a pause. A packet can reach a switch whose
-   * leader has not yet applied the hosts and links that the previous switch's leader knew.
+   * Forwards or floods a unicast packet, or retries with exponential back-off. A retry is needed if
+   * this replica has not yet applied the hosts and links that the leader of the previous switch
+   * knew.
    */
-  private void unicast(EthernetFrame frame, PacketIn packet, Switch from, Duration pause) {
+  private void unicast(EthernetFrame frame, PacketIn packet, Switch from, Duration backoff) {
     ConnectPoint ingress = packet.receivedAt();
     Optional<ConnectPoint> target = locate(frame.dst(), frame.vlan(), ingress);
     if (target.isEmpty()
         && (context.isEdge(ingress)
             || unknown.contains(frame.dst())
-            || pause.compareTo(LAST_PAUSE_FOR_HOSTS) > 0)) {
-      if (!pause.equals(FIRST_PAUSE)) {
+            || backoff.compareTo(MAX_BACKOFF_FOR_HOSTS) > 0)) {
+      if (!backoff.equals(FIRST_BACKOFF)) {
         unknown.add(frame.dst());
       }
       from.floodUnicast(packet);
       neighbours.resolveAgain(frame, packet, from);
     } else if (target.isEmpty() || !forward(frame, packet, from, target.get())) {
-      if (pause.compareTo(LAST_PAUSE) <= 0) {
-        later(pause, () -> unicast(frame, packet, from, pause.multipliedBy(2)));
+      if (backoff.compareTo(MAX_BACKOFF) <= 0) {
+        retryLater(backoff, () -> unicast(frame, packet, from, backoff.multipliedBy(2)));
       }
     }
   }
@@ -133,7 +136,7 @@ final class Forwarder {
   private Optional<ConnectPoint> locate(MacAddress mac, int vlan, ConnectPoint from) {
     return Neighbours.reachable(mac, vlan, context.network().topology(), context.paths())
         .map(Host::location)
-        .filter(place -> context.paths().areJoined(from.dpid(), place.dpid()));
+        .filter(location -> context.paths().areJoined(from.dpid(), location.dpid()));
   }
 
   /** Sends a packet one hop further. Returns false if no path is known from here. */
@@ -143,39 +146,39 @@ final class Forwarder {
     if (paths.medium(ingress).contains(target)) {
       return true;
     }
-    Optional<Path> onwards = paths.toHost(ingress, target);
-    if (onwards.isEmpty()) {
+    Optional<Path> remaining = paths.toHost(ingress, target);
+    if (remaining.isEmpty()) {
       return false;
     }
-    Pair pair = new Pair(frame.src(), frame.dst(), frame.vlan());
+    HostPair pair = new HostPair(frame.src(), frame.dst(), frame.vlan());
     Optional<ConnectPoint> origin = origin(pair, ingress);
-    Optional<Path> path = origin.flatMap(place -> paths.betweenHosts(place, target));
-    if (path.isPresent() && Strays.isStray(ingress, origin.get(), path.get(), paths)) {
+    Optional<Path> path = origin.flatMap(location -> paths.betweenHosts(location, target));
+    if (path.isPresent() && StrayPackets.isStray(ingress, origin.get(), path.get(), paths)) {
       if (strays.mustForward(pair, ingress, path.get())) {
-        goOn(pair, packet, onwards.get());
+        forwardStray(pair, packet, remaining.get());
       }
       return true;
     }
-    path.ifPresent(way -> addRules(pair, way, packet));
-    // Sending a packet back could loop. It may be on a longer path whose rule here is still
-    // pending.
+    path.ifPresent(found -> addRules(pair, found, packet));
+    // Sending a packet back could cause a loop. It may be on a longer path whose rule on this
+    // switch is still pending.
     Optional<ConnectPoint> output =
-        turnsBack(ingress, onwards.get())
-            ? desiredRule(pair, ingress).flatMap(entry -> Pair.output(entry.rule()))
-            : Optional.of(onwards.get().firstOutput());
+        turnsBack(ingress, remaining.get())
+            ? desiredRule(pair, ingress).flatMap(entry -> HostPair.output(entry.rule()))
+            : Optional.of(remaining.get().firstOutput());
     if (output.isPresent() && !from.packetOut(packet, output.get().port())) {
       context.send(output.get(), packet.data()); // through the switch's new master
     }
     return output.isPresent();
   }
 
-  private boolean turnsBack(ConnectPoint ingress, Path onwards) {
+  private boolean turnsBack(ConnectPoint ingress, Path remaining) {
     return !context.paths().isEdge(ingress)
-        && !onwards.links().isEmpty()
-        && context.paths().medium(ingress).contains(onwards.firstOutput());
+        && !remaining.links().isEmpty()
+        && context.paths().medium(ingress).contains(remaining.firstOutput());
   }
 
-  private Optional<FlowEntry> desiredRule(Pair pair, ConnectPoint ingress) {
+  private Optional<FlowEntry> desiredRule(HostPair pair, ConnectPoint ingress) {
     Topology topology = context.network().topology();
     return context
         .network()
@@ -190,14 +193,14 @@ final class Forwarder {
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
   }
 
-  /** Runs a task after a pause, unless too many are waiting. */
-  private void later(Duration pause, Runnable task) {
+  /** Runs a task after a delay, unless too many tasks are waiting. */
+  private void retryLater(Duration backoff, Runnable task) {
     if (!waiting.tryAcquire()) {
       return;
     }
     try {
       context.schedule(
-          pause,
+          backoff,
           () -> {
             waiting.release();
             task.run();
@@ -208,47 +211,48 @@ final class Forwarder {
   }
 
   /**
-   * Returns where the pair's path begins: here, or at the sender if the packet came by a link.
-   * Empty if the sender's port is gone: rules back to there would lose the answers.
+   * Returns where the pair's path begins: at the ingress port, or at the sender's port if the
+   * packet came over a link. Returns empty if the sender's port is gone, because rules that lead
+   * there would lose the replies.
    */
-  private Optional<ConnectPoint> origin(Pair pair, ConnectPoint ingress) {
+  private Optional<ConnectPoint> origin(HostPair pair, ConnectPoint ingress) {
     return context.paths().isEdge(ingress)
         ? Optional.of(ingress)
         : locate(pair.src(), pair.vlan(), ingress);
   }
 
   /** Forwards a packet from a switch that is not on the pair's path but received it anyway. */
-  private void goOn(Pair pair, PacketIn packet, Path onwards) {
-    if (turnsBack(packet.receivedAt(), onwards)) {
+  private void forwardStray(HostPair pair, PacketIn packet, Path remaining) {
+    if (turnsBack(packet.receivedAt(), remaining)) {
       strays
           .detourFrom(pair.reversed(), packet.receivedAt())
           .ifPresent(back -> context.send(back, packet.data()));
       return;
     }
-    context.send(onwards.firstOutput(), packet.data());
-    if (begin(pair, onwards)) {
+    context.send(remaining.firstOutput(), packet.data());
+    if (mayInstall(pair, remaining)) {
       List<FlowRule> rules =
           pair.rules(
-              onwards,
+              remaining,
               context.network().topology(),
               Forwarding.NAME,
               TableLayout.FORWARDING_PRIORITY);
-      add(DesiredRules.of(withTag(rules, packet)), pair, onwards);
+      add(DesiredRules.of(withTag(rules, packet)), pair, remaining);
     }
   }
 
   /**
-   * Adds the rules of a path. In the middle of a path, the leader of the first switch is usually
-   * committing them already, so this replica first waits whether they appear.
+   * Adds the rules of a path. If the packet is in the middle of the path, the leader of the first
+   * switch is usually committing them already, so this replica first waits for them to appear.
    */
-  private void addRules(Pair pair, Path path, PacketIn packet) {
+  private void addRules(HostPair pair, Path path, PacketIn packet) {
     ConnectPoint ingress = packet.receivedAt();
     Optional<FlowState> state = desiredRule(pair, ingress).map(FlowEntry::state);
     if (path.from().equals(ingress)
         || state.filter(known -> known != FlowState.PENDING_ADD).isPresent()) {
       install(pair, path, packet);
     } else if (state.isEmpty() && !installing.contains(pair) && awaited.add(pair)) {
-      later(
+      retryLater(
           COMMIT_TIME,
           () -> {
             if (desiredRule(pair, ingress).isEmpty()) {
@@ -258,28 +262,36 @@ final class Forwarder {
     }
   }
 
-  /** Returns the rules for a packet and those that follow it, with the same tag. */
+  /**
+   * Adapts the first rule of a path if the packet has a priority tag, so that the following packets
+   * match too.
+   */
   private static List<FlowRule> withTag(List<FlowRule> plain, PacketIn packet) {
     List<FlowRule> rules = new ArrayList<>(plain);
     if (EthernetHeader.hasPriorityTag(packet.data())) {
-      rules.replaceAll(rule -> isMissed(rule, packet) ? Pair.untagging(rule) : rule);
+      rules.replaceAll(rule -> isMissed(rule, packet) ? HostPair.untagging(rule) : rule);
     }
     return rules;
   }
 
-  /** Returns whether to make rules for a pair now. What a port may not have fills no set either. */
-  private boolean begin(Pair pair, Path path) {
-    return !installing.contains(pair) && budget.tryAcquire(path.from()) && installing.add(pair);
+  /**
+   * Returns whether to install rules for a pair now. The rate limit is checked first, so that
+   * rejected pairs do not fill the set.
+   */
+  private boolean mayInstall(HostPair pair, Path path) {
+    return !installing.contains(pair)
+        && pairLimiter.tryAcquire(path.from())
+        && installing.add(pair);
   }
 
-  private void install(Pair pair, Path path, PacketIn packet) {
-    if (!begin(pair, path)) {
+  private void install(HostPair pair, Path path, PacketIn packet) {
+    if (!mayInstall(pair, path)) {
       return;
     }
     Topology topology = context.network().topology();
-    DesiredRules there = rerouting.multipath.rules(pair, path, topology);
-    List<FlowRule> rules = withTag(there.rules(), packet);
-    List<Group> groups = new ArrayList<>(there.groups());
+    DesiredRules forward = rerouting.multipath.rules(pair, path, topology);
+    List<FlowRule> rules = withTag(forward.rules(), packet);
+    List<Group> groups = new ArrayList<>(forward.groups());
     if (installing.add(pair.reversed())) {
       context
           .paths()
@@ -287,17 +299,17 @@ final class Forwarder {
           .ifPresent(
               back -> {
                 strays.announce(pair.reversed(), back);
-                DesiredRules answers = rerouting.multipath.rules(pair.reversed(), back, topology);
-                rules.addAll(answers.rules());
-                groups.addAll(answers.groups());
+                DesiredRules reverse = rerouting.multipath.rules(pair.reversed(), back, topology);
+                rules.addAll(reverse.rules());
+                groups.addAll(reverse.groups());
               });
     }
     rules.removeIf(rule -> !isMissed(rule, packet) && isPresent(rule));
     add(new DesiredRules(rules, List.of(), groups), pair, path);
   }
 
-  /** Adds the rules of a path; if that fails, the next packet of the pair tries again. */
-  private void add(DesiredRules rules, Pair pair, Path path) {
+  /** Commits the rules of a path. If that fails, the next packet of the pair tries again. */
+  private void add(DesiredRules rules, HostPair pair, Path path) {
     rules
         .put(context)
         .whenComplete(
@@ -305,22 +317,25 @@ final class Forwarder {
               if (error != null) {
                 installing.remove(pair);
                 installing.remove(pair.reversed());
-              } else if (!rerouting.isSound(path)) {
+              } else if (!rerouting.isValid(path)) {
                 rerouting.request();
               }
             });
   }
 
-  /** A packet that came in at a port has missed its rule there, whatever the view still shows. */
+  /**
+   * Returns whether this is the rule that the packet should have matched. The switch evidently
+   * lacks it, even if the view still shows it.
+   */
   private static boolean isMissed(FlowRule rule, PacketIn packet) {
     return rule.dpid().equals(packet.dpid())
         && rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(packet.inPort())));
   }
 
   private boolean isPresent(FlowRule rule) {
-    Optional<FlowEntry> shown = context.network().flow(rule.key());
-    return shown.isPresent()
-        && shown.get().state() == FlowState.ADDED
-        && shown.get().rule().equals(rule);
+    Optional<FlowEntry> entry = context.network().flow(rule.key());
+    return entry.isPresent()
+        && entry.get().state() == FlowState.ADDED
+        && entry.get().rule().equals(rule);
   }
 }

@@ -23,22 +23,23 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Spreads the connections of a pair of hosts over all its shortest paths, if it is on. Where paths
- * part, the pair's rule has a select group in place of an output. The ID of a group follows from
- * its buckets, so pairs share it, replicas agree on it, and it never changes. Thread-safe.
+ * Spreads the connections of a pair of hosts over all shortest paths (ECMP), if that is enabled.
+ * Where the paths diverge, the pair's rule points to a select group instead of a port. The ID of a
+ * group is derived from its buckets, so pairs share groups and all replicas choose the same ID.
+ * Thread-safe.
  */
 final class Multipath {
 
-  private static final int MAX_WAYS = 8;
+  private static final int MAX_NEXT_HOPS = 8;
   private static final int MAX_BUCKETS = 64;
 
-  volatile boolean on;
+  volatile boolean enabled;
 
   private final AppContext context;
   private final String owner;
   private final int priority;
 
-  /** As of the last {@link #sweep}. */
+  /** The groups that no rule used at the last {@link #sweep}. */
   private Set<Group> unused = Set.of();
 
   Multipath(AppContext context, String owner, int priority) {
@@ -47,7 +48,7 @@ final class Multipath {
     this.priority = priority;
   }
 
-  /** Returns whether a rule sends packets to one of these groups. */
+  /** Returns whether a rule sends packets to a multipath group. */
   static boolean splits(FlowRule rule) {
     return rule.actions().size() == 1
         && rule.actions().get(0) instanceof Action.ToGroup to
@@ -59,54 +60,58 @@ final class Multipath {
   }
 
   /**
-   * Returns the rules of a pair, and those of their groups that are not desired yet.
+   * Returns the rules of a pair, and those of their groups that have not been requested yet.
    *
-   * @param path a shortest one; the only one if an external switch is on any, since that would
-   *     learn the sender at several ports
+   * @param path a shortest path. Only this path is used if any of the paths crosses an unmanaged
+   *     switch, because that switch would learn the sender on several ports
    */
-  DesiredRules rules(Pair pair, Path path, Topology topology) {
+  DesiredRules rules(HostPair pair, Path path, Topology topology) {
     boolean spreads =
-        on && context.paths().isEdge(path.from()) && context.paths().isEdge(path.to());
+        enabled && context.paths().isEdge(path.from()) && context.paths().isEdge(path.to());
     return (spreads ? spread(pair, path, topology) : Optional.<DesiredRules>empty())
         .orElseGet(() -> DesiredRules.of(pair.rules(path, topology, owner, priority)));
   }
 
-  private Optional<DesiredRules> spread(Pair pair, Path path, Topology topology) {
+  private Optional<DesiredRules> spread(HostPair pair, Path path, Topology topology) {
     List<FlowRule> rules = new ArrayList<>();
     Set<Group> missing = new LinkedHashSet<>();
     Set<ConnectPoint> entries = Set.of(path.from());
-    int waysSoFar = 1;
-    for (int left = path.links().size() - 1; left >= 0; left--) {
+    int pathsSoFar = 1;
+    for (int hopsLeft = path.links().size() - 1; hopsLeft >= 0; hopsLeft--) {
       Set<ConnectPoint> next = new TreeSet<>();
-      int widest = 1;
+      int maxFanOut = 1;
       for (ConnectPoint in : entries) {
-        List<Link> ways = ways(in.dpid(), path.to(), left, topology);
-        if (ways.isEmpty()
-            || ways.stream().anyMatch(way -> context.paths().medium(way.from()).size() > 2)) {
+        List<Link> nextHops = nextHops(in.dpid(), path.to(), hopsLeft, topology);
+        if (nextHops.isEmpty()
+            || nextHops.stream().anyMatch(hop -> context.paths().medium(hop.from()).size() > 2)) {
           return Optional.empty();
         }
-        FlowRule rule = pair.rule(in, ways.get(0).from().port(), topology, owner, priority);
-        Group group = group(ways, waysSoFar);
-        if (ways.size() > 1
+        FlowRule rule = pair.rule(in, nextHops.get(0).from().port(), topology, owner, priority);
+        Group group = group(nextHops, pathsSoFar);
+        if (nextHops.size() > 1
             && topology.switches().get(in.dpid()).hasStages()
             && isUsable(group, missing)) {
           rule = rule.toBuilder().actions(new Action.ToGroup(group.id())).build();
         } else {
-          ways = ways.subList(0, 1);
+          nextHops = nextHops.subList(0, 1);
         }
         rules.add(rule);
-        ways.forEach(way -> next.add(way.to()));
-        widest = Math.max(widest, ways.size());
+        nextHops.forEach(hop -> next.add(hop.to()));
+        maxFanOut = Math.max(maxFanOut, nextHops.size());
       }
       entries = next;
-      waysSoFar = waysSoFar * widest * 2 > MAX_BUCKETS ? 1 : waysSoFar * widest;
+      pathsSoFar = pathsSoFar * maxFanOut * 2 > MAX_BUCKETS ? 1 : pathsSoFar * maxFanOut;
     }
     entries.forEach(in -> rules.add(pair.rule(in, path.to().port(), topology, owner, priority)));
     return Optional.of(new DesiredRules(rules, List.of(), List.copyOf(missing)));
   }
 
-  /** Returns the links from a switch after which so many are left to the target. */
-  private List<Link> ways(DatapathId dpid, ConnectPoint target, int left, Topology topology) {
+  /**
+   * Returns the links from a switch whose far end is exactly {@code hopsLeft} links away from the
+   * target.
+   */
+  private List<Link> nextHops(
+      DatapathId dpid, ConnectPoint target, int hopsLeft, Topology topology) {
     return topology.links().tailSet(new Link(new ConnectPoint(dpid, 0), target)).stream()
         .takeWhile(link -> link.from().dpid().equals(dpid))
         .filter(
@@ -114,36 +119,40 @@ final class Multipath {
                 context
                     .paths()
                     .shortest(link.to(), target)
-                    .filter(rest -> rest.links().size() == left)
+                    .filter(rest -> rest.links().size() == hopsLeft)
                     .isPresent())
-        .limit(MAX_WAYS)
+        .limit(MAX_NEXT_HOPS)
         .toList();
   }
 
   /**
-   * Every Open vSwitch takes the same hash modulo the number of buckets. With equal groups, who
-   * went left once would always go left, and half of a fat tree would be idle. Repeating each
-   * bucket by the number of ways so far makes this choice independent of the earlier ones.
+   * Creates the select group for some next hops, and avoids hash polarisation. Every Open vSwitch
+   * computes the same hash modulo the number of buckets. With equal groups, a connection that went
+   * left once would always go left, and half of a fat tree would be idle. Repeating each bucket by
+   * the number of paths so far makes this choice independent of the earlier ones.
    */
-  private Group group(List<Link> ways, int waysSoFar) {
-    int copies = Math.min(waysSoFar, MAX_BUCKETS / ways.size());
+  private Group group(List<Link> nextHops, int pathsSoFar) {
+    int copies = Math.min(pathsSoFar, MAX_BUCKETS / nextHops.size());
     List<Group.Bucket> buckets = new ArrayList<>();
     int hash = copies << 16;
-    for (Link way : ways) {
-      int port = way.from().port();
+    for (Link hop : nextHops) {
+      int port = hop.from().port();
       buckets.addAll(
           Collections.nCopies(copies, new Group.Bucket(1, port, List.of(new Action.Output(port)))));
       hash = (hash + port) * 0x9e37_79b1;
     }
     return new Group(
-        ways.get(0).from().dpid(),
+        nextHops.get(0).from().dpid(),
         TableLayout.MULTIPATH_GROUPS | (hash >>> 4),
         Group.Type.SELECT,
         buckets,
         owner);
   }
 
-  /** Returns false if the switch has refused the group, or another one has its ID. */
+  /**
+   * Returns whether a group can be used, and adds it to {@code missing} if it is new. It cannot be
+   * used if the switch has rejected it, or if a different group has its ID.
+   */
   private boolean isUsable(Group group, Set<Group> missing) {
     for (GroupEntry entry : context.network().groups(group.dpid())) {
       if (entry.group().id() == group.id() && entry.state() != FlowState.PENDING_REMOVE) {
@@ -155,8 +164,9 @@ final class Multipath {
   }
 
   /**
-   * Deletes the groups that no rule has used at this call and the last, on the switches that this
-   * replica leads. Refused ones stay, or they would be tried again. On the app's thread.
+   * Deletes the groups that were unused both at this call and at the previous one, on the switches
+   * that this replica leads. Rejected groups are kept, so that they are not tried again. Must be
+   * called on the app's thread.
    */
   void sweep() {
     Set<Group> now = new HashSet<>();
@@ -168,7 +178,7 @@ final class Multipath {
             && isOurs(group.id())
             && context.leads(dpid)
             && entry.state() != FlowState.PENDING_REMOVE
-            && !(on && entry.state() == FlowState.FAILED)
+            && !(enabled && entry.state() == FlowState.FAILED)
             && DesiredRules.rulesOn(context.network(), dpid)
                 .noneMatch(rule -> rule.actions().equals(use))) {
           now.add(group);

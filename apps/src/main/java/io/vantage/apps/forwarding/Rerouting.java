@@ -32,24 +32,28 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * Keeps an app's rules for pairs of hosts consistent with the network. After each change that can
- * break rules, and periodically, a replica checks the rules of the switches that it leads. For each
- * pair of hosts with a rule that is not {@linkplain RuleCheck sound}, it replaces the pair's rules
- * on all switches with those of the current shortest path. If there is no path, the rules stay:
- * they may still work, for example when only the connection to a switch is lost. They are deleted
- * with their destination.
+ * Repairs an app's rules for pairs of hosts when the network changes.
  *
- * <p>So only the leader of the switch that lost its way out acts. If two switches of a path break
- * at once, their leaders arrive at the same rules, because paths are the same on every replica. The
- * next check finds any change that slips in between. Runs on the app's thread.
+ * <p>Each replica checks the rules of the switches that it leads, after each change that can break
+ * rules and also periodically. If a pair has a rule that is no longer {@linkplain RuleCheck valid},
+ * the pair's rules on all switches are replaced with those of the current shortest path. If there
+ * is no path, the rules stay, because they may still work, for example when only the connection to
+ * a switch is lost. They are deleted when their destination is gone.
+ *
+ * <p>If two switches of a path break at once, their leaders compute the same rules, because paths
+ * are the same on every replica. Runs on the app's thread.
  */
 public final class Rerouting {
-  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
-  /** By then all replicas know of a change, and what they had in flight is committed. */
-  private static final Duration SETTLED = Duration.ofSeconds(1);
+  /**
+   * The time after which all replicas know of a change, and their earlier commands are committed.
+   */
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
-  /** A check visits every switch: in a large network, it waits so that it serves more changes. */
+  /**
+   * A check visits every switch, so in a large network it is delayed to cover more changes at once.
+   */
   private static final Duration DELAY_PER_100_SWITCHES = Duration.ofMillis(5);
 
   final Multipath multipath;
@@ -57,36 +61,39 @@ public final class Rerouting {
   private final AppContext context;
   private final String owner;
   private final int priority;
-  private final CoalescingTask wakeup;
+  private final CoalescingTask repairTask;
   private volatile Duration delay = Duration.ZERO;
 
-  /** Anyone can make hosts change all the time; checks for that get a tenth of the thread. */
+  /**
+   * The delay of checks that host changes trigger. It limits them to a tenth of the thread's time,
+   * because an attacker can cause such changes continuously.
+   */
   private volatile Duration hostDelay = Duration.ZERO;
 
   /**
-   * Begins at once.
+   * Starts to check the rules of an app.
    *
-   * @param owner app whose rules are all made by {@link Pair} with this priority
+   * @param owner the app, whose rules must all be made by {@link HostPair} with this priority
    */
   public Rerouting(AppContext context, String owner, int priority) {
     this.context = context;
     this.owner = owner;
     this.priority = priority;
     this.multipath = new Multipath(context, owner, priority);
-    this.wakeup = new CoalescingTask(context, () -> delay, this::repair);
-    wakeup.follow(Rerouting::mayBreakRules);
-    new CoalescingTask(context, () -> hostDelay, wakeup::request)
-        .follow(NetworkEvent.HostChanged.class::isInstance);
-    context.every(LOOK, this::repair);
+    this.repairTask = new CoalescingTask(context, () -> delay, this::repair);
+    repairTask.runOn(Rerouting::mayBreakRules);
+    new CoalescingTask(context, () -> hostDelay, repairTask::request)
+        .runOn(NetworkEvent.HostChanged.class::isInstance);
+    context.every(CHECK_INTERVAL, this::repair);
   }
 
-  /** Requests a check of the rules soon; one check serves many requests. Thread-safe. */
+  /** Requests a check of the rules soon. May be called on any thread. */
   void request() {
-    wakeup.request();
+    repairTask.request();
   }
 
   /** Returns whether every link of the path still exists. */
-  boolean isSound(Path path) {
+  boolean isValid(Path path) {
     return context.network().topology().links().containsAll(path.links());
   }
 
@@ -94,17 +101,17 @@ public final class Rerouting {
     if (event instanceof NetworkEvent.PortChanged port) {
       return port.change() == Change.REMOVED || !port.port().up();
     }
-    // Also a new link, which may mend what was left broken.
+    // A new link counts too, because it may allow a repair that was impossible before.
     return CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged);
   }
 
   private void repair() {
-    long began = context.nanoTime();
+    long start = context.nanoTime();
     Topology topology = context.network().topology();
     delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.switches().size() / 100);
     List<DesiredRules> rules = new ArrayList<>();
-    Set<Pair> changed = new HashSet<>();
-    for (Pair pair : broken(topology)) {
+    Set<HostPair> changed = new HashSet<>();
+    for (HostPair pair : broken(topology)) {
       Optional<Host> destination =
           Neighbours.reachable(pair.dst(), pair.vlan(), topology, context.paths());
       Optional<Path> path = destination.flatMap(to -> path(pair, to, topology));
@@ -114,53 +121,55 @@ public final class Rerouting {
       }
     }
     if (!changed.isEmpty()) {
-      DesiredRules wanted = DesiredRules.union(rules);
-      replace(changed, wanted, topology);
-      context.schedule(SETTLED, () -> tidy(changed, wanted));
+      DesiredRules desired = DesiredRules.union(rules);
+      replace(changed, desired, topology);
+      context.schedule(SETTLE_TIME, () -> removeLateRules(changed, desired));
     }
-    hostDelay = Duration.ofNanos(Math.min(9 * (context.nanoTime() - began), SETTLED.toNanos()));
+    hostDelay = Duration.ofNanos(Math.min(9 * (context.nanoTime() - start), SETTLE_TIME.toNanos()));
   }
 
   /**
-   * Deletes rules of an old path that were added late, by a replica that did not know of the change
-   * yet. Skips pairs that have been given another path since, also those that had none.
+   * Deletes the rules of an old path that were added late, by a replica that did not know of the
+   * change yet. Pairs that have got yet another path since are skipped.
    */
-  private void tidy(Set<Pair> changed, DesiredRules wanted) {
+  private void removeLateRules(Set<HostPair> changed, DesiredRules desired) {
     Topology topology = context.network().topology();
     RuleCheck now = new RuleCheck(topology);
-    RuleChanges left = RuleChanges.between(present(changed, topology), wanted);
-    Set<Pair> moved = pairs(left.missing());
-    Set<Pair> led = pairs(wanted);
+    RuleChanges difference = RuleChanges.between(present(changed, topology), desired);
+    Set<HostPair> moved = pairs(difference.missing());
+    Set<HostPair> routed = pairs(desired);
     List<FlowKey> late = new ArrayList<>();
-    for (FlowRule rule : left.stale().rules()) {
-      Pair pair = Pair.of(rule).orElseThrow();
-      if (!moved.contains(pair) && (led.contains(pair) || !now.isSound(rule, pair))) {
+    for (FlowRule rule : difference.stale().rules()) {
+      HostPair pair = HostPair.of(rule).orElseThrow();
+      if (!moved.contains(pair) && (routed.contains(pair) || !now.isValid(rule, pair))) {
         late.add(rule.key());
       }
     }
     context.removeFlows(late);
   }
 
-  private static Set<Pair> pairs(DesiredRules of) {
-    return of.rules().stream().flatMap(rule -> Pair.of(rule).stream()).collect(Collectors.toSet());
+  private static Set<HostPair> pairs(DesiredRules of) {
+    return of.rules().stream()
+        .flatMap(rule -> HostPair.of(rule).stream())
+        .collect(Collectors.toSet());
   }
 
-  /** Moves a pair of hosts to a path, away from the one that it had from this app. */
-  public void move(Pair pair, Path path) {
+  /** Replaces this app's rules for a pair of hosts with those of the given path. */
+  public void move(HostPair pair, Path path) {
     Topology topology = context.network().topology();
-    DesiredRules wanted = DesiredRules.of(pair.rules(path, topology, owner, priority));
-    replace(Set.of(pair), wanted, topology);
+    DesiredRules desired = DesiredRules.of(pair.rules(path, topology, owner, priority));
+    replace(Set.of(pair), desired, topology);
   }
 
-  private void replace(Set<Pair> pairs, DesiredRules wanted, Topology seen) {
-    RuleChanges changes = RuleChanges.between(present(pairs, seen), wanted);
+  private void replace(Set<HostPair> pairs, DesiredRules desired, Topology seen) {
+    RuleChanges changes = RuleChanges.between(present(pairs, seen), desired);
     if (changes.isEmpty()) {
       return;
     }
-    // The new path comes first: the controller forwards what misses a rule meanwhile. If this
-    // fails, the old rules stay broken, so the next check tries again.
+    // The new rules are added first, and the controller forwards any packet that misses a rule
+    // meanwhile. If this fails, the old rules are still invalid, so the next check tries again.
     changes
-        .make(context)
+        .apply(context)
         .thenRun(
             () -> {
               if (!context.network().topology().links().equals(seen.links())) {
@@ -169,13 +178,13 @@ public final class Rerouting {
             });
   }
 
-  private Set<Pair> broken(Topology topology) {
+  private Set<HostPair> broken(Topology topology) {
     RuleCheck now = new RuleCheck(topology);
-    Set<Pair> broken = new HashSet<>();
+    Set<HostPair> broken = new HashSet<>();
     for (DatapathId dpid : topology.switches().keySet()) {
       if (context.leads(dpid)) {
         for (FlowRule rule : rulesOn(dpid)) {
-          Pair.of(rule).filter(pair -> !now.isSound(rule, pair)).ifPresent(broken::add);
+          HostPair.of(rule).filter(pair -> !now.isValid(rule, pair)).ifPresent(broken::add);
         }
       }
     }
@@ -183,11 +192,11 @@ public final class Rerouting {
   }
 
   /** Returns the rules for some pairs on all switches. */
-  private DesiredRules present(Set<Pair> pairs, Topology topology) {
+  private DesiredRules present(Set<HostPair> pairs, Topology topology) {
     return DesiredRules.of(
         topology.switches().keySet().stream()
             .flatMap(dpid -> rulesOn(dpid).stream())
-            .filter(rule -> Pair.of(rule).filter(pairs::contains).isPresent())
+            .filter(rule -> HostPair.of(rule).filter(pairs::contains).isPresent())
             .toList());
   }
 
@@ -195,66 +204,70 @@ public final class Rerouting {
     return DesiredRules.rulesOn(context.network(), dpid, this::isOurs).toList();
   }
 
-  /** Returns whether this app has made a rule; others may have been added in its name. */
+  /**
+   * Returns whether this app has made a rule. A user may have added other rules with the app as
+   * their owner.
+   */
   private boolean isOurs(FlowRule rule) {
-    return rule.owner().equals(owner) && (Pair.output(rule).isPresent() || Multipath.splits(rule));
+    return rule.owner().equals(owner)
+        && (HostPair.output(rule).isPresent() || Multipath.splits(rule));
   }
 
-  private Optional<Path> path(Pair pair, Host to, Topology topology) {
+  private Optional<Path> path(HostPair pair, Host to, Topology topology) {
     return topology
         .host(pair.src(), pair.vlan())
         .flatMap(from -> context.paths().betweenHosts(from.location(), to.location()));
   }
 
   /**
-   * Finds the rules that still bring packets to their destination, during one check of all rules. A
-   * rule is sound if it is in the forwarding table (an older release used another one) and its
-   * output port is up, is not the ingress port (a switch sends nothing back there), and leads to
-   * the destination or to a connected switch that can forward the packet.
+   * Decides which rules still bring packets to their destination. An instance serves one check of
+   * all rules.
    *
-   * <p>A rule that {@linkplain Multipath splits}, or should, is sound if the pair would get it now.
+   * <p>A rule must be in the forwarding table, whose number changes if the switch reconnects with
+   * another OpenFlow version. Its output port must be up, must differ from the ingress port, and
+   * must lead to the destination or to a connected switch that can forward the packet. A {@link
+   * Multipath} rule is valid if the pair would get the same rule now.
    *
-   * <p>A link alone does not show that the packet gets on: an external switch, which Vantage does
-   * not control, may join several of ours, and still join some of them when the way to another is
-   * gone or the destination has left.
+   * <p>It is not enough that the output port has a link. An unmanaged switch may join several of
+   * our switches, and some of those links remain when the one that the packet needs is gone.
    */
   private final class RuleCheck {
     private final Topology topology;
     private final Paths paths = context.paths();
-    private final Set<ConnectPoint> starts = new HashSet<>();
-    private final Map<Pair, DesiredRules> plans = new HashMap<>();
+    private final Set<ConnectPoint> linkPorts = new HashSet<>();
+    private final Map<HostPair, DesiredRules> plans = new HashMap<>();
 
     RuleCheck(Topology topology) {
       this.topology = topology;
       for (Link link : topology.links()) {
         if (topology.connected().contains(link.to().dpid())) {
-          starts.add(link.from());
+          linkPorts.add(link.from());
         }
       }
     }
 
-    boolean isSound(FlowRule rule, Pair pair) {
+    boolean isValid(FlowRule rule, HostPair pair) {
       if (Multipath.splits(rule)) {
         DesiredRules plan = plan(pair);
         return plan.rules().contains(rule)
             && plan.groups().stream().noneMatch(missing -> missing.dpid().equals(rule.dpid()));
       }
-      ConnectPoint out = Pair.output(rule).orElseThrow();
+      ConnectPoint out = HostPair.output(rule).orElseThrow();
       return rule.table() == topology.table(rule.dpid(), Stage.FORWARDING)
           && topology.isUp(out)
           && !rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(out.port())))
-          && leadsOn(pair, out)
-          && !isLeftBehind(rule, pair)
-          && !(multipath.on && shouldSplit(rule, pair));
+          && leadsToDestination(pair, out)
+          && !hasSenderMoved(rule, pair)
+          && !(multipath.enabled && shouldSplit(rule, pair));
     }
 
-    private boolean shouldSplit(FlowRule rule, Pair pair) {
+    private boolean shouldSplit(FlowRule rule, HostPair pair) {
       return plan(pair).rules().stream()
           .anyMatch(other -> Multipath.splits(other) && other.key().equals(rule.key()));
     }
 
     /** Returns the rules that a pair would get now. */
-    private DesiredRules plan(Pair pair) {
+    private DesiredRules plan(HostPair pair) {
       return plans.computeIfAbsent(
           pair,
           any ->
@@ -264,8 +277,11 @@ public final class Rerouting {
                   .orElse(DesiredRules.NOTHING));
     }
 
-    /** If the sender came back, the rule would hide that from the controller. */
-    private boolean isLeftBehind(FlowRule rule, Pair pair) {
+    /**
+     * Returns whether the sender has left the rule's ingress port. The rule must then go, because
+     * it would hide the sender's return from the controller.
+     */
+    private boolean hasSenderMoved(FlowRule rule, HostPair pair) {
       return rule.match()
           .get(Field.IN_PORT)
           .map(in -> new ConnectPoint(rule.dpid(), in.number()))
@@ -278,11 +294,14 @@ public final class Rerouting {
           .isPresent();
     }
 
-    /** While the location of the destination is unknown, any link may lead there. */
-    private boolean leadsOn(Pair pair, ConnectPoint out) {
+    /**
+     * Returns whether an output port leads to the pair's destination. While the destination is
+     * unknown, any link is accepted.
+     */
+    private boolean leadsToDestination(HostPair pair, ConnectPoint out) {
       Optional<Host> known = topology.host(pair.dst(), pair.vlan());
       if (known.isEmpty()) {
-        return starts.contains(out);
+        return linkPorts.contains(out);
       }
       SortedSet<ConnectPoint> medium = paths.medium(out);
       if (isDetour(pair, out, known.get())) {
@@ -290,14 +309,17 @@ public final class Rerouting {
       }
       ConnectPoint target = known.get().location();
       return medium.contains(target)
-          || (starts.contains(out)
+          || (linkPorts.contains(out)
               && medium.stream()
                   .filter(next -> !next.equals(out))
                   .anyMatch(next -> isOnTheWay(next, target, medium) || hasRule(pair, next)));
     }
 
-    /** Returns whether an external switch learns the sender where others cannot reach it. */
-    private boolean isDetour(Pair pair, ConnectPoint out, Host to) {
+    /**
+     * Returns whether an unmanaged switch would learn the sender on a port through which other
+     * hosts cannot reach it.
+     */
+    private boolean isDetour(HostPair pair, ConnectPoint out, Host to) {
       Optional<Host> from = topology.host(pair.src(), pair.vlan());
       return from.isPresent()
           && Neighbours.isReachable(to, topology, paths)
@@ -314,13 +336,16 @@ public final class Rerouting {
           && path.get().links().stream().map(Link::from).noneMatch(cameFrom::contains);
     }
 
-    /** A pair need not take the shortest path. */
-    private boolean hasRule(Pair pair, ConnectPoint in) {
+    /**
+     * Returns whether the pair has a rule for this ingress port, as it does if it was moved to a
+     * longer path.
+     */
+    private boolean hasRule(HostPair pair, ConnectPoint in) {
       FlowKey key = pair.rule(in, in.port(), topology, owner, priority).key();
-      Optional<FlowEntry> shown = context.network().flow(key);
-      return shown.isPresent()
-          && shown.get().state() != FlowState.PENDING_REMOVE
-          && isOurs(shown.get().rule());
+      Optional<FlowEntry> entry = context.network().flow(key);
+      return entry.isPresent()
+          && entry.get().state() != FlowState.PENDING_REMOVE
+          && isOurs(entry.get().rule());
     }
   }
 }

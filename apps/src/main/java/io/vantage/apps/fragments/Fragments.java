@@ -21,10 +21,11 @@ import io.vantage.northbound.Switch;
 import java.util.List;
 
 /**
- * Makes every rule that matches on ports apply to IP fragments, whoever owns it. Only fragments
- * that such a rule may concern go to the controller. It knows the ports from the first fragment,
- * and returns them to the first table of the switch with a {@link FragmentLabel}. Policies add the
- * rules for this themselves, so that both change together.
+ * Makes every rule that matches on ports apply to IP fragments too, whoever owns the rule. The
+ * fragments to which such a rule may apply go to the controller. The controller reads the ports
+ * from the first fragment, and sends each fragment back to the switch's first table with a {@link
+ * FragmentLabel}. The policy apps add the fragment rules for their own rules, so that both change
+ * together.
  */
 @AutoService(App.class)
 public final class Fragments implements App {
@@ -37,10 +38,10 @@ public final class Fragments implements App {
 
   @Override
   public void start(AppContext context) {
-    new RuleReconciler(context, NAME, Fragments::mayConcern)
-        .want(
+    new RuleReconciler(context, NAME, Fragments::isRelevant)
+        .setDesired(
             (sw, topology) -> {
-              if (context.network().flows(sw.id(), Fragments::missesFragments).isEmpty()) {
+              if (context.network().flows(sw.id(), Fragments::ignoresFragments).isEmpty()) {
                 return DesiredRules.of(List.of());
               }
               List<FlowRule> others =
@@ -48,9 +49,10 @@ public final class Fragments implements App {
                       .map(FlowEntry::rule)
                       .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
                       .toList();
-              return DesiredRules.of(new FragmentRules(sw, Stage.FORWARDING, NAME).beside(others));
+              return DesiredRules.of(
+                  new FragmentRules(sw, Stage.FORWARDING, NAME).forRules(others));
             });
-    Datagrams datagrams = new Datagrams(context::nanoTime);
+    FragmentTracker datagrams = new FragmentTracker(context::nanoTime);
     context.intercept((packet, from) -> relay(packet, from, datagrams));
   }
 
@@ -61,22 +63,25 @@ public final class Fragments implements App {
     return entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD;
   }
 
-  private static boolean mayConcern(NetworkEvent event) {
+  private static boolean isRelevant(NetworkEvent event) {
     return event instanceof NetworkEvent.SwitchChanged
         || event instanceof NetworkEvent.PartitionRestored
-        || (event instanceof NetworkEvent.FlowChanged changed && missesFragments(changed.entry()));
+        || (event instanceof NetworkEvent.FlowChanged changed && ignoresFragments(changed.entry()));
   }
 
-  private static boolean missesFragments(FlowEntry entry) {
-    return FragmentRules.missesFragments(entry.rule().match()) && !RuleList.isOfLine(entry.rule());
+  private static boolean ignoresFragments(FlowEntry entry) {
+    return FragmentRules.ignoresFragments(entry.rule().match()) && !RuleList.isOfLine(entry.rule());
   }
 
-  /** Hides fragments from all apps until the switch has applied its policies to them. */
-  private static boolean relay(PacketIn packet, Switch from, Datagrams datagrams) {
+  /**
+   * Labels a fragment and sends it back to the switch. No app sees the fragment before the switch
+   * has applied its policies to it.
+   */
+  private static boolean relay(PacketIn packet, Switch from, FragmentTracker datagrams) {
     if (packet.cookie() != PacketInterceptor.COOKIE) {
       return false;
     }
-    for (Datagrams.Labelled ready : datagrams.arrive(packet)) {
+    for (FragmentTracker.Labelled ready : datagrams.arrive(packet)) {
       from.packetOut(
           ready.packet(),
           List.of(new Action.SetField(ready.label()), new Action.Output(PortNumbers.TABLE)));

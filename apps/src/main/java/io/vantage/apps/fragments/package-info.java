@@ -1,5 +1,5 @@
 /**
- * Makes rules that match on ports apply to IP fragments. Switches do not know the ports of a
- * fragment, so it takes a detour through the controller, which does.
+ * Makes rules that match on ports apply to IP fragments. A switch cannot see the ports of a
+ * fragment, so the fragment takes a detour through the controller.
  */
 package io.vantage.apps.fragments;

@@ -18,21 +18,20 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The change from the rules that an intent has to those of a compilation, in steps that keep its
+ * Orders the change from an intent's current rules to its new rules into steps that keep its
  * packets flowing.
  *
- * <p>First come new rules that no packet reaches yet. Then come rules that change in place and new
- * rules at the ingress, layer by layer, starting nearest to the egress. So a packet that meets a
- * rule of the new path finds the rest of that path in place, and until then follows the old one.
- * Rules that only the old path needed are deleted last.
+ * <p>The first step adds the new rules that no packet reaches yet. The next steps replace existing
+ * rules and add new rules at the ingress, layer by layer, starting nearest to the egress. So a
+ * packet that matches a rule of the new path finds the rest of that path in place. The last step
+ * deletes the rules that only the old path needed.
  */
 public final class ChangePlan {
   private ChangePlan() {}
 
   /**
-   * Returns the steps in order; none if nothing differs. Each either adds and replaces or deletes,
-   * and the order within it does not matter. The next may begin when switches have confirmed what
-   * this one adds.
+   * Returns the steps in order, or an empty list if nothing differs. The order within a step does
+   * not matter. A step may begin when the switches have confirmed what the previous step added.
    */
   public static List<RuleChanges> between(DesiredRules before, Installed after) {
     Set<FlowKey> oldRules = before.rules().stream().map(FlowRule::key).collect(toSet());
@@ -75,7 +74,7 @@ public final class ChangePlan {
         && rule.actions().contains(new Action.ToGroup(group.id()));
   }
 
-  /** Every rule of an intent is for one port. */
+  /** Returns the ingress port of a rule. Every rule of an intent matches one. */
   static ConnectPoint ingress(FlowRule rule) {
     return new ConnectPoint(rule.dpid(), rule.match().get(Field.IN_PORT).orElseThrow().number());
   }

@@ -10,12 +10,12 @@ import java.util.List;
 /** The result of compiling an intent for one topology. */
 public sealed interface Compilation {
   /** Returns what should be on the switches. */
-  Installed wanted();
+  Installed desiredState();
 
   /** Returns whether the intent has everything that it requested. */
   default boolean isComplete() {
     return this instanceof Installed
-        && wanted().routes().stream().allMatch(route -> route.unprotected().isEmpty());
+        && desiredState().routes().stream().allMatch(route -> route.unprotected().isEmpty());
   }
 
   /**
@@ -23,7 +23,8 @@ public sealed interface Compilation {
    *
    * @param layers rules by the greatest number of links to the egress: layer 0 sends packets out,
    *     the next layer hands them to layer 0, and so on
-   * @param groups groups of the rules; each must be on its switch before the rule that refers to it
+   * @param groups the groups that the rules use. Each must be on its switch before the rule that
+   *     refers to it
    * @param reservations bandwidth reserved on the links of its paths and backups
    */
   record Installed(
@@ -32,7 +33,7 @@ public sealed interface Compilation {
       List<Group> groups,
       Reservations reservations)
       implements Compilation {
-    /** What is installed before an intent is added and after it is removed. */
+    /** The empty result, for an intent that has no rules yet or any more. */
     public static final Installed NOTHING =
         new Installed(List.of(), List.of(), List.of(), Reservations.NONE);
 
@@ -43,7 +44,7 @@ public sealed interface Compilation {
     }
 
     @Override
-    public Installed wanted() {
+    public Installed desiredState() {
       return this;
     }
 
@@ -62,9 +63,9 @@ public sealed interface Compilation {
    * the connection to a switch is lost.
    *
    * @param taken whether the reason is that another intent has rules for the same packets
-   * @param wanted what serves those ports of several that can be reached
+   * @param desiredState for a multi-point intent, the rules for the ports that can still be reached
    */
-  record Failed(String reason, boolean taken, Installed wanted) implements Compilation {
+  record Failed(String reason, boolean taken, Installed desiredState) implements Compilation {
     Failed(String reason) {
       this(reason, false, Installed.NOTHING);
     }

@@ -32,27 +32,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Brings the rules and groups of one intent to the switches, step by step. Remembers what it has
- * requested, because the view may show it only later. Not thread-safe; non-blocking.
+ * Installs the rules and groups of one intent on the switches, step by step. It remembers what it
+ * has requested, because the view may show that only later. Non-blocking and not thread-safe.
  */
 final class Installation {
   /** How long switches may take to confirm a step. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
   private final AppContext context;
-  private final Runnable wake;
+  private final Runnable onCommit;
   private final Map<FlowKey, FlowRule> rules = new HashMap<>();
 
-  /** By switch: an intent has at most one group on each. */
+  /** The requested groups by switch. An intent has at most one group on each switch. */
   private final Map<DatapathId, Group> groups = new HashMap<>();
 
-  /** Rules of the last target that was confirmed as a whole, if not changed or lost since. */
+  /**
+   * The rules that carry traffic: those of the last fully confirmed target, unless they have been
+   * changed or lost since.
+   */
   private final Map<FlowKey, FlowRule> inUse = new HashMap<>();
 
   private final Deque<RuleChanges> steps = new ArrayDeque<>();
 
-  /** Rules that take packets in, whose deletion the next step awaits. */
-  private List<FlowRule> closing = List.of();
+  /** The ingress rules whose deletion must be confirmed before the next step. */
+  private List<FlowRule> pendingIngressDeletes = List.of();
 
   private Installed target = Installed.NOTHING;
   private CompletableFuture<?> commit = CompletableFuture.completedFuture(true);
@@ -60,16 +63,19 @@ final class Installation {
 
   /** The progress of an installation. */
   sealed interface Progress {
-    /** Waits for a commit or for switches; {@code wake} or an event tells when to continue. */
-    record UnderWay() implements Progress {}
+    /**
+     * The installation waits for a commit or for the switches. {@code onCommit} or a network event
+     * signals when to continue.
+     */
+    record InProgress() implements Progress {}
 
     /** The switches have confirmed all rules and groups of the target. */
     record Done() implements Progress {}
 
     /**
-     * Does not continue by itself.
+     * The installation cannot continue, and must be retried.
      *
-     * @param refused whether a switch has refused something
+     * @param refused whether a switch has rejected a rule or group
      */
     record Stuck(String reason, boolean refused) implements Progress {}
   }
@@ -77,26 +83,29 @@ final class Installation {
   /**
    * A rule or group of the target that has been requested.
    *
-   * @param entry what the view shows of it
+   * @param what "rule" or "group", for messages
+   * @param entry its entry in the view, if that shows it already
    */
   private record Requested(String what, DatapathId dpid, Optional<? extends DesiredEntry> entry) {
     boolean is(FlowState state) {
-      return entry.filter(shown -> shown.state() == state).isPresent();
+      return entry.filter(stored -> stored.state() == state).isPresent();
     }
   }
 
   /**
-   * @param wake called on any thread when a commit has ended
+   * Creates an installation without a target.
+   *
+   * @param onCommit is called on any thread when a commit has succeeded or failed
    */
-  Installation(AppContext context, Runnable wake) {
+  Installation(AppContext context, Runnable onCommit) {
     this.context = context;
-    this.wake = wake;
+    this.onCommit = onCommit;
   }
 
   /**
-   * Returns what the view shows as desired for all intents, by intent. Scans every desired rule.
-   * What a switch has refused is shown without its actions, so that it differs from the target and
-   * is sent again.
+   * Returns the rules and groups of all intents in the replicated state, by intent. This scans
+   * every rule. Rules and groups that a switch has rejected are returned without their actions, so
+   * that they differ from the target and are sent again.
    */
   static Map<IntentId, DesiredRules> all(NetworkView view) {
     Map<IntentId, List<FlowRule>> rules = new HashMap<>();
@@ -123,9 +132,10 @@ final class Installation {
     }
     Map<IntentId, DesiredRules> all = new HashMap<>();
     rules.forEach(
-        (id, some) ->
-            all.put(id, new DesiredRules(some, List.of(), groups.getOrDefault(id, List.of()))));
-    groups.forEach((id, some) -> all.putIfAbsent(id, new DesiredRules(List.of(), List.of(), some)));
+        (id, items) ->
+            all.put(id, new DesiredRules(items, List.of(), groups.getOrDefault(id, List.of()))));
+    groups.forEach(
+        (id, items) -> all.putIfAbsent(id, new DesiredRules(List.of(), List.of(), items)));
     return all;
   }
 
@@ -137,41 +147,41 @@ final class Installation {
     return new Group(group.dpid(), group.id(), group.type(), List.of(), group.owner());
   }
 
-  /** Takes what the view shows as what has been requested. */
-  void reread(DesiredRules shown) {
+  /** Replaces the record of what has been requested with what the view shows. */
+  void resetTo(DesiredRules stored) {
     rules.clear();
     groups.clear();
-    remember(shown);
+    addRequested(stored);
     inUse.keySet().retainAll(rules.keySet());
   }
 
-  private void remember(DesiredRules requested) {
+  private void addRequested(DesiredRules requested) {
     requested.rules().forEach(rule -> rules.put(rule.key(), rule));
     requested.groups().forEach(group -> groups.put(group.dpid(), group));
   }
 
-  private DesiredRules remembered() {
+  private DesiredRules requestedRules() {
     return new DesiredRules(List.copyOf(rules.values()), List.of(), List.copyOf(groups.values()));
   }
 
-  /** Sets a new target, whatever the previous one was. */
-  void aim(Installed next, long nowNanos) {
+  /** Sets a new target, and abandons the remaining steps for the previous one. */
+  void setTarget(Installed next, long nowNanos) {
     halt();
     target = next;
-    deadlineNanos = nowNanos + PATIENCE.toNanos();
-    steps.addAll(ChangePlan.between(remembered(), next));
+    deadlineNanos = nowNanos + CONFIRM_TIMEOUT.toNanos();
+    steps.addAll(ChangePlan.between(requestedRules(), next));
   }
 
-  /** Starts no further steps; rules stay as they are. */
+  /** Abandons the remaining steps. The rules stay as they are. */
   void halt() {
     steps.clear();
-    closing = List.of();
+    pendingIngressDeletes = List.of();
     commit = CompletableFuture.completedFuture(true);
   }
 
-  /** Returns whether the existing rules do at least what others would do. */
-  boolean covers(Collection<FlowRule> wanted) {
-    return wanted.stream()
+  /** Returns whether the existing rules include all actions of the given rules. */
+  boolean covers(Collection<FlowRule> desired) {
+    return desired.stream()
         .allMatch(
             rule ->
                 rules.containsKey(rule.key())
@@ -184,10 +194,10 @@ final class Installation {
   }
 
   /**
-   * Returns whether a rule sends packets out of a port that is down. With groups, this means
-   * nothing: they choose a port that is up.
+   * Returns whether a rule sends packets out of a port that is down. This is always false if the
+   * intent has groups, because they select a port that is up.
    */
-  boolean leadsNowhere(Topology topology) {
+  boolean outputsToDownPort(Topology topology) {
     return groups.isEmpty()
         && rules.values().stream()
             .flatMap(
@@ -197,12 +207,12 @@ final class Installation {
                         .map(to -> ((Action.Output) to).port())
                         .filter(PortNumbers::isOrdinary)
                         .map(port -> new ConnectPoint(rule.dpid(), port)))
-            .anyMatch(place -> !topology.isUp(place));
+            .anyMatch(output -> !topology.isUp(output));
   }
 
   /** Returns whether the view shows exactly what has been requested. */
-  boolean matches(DesiredRules shown) {
-    return RuleChanges.between(shown, remembered()).isEmpty();
+  boolean matches(DesiredRules stored) {
+    return RuleChanges.between(stored, requestedRules()).isEmpty();
   }
 
   /** Continues as far as possible without waiting. */
@@ -211,7 +221,8 @@ final class Installation {
       if (commit.isCompletedExceptionally()) {
         return new Progress.Stuck("its rules could not be committed", false);
       }
-      // Also what was there before, unless in use: packets may soon meet it.
+      // This includes earlier rules that are not in use yet, because packets may reach them after
+      // the next step.
       List<Requested> requested = requested();
       Optional<Requested> refused =
           requested.stream().filter(each -> each.is(FlowState.FAILED)).findFirst();
@@ -223,66 +234,74 @@ final class Installation {
       }
       if (!requested.stream().allMatch(each -> each.is(FlowState.ADDED))) {
         return nowNanos - deadlineNanos < 0
-            ? new Progress.UnderWay()
+            ? new Progress.InProgress()
             : new Progress.Stuck(
-                "switches have not confirmed its rules within " + PATIENCE.toSeconds() + " s",
+                "switches have not confirmed its rules within "
+                    + CONFIRM_TIMEOUT.toSeconds()
+                    + " s",
                 false);
       }
       if (steps.isEmpty()) {
         inUse.clear();
-        // Those of a backup carry no traffic yet.
+        // With a backup, no rule is marked as in use, because those of the backup carry no traffic
+        // yet.
         if (target.routes().stream().allMatch(route -> route.backup().isEmpty())) {
           target.rules().forEach(rule -> inUse.put(rule.key(), rule));
         }
         return new Progress.Done();
       }
-      if (nowNanos - deadlineNanos < 0 && closing.stream().anyMatch(this::isStillThere)) {
-        return new Progress.UnderWay();
+      if (nowNanos - deadlineNanos < 0
+          && pendingIngressDeletes.stream().anyMatch(this::isStillInstalled)) {
+        return new Progress.InProgress();
       }
-      begin(entrancesFirst(steps.remove()), nowNanos);
+      startStep(ingressFirst(steps.remove()), nowNanos);
     }
-    return new Progress.UnderWay();
+    return new Progress.InProgress();
   }
 
-  private boolean isStillThere(FlowRule rule) {
+  private boolean isStillInstalled(FlowRule rule) {
     NetworkView view = context.network();
     return view.flow(rule.key()).isPresent() && view.topology().connected().contains(rule.dpid());
   }
 
-  /** Returns the part of a step that is due: no packet may enter a path that is being deleted. */
-  private RuleChanges entrancesFirst(RuleChanges step) {
-    closing =
+  /**
+   * Returns the part of a step to apply now. Ingress rules are deleted before the others, so that
+   * no packet enters a path that is being deleted.
+   */
+  private RuleChanges ingressFirst(RuleChanges step) {
+    pendingIngressDeletes =
         step.stale().rules().stream()
             .filter(rule -> rule.match().get(Field.IN_PORT).isPresent())
             .filter(rule -> context.paths().isEdge(ChangePlan.ingress(rule)))
             .toList();
-    DesiredRules entrances = DesiredRules.of(closing);
-    RuleChanges rest = RuleChanges.between(step.stale(), entrances);
-    if (closing.isEmpty() || rest.isEmpty()) {
-      closing = List.of();
+    DesiredRules ingressRules = DesiredRules.of(pendingIngressDeletes);
+    RuleChanges rest = RuleChanges.between(step.stale(), ingressRules);
+    if (pendingIngressDeletes.isEmpty() || rest.isEmpty()) {
+      pendingIngressDeletes = List.of();
       return step;
     }
     steps.addFirst(rest);
-    return new RuleChanges(step.missing(), entrances);
+    return new RuleChanges(step.missing(), ingressRules);
   }
 
-  private void begin(RuleChanges step, long nowNanos) {
-    deadlineNanos = nowNanos + PATIENCE.toNanos();
-    remember(step.missing());
+  private void startStep(RuleChanges step, long nowNanos) {
+    deadlineNanos = nowNanos + CONFIRM_TIMEOUT.toNanos();
+    addRequested(step.missing());
     step.missing().rules().stream()
         .filter(rule -> !rule.equals(inUse.get(rule.key())))
         .forEach(rule -> inUse.remove(rule.key()));
     step.stale().rules().forEach(rule -> inUse.remove(rule.key()));
-    // A disconnected switch confirms a deletion only when it returns: nothing waits for that.
+    // Deletions are not awaited, because a disconnected switch confirms them only when it returns.
     step.stale().rules().forEach(rule -> rules.remove(rule.key()));
     step.stale().groups().forEach(group -> groups.remove(group.dpid()));
     commit = CompletableFuture.allOf(step.missing().put(context), step.stale().remove(context));
-    var unused = commit.whenComplete((done, error) -> wake.run());
+    var unused = commit.whenComplete((done, error) -> onCommit.run());
   }
 
   /**
-   * Returns what must be confirmed before the next step, or at the end. A switch that has lost a
-   * rule and refuses it must not keep the others from being served.
+   * Returns what must be confirmed before the next step, or at the end. Rules that are already in
+   * use are checked only at the end, so that a switch that has lost and then rejects one does not
+   * block the steps for other switches.
    */
   private List<Requested> requested() {
     NetworkView view = context.network();

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Traffic that the network should carry from one place to another. Immutable. The constructors fail
- * with an {@link io.vantage.model.InvalidFieldException} if parts do not fit together.
+ * Describes traffic that the network should carry between hosts or ports. Intents are immutable.
+ * The constructors throw an {@link io.vantage.model.InvalidFieldException} if their arguments are
+ * inconsistent.
  */
 public sealed interface Intent {
   /** Owner of all rules and groups of intents, and name of the app. */
@@ -35,8 +36,8 @@ public sealed interface Intent {
    * Sends matching packets from one port to another.
    *
    * @param selector must not match on the ingress port
-   * @param protect whether to keep a second path ready that shares no cable with the first, if
-   *     there is one
+   * @param protect whether to keep a second path ready that shares no link with the first, if there
+   *     is one
    */
   record PointToPoint(
       IntentId id,
@@ -78,8 +79,8 @@ public sealed interface Intent {
   }
 
   /**
-   * Sends matching packets from one port to each of several ports, once, or from any of several
-   * ports to one. The bandwidth is that of all packets together.
+   * Sends matching packets from one port to each of several ports, or from any of several ports to
+   * one. The bandwidth applies to all packets together.
    *
    * @param ingresses exactly one, unless there is exactly one egress
    * @param selector must not match on the ingress port

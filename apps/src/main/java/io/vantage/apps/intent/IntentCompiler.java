@@ -1,6 +1,6 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.forwarding.Pair;
+import io.vantage.apps.forwarding.HostPair;
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.IntentStatus.Route;
@@ -40,7 +40,7 @@ import java.util.function.Function;
  * Compiles intents into rules. The result depends only on the arguments, so it is the same on every
  * replica. The latency of a path is the number of its links.
  *
- * <p>Each rule also matches its ingress port. So paths that share a switch, but no cable, do not
+ * <p>Each rule also matches its ingress port. So paths that share a switch, but no link, do not
  * interfere, and no packet can loop.
  */
 public final class IntentCompiler {
@@ -50,7 +50,7 @@ public final class IntentCompiler {
   private final Topology topology;
   private final Reservations others;
 
-  // What has been found so far, direction by direction.
+  // The result so far. Directions are added one after the other.
   private final List<Route> routes = new ArrayList<>();
   private final SortedMap<Integer, List<FlowRule>> layers = new TreeMap<>();
   private final List<Group> groups = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class IntentCompiler {
   /**
    * Returns the rules for an intent, or why there can be none.
    *
-   * @param known paths that it has had; it keeps them if they still satisfy it
+   * @param known the intent's previous routes, which it keeps if they still satisfy it
    * @param others bandwidth reserved by other intents, without that of this one if it is installed
    */
   public static Compilation compile(
@@ -81,19 +81,19 @@ public final class IntentCompiler {
     return compiler.multiPoint((Intent.MultiPoint) intent);
   }
 
-  /** Returns the paths for which there is room. */
+  /** Returns a path finder that respects the bandwidth reserved so far. */
   private ConstrainedPaths paths() {
     return new ConstrainedPaths(topology, others.plus(reservations));
   }
 
   /** Returns where a host is, if it is known. */
-  static Optional<ConnectPoint> place(HostKey host, Topology topology) {
+  static Optional<ConnectPoint> locationOf(HostKey host, Topology topology) {
     return topology.host(host.mac(), host.vlan()).map(Host::location);
   }
 
   private Compilation hostToHost(Intent.HostToHost hosts) {
-    Optional<ConnectPoint> a = place(hosts.a(), topology);
-    Optional<ConnectPoint> b = place(hosts.b(), topology);
+    Optional<ConnectPoint> a = locationOf(hosts.a(), topology);
+    Optional<ConnectPoint> b = locationOf(hosts.b(), topology);
     if (a.isEmpty() || b.isEmpty()) {
       HostKey unknown = a.isEmpty() ? hosts.a() : hosts.b();
       return new Failed("host " + unknown + " is not known");
@@ -101,7 +101,7 @@ public final class IntentCompiler {
     if (a.equals(b)) {
       return new Failed("both hosts are at port " + a.get()); // no switch sees their packets
     }
-    // On an external switch that has several ports to ours: the nearest will do.
+    // A host on an unmanaged switch can be reached through several of our ports. Use the nearest.
     Optional<Path> nearest =
         hasLink(a.get()) || hasLink(b.get())
             ? new Paths(() -> topology).betweenHosts(a.get(), b.get())
@@ -118,10 +118,10 @@ public final class IntentCompiler {
   /** Connects one port to another, and back if the intent connects hosts. */
   private Compilation connect(ConnectPoint from, ConnectPoint to) {
     try {
-      Route forward = way(paths(), from, to);
+      Route forward = findRoute(paths(), from, to);
       add(List.of(forward), intent.selector());
       if (intent instanceof Intent.HostToHost pair) {
-        add(List.of(back(forward)), pair.reversed().selector());
+        add(List.of(reverseRoute(forward)), pair.reversed().selector());
       }
       return installed();
     } catch (NoPathException e) {
@@ -129,9 +129,9 @@ public final class IntentCompiler {
     }
   }
 
-  private Route way(ConstrainedPaths paths, ConnectPoint from, ConnectPoint to) {
+  private Route findRoute(ConstrainedPaths paths, ConnectPoint from, ConnectPoint to) {
     for (Route route : known) {
-      if (route.ends().equals(List.of(from, to))
+      if (route.endpoints().equals(List.of(from, to))
           && route.unprotected().isEmpty()
           && isAllowed(route, paths)) {
         return route;
@@ -144,7 +144,7 @@ public final class IntentCompiler {
         boolean canFail = !two.primary().links().isEmpty();
         return new Route(two.primary(), Optional.of(two.backup()).filter(path -> canFail), "");
       } catch (NoPathException e) {
-        // One path is better than none, above all when the other has just failed.
+        // Fall back to a single path. This matters most when the other path has just failed.
         unprotected = e.getMessage();
       }
     }
@@ -156,20 +156,25 @@ public final class IntentCompiler {
     return route.paths().stream().allMatch(path -> paths.allows(path, intent.constraints()));
   }
 
-  /** Returns the path back, over the same cables if the constraints allow it. */
-  private Route back(Route forward) {
+  /** Returns the route back, over the same links if the constraints allow it. */
+  private Route reverseRoute(Route forward) {
     ConstrainedPaths paths = paths();
-    Route own = way(paths, forward.path().to(), forward.path().from());
-    if (known.contains(own)) {
-      return own;
+    Route independent = findRoute(paths, forward.path().to(), forward.path().from());
+    if (known.contains(independent)) {
+      return independent;
     }
-    Optional<Path> backup = own.backup().flatMap(any -> forward.backup()).map(Path::reversed);
-    Route same = new Route(forward.path().reversed(), backup, own.unprotected());
-    boolean isAsGood = backup.isPresent() == own.backup().isPresent() && isAllowed(same, paths);
-    return isAsGood ? same : own;
+    Optional<Path> backup =
+        independent.backup().flatMap(any -> forward.backup()).map(Path::reversed);
+    Route mirrored = new Route(forward.path().reversed(), backup, independent.unprotected());
+    boolean isAsGood =
+        backup.isPresent() == independent.backup().isPresent() && isAllowed(mirrored, paths);
+    return isAsGood ? mirrored : independent;
   }
 
-  /** If not all ports can be reached, the others are served all the same. */
+  /**
+   * Compiles a multi-point intent. If some ports cannot be reached, it fails but still gets rules
+   * for the others.
+   */
   private Compilation multiPoint(Intent.MultiPoint ports) {
     ConstrainedPaths allowed = paths();
     if (!known.isEmpty() && known.stream().allMatch(route -> isAllowed(route, allowed))) {
@@ -192,22 +197,24 @@ public final class IntentCompiler {
   }
 
   private static List<Path> partOfTree(Intent.MultiPoint ports, ConstrainedPaths allowed) {
-    boolean out = ports.egresses().size() > 1;
-    Set<ConnectPoint> some = new TreeSet<>(out ? ports.egresses() : ports.ingresses());
+    boolean isFanOut = ports.egresses().size() > 1;
+    Set<ConnectPoint> reachable = new TreeSet<>(isFanOut ? ports.egresses() : ports.ingresses());
     Function<Set<ConnectPoint>, List<Path>> part =
-        ends -> {
+        subset -> {
           try {
             return allowed.tree(
-                out ? ports.ingresses() : ends, out ? ends : ports.egresses(), ports.constraints());
+                isFanOut ? ports.ingresses() : subset,
+                isFanOut ? subset : ports.egresses(),
+                ports.constraints());
           } catch (NoPathException e) {
             return List.of();
           }
         };
-    some.removeIf(end -> part.apply(Set.of(end)).isEmpty());
-    return part.apply(some);
+    reachable.removeIf(end -> part.apply(Set.of(end)).isEmpty());
+    return part.apply(reachable);
   }
 
-  /** Where packets go that come in by one port. */
+  /** The outputs for the packets that arrive at one port. */
   private static final class Hop {
     private final Set<ConnectPoint> exits = new TreeSet<>();
     private int linksLeft;
@@ -215,14 +222,15 @@ public final class IntentCompiler {
   }
 
   /**
-   * Adds one direction.
+   * Adds the rules of one direction.
    *
-   * @param added one way, perhaps with a backup, or several without, which form a tree
+   * @param added either one route, which may have a backup, or several routes without backups that
+   *     form a tree
    */
   private void add(List<Route> added, Match selector) {
     SortedMap<ConnectPoint, Hop> hops = new TreeMap<>();
     for (Route route : added) {
-      follow(route.path(), hops);
+      addHops(route.path(), hops);
       route.backup().ifPresent(backup -> addBackup(route.path(), backup, hops));
     }
     hops.forEach(
@@ -233,7 +241,7 @@ public final class IntentCompiler {
           if (rule.table() == 0 // else the switch has stages, and removes priority tags itself
               && selector.fields().contains(MatchField.UNTAGGED)
               && added.stream().anyMatch(route -> route.path().from().equals(in))) {
-            layer.add(Pair.untagging(rule));
+            layer.add(HostPair.untagging(rule));
           }
         });
     routes.addAll(added);
@@ -241,22 +249,25 @@ public final class IntentCompiler {
     reservations = reservations.plus(Reservations.on(links, intent.constraints().bandwidthMbps()));
   }
 
-  private static void follow(Path path, SortedMap<ConnectPoint, Hop> hops) {
+  private static void addHops(Path path, SortedMap<ConnectPoint, Hop> hops) {
     List<Link> links = path.links();
     ConnectPoint in = path.from();
     for (int i = 0; i <= links.size(); i++) {
-      Hop hop = hops.computeIfAbsent(in, place -> new Hop());
+      Hop hop = hops.computeIfAbsent(in, key -> new Hop());
       hop.exits.add(i < links.size() ? links.get(i).from() : path.to());
       hop.linksLeft = Math.max(hop.linksLeft, links.size() - i);
       in = i < links.size() ? links.get(i).to() : in;
     }
   }
 
-  /** Packets may take the backup; where they come in decides which path they do take. */
+  /**
+   * Adds the hops of a backup path. A fast-failover group on the first switch selects between the
+   * two paths, if the switch supports groups.
+   */
   private void addBackup(Path path, Path backup, SortedMap<ConnectPoint, Hop> hops) {
     Hop entry = hops.get(path.from());
     Set<ConnectPoint> chosen = Set.copyOf(entry.exits);
-    follow(backup, hops);
+    addHops(backup, hops);
     entry.exits.retainAll(chosen);
     DatapathId dpid = path.from().dpid();
     if (hasGroups(dpid)) {

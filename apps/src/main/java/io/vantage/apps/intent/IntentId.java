@@ -16,17 +16,17 @@ public record IntentId(int number) {
     checkArgument(number >= 1 && number <= MAX, "intent number %s is not in 1..%s", number, MAX);
   }
 
-  /** Returns the id of the intent's group; it has at most one on a switch. */
+  /** Returns the ID of the intent's group. An intent has at most one group on each switch. */
   int group() {
     return TableLayout.INTENT_GROUPS + number;
   }
 
-  /** Returns the intent that owns a group; empty if the id is not that of an intent. */
+  /** Returns the intent that owns a group, or empty if the id is not that of an intent. */
   static Optional<IntentId> ofGroup(int group) {
     return ofCookie(group - TableLayout.INTENT_GROUPS);
   }
 
-  /** Returns the intent that owns a rule; empty if the cookie is not that of an intent. */
+  /** Returns the intent that owns a rule, or empty if the cookie is not that of an intent. */
   static Optional<IntentId> ofCookie(long cookie) {
     return cookie >= 1 && cookie <= MAX
         ? Optional.of(new IntentId((int) cookie))

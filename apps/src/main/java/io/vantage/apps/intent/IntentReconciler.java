@@ -27,67 +27,72 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains all intents on the replica that leads the cluster, for as long as it does. Everything
- * it knows comes from replicated state: the intents, their status, and the rules that carry their
- * numbers. Not thread-safe; non-blocking.
+ * Maintains all intents while this replica leads the cluster. It needs no handover from the
+ * previous leader, because everything is in the replicated state: the intents, their statuses, and
+ * the rules that carry their numbers. Non-blocking and not thread-safe.
  */
 final class IntentReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(IntentReconciler.class);
-  private static final int MAX_UNDER_WAY = 256;
+  private static final int MAX_IN_PROGRESS = 256;
   private static final int MAX_PUBLISHING = 64;
-  private static final Duration REVIEW = Duration.ofSeconds(5);
+  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
-  /** By then the view shows what was committed. */
-  private static final Duration CALM = Duration.ofSeconds(1);
+  /** The time after which the view is sure to show what was committed. */
+  private static final Duration VIEW_DELAY = Duration.ofSeconds(1);
 
   private final AppContext context;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
-  private final Runnable wake;
-  private final Map<String, Work> works = new TreeMap<>();
-
-  /** Work that is not settled, also on intents that no longer exist but still have rules. */
-  private final Set<Work> busy = new LinkedHashSet<>();
-
-  /** Intents whose status may have changed. */
-  private final Set<String> marked = new LinkedHashSet<>();
-
-  /** Changes of statuses, at most one per intent. */
-  private final Map<String, CompletableFuture<Void>> publishing = new HashMap<>();
-
-  /** Who owns which rule: two that want the same rule would keep taking it from each other. */
-  private final Map<FlowKey, Work> owners = new HashMap<>();
-
-  private Topology seen;
-  private Optional<Map<IntentId, DesiredRules>> inventory = Optional.empty(); // read when needed
-  private Set<IntentId> strays = Set.of();
-  private boolean released;
-  private long reviewNanos;
+  private final Runnable onProgress;
+  private final Map<String, ManagedIntent> managedIntents = new TreeMap<>();
 
   /**
-   * Takes over, whatever was in progress.
+   * The intents whose installation is unfinished, including deleted intents that still have rules.
+   */
+  private final Set<ManagedIntent> busy = new LinkedHashSet<>();
+
+  /** Intents whose status may have changed. */
+  private final Set<String> dirtyStatuses = new LinkedHashSet<>();
+
+  /** The status updates in flight, at most one per intent. */
+  private final Map<String, CompletableFuture<Void>> publishing = new HashMap<>();
+
+  /**
+   * The owner of each rule. Without it, two intents that need the same rule would keep overwriting
+   * each other.
+   */
+  private final Map<FlowKey, ManagedIntent> owners = new HashMap<>();
+
+  private Topology topology;
+  private Optional<Map<IntentId, DesiredRules>> inventory = Optional.empty(); // read when needed
+  private Set<IntentId> orphans = Set.of();
+  private boolean resourcesReleased;
+  private long nextAuditNanos;
+
+  /**
+   * Takes over from the previous leader.
    *
-   * @param intents an intent is empty if this release cannot read it; its rules stay as they are
-   * @param wake called on any thread when {@link #look} has something to do
+   * @param intents an intent is empty if it is unreadable. Its rules then stay as they are
+   * @param onProgress is called on any thread when {@link #reconcile} has something to do
    */
   IntentReconciler(
       AppContext context,
       AppMap<Optional<Intent>> intents,
       AppMap<IntentStatus> statuses,
-      Runnable wake,
+      Runnable onProgress,
       long nowNanos) {
     this.context = context;
     this.intents = intents;
     this.statuses = statuses;
-    this.wake = wake;
-    this.seen = context.network().topology();
-    this.reviewNanos = nowNanos + REVIEW.toNanos();
+    this.onProgress = onProgress;
+    this.topology = context.network().topology();
+    this.nextAuditNanos = nowNanos + AUDIT_INTERVAL.toNanos();
     takeOver(nowNanos);
   }
 
   /**
-   * Intents that keep their paths come first, then those that worked, so that others leave them
-   * their bandwidth.
+   * Loads all intents. Those that can keep their routes come first, then those that had not failed,
+   * and then the rest. This order lets working intents keep their bandwidth.
    */
   private void takeOver(long nowNanos) {
     for (String key : intents.all().keySet()) {
@@ -96,47 +101,47 @@ final class IntentReconciler {
           .flatMap(entry -> readable(key, entry))
           .ifPresent(entry -> add(key, entry));
     }
-    List<Work> working = new ArrayList<>();
-    List<Work> rest = new ArrayList<>();
-    for (Work work : works.values()) {
-      Optional<IntentStatus> told =
-          statuses.get(work.key).filter(status -> status.version() == work.version());
+    List<ManagedIntent> working = new ArrayList<>();
+    List<ManagedIntent> rest = new ArrayList<>();
+    for (ManagedIntent managed : managedIntents.values()) {
+      Optional<IntentStatus> reported =
+          statuses.get(managed.key).filter(status -> status.version() == managed.version());
       // While an intent is being installed, it is not known which paths its rules serve.
-      told.ifPresent(
+      reported.ifPresent(
           status ->
-              work.trustRules(status.state() == State.INSTALLED ? status.routes() : List.of()));
-      Optional<IntentStatus> worked = told.filter(status -> status.state() != State.FAILED);
-      List<Route> routes = worked.map(IntentStatus::routes).orElse(List.of());
+              managed.trustRules(status.state() == State.INSTALLED ? status.routes() : List.of()));
+      Optional<IntentStatus> healthy = reported.filter(status -> status.state() != State.FAILED);
+      List<Route> routes = healthy.map(IntentStatus::routes).orElse(List.of());
       Compilation result =
           routes.isEmpty()
               ? Installed.NOTHING
-              : IntentCompiler.compile(work.intent(), routes, seen, others(work));
-      if (!routes.isEmpty() && result.wanted().routes().equals(routes)) {
-        take(work, result, nowNanos);
+              : IntentCompiler.compile(managed.intent(), routes, topology, others(managed));
+      if (!routes.isEmpty() && result.desiredState().routes().equals(routes)) {
+        applyCompilation(managed, result, nowNanos);
       } else {
-        (worked.isPresent() ? working : rest).add(work);
+        (healthy.isPresent() ? working : rest).add(managed);
       }
     }
-    working.forEach(work -> compile(work, nowNanos));
-    rest.forEach(work -> compile(work, nowNanos));
+    working.forEach(managed -> compile(managed, nowNanos));
+    rest.forEach(managed -> compile(managed, nowNanos));
     markOrphans();
   }
 
   /** Adds an intent that is new here, with any rules that it already has. */
-  private Work add(String key, Versioned<Intent> entry) {
-    Work work = new Work(key, entry, new Installation(context, wake));
-    DesiredRules shown = shown(work);
-    work.installation.reread(shown);
-    claim(work, shown.rules());
-    works.put(key, work);
-    return work;
+  private ManagedIntent add(String key, Versioned<Intent> entry) {
+    ManagedIntent managed = new ManagedIntent(key, entry, new Installation(context, onProgress));
+    DesiredRules stored = storedRules(managed);
+    managed.installation.resetTo(stored);
+    claim(managed, stored.rules());
+    managedIntents.put(key, managed);
+    return managed;
   }
 
-  /** Gives those of the rules to an intent that have no owner. */
-  private void claim(Work work, Collection<FlowRule> rules) {
+  /** Makes an intent the owner of the given rules, except those that already have an owner. */
+  private void claim(ManagedIntent managed, Collection<FlowRule> rules) {
     for (FlowRule rule : rules) {
-      if (owners.putIfAbsent(rule.key(), work) == null) {
-        work.claims.add(rule.key());
+      if (owners.putIfAbsent(rule.key(), managed) == null) {
+        managed.claims.add(rule.key());
       }
     }
   }
@@ -154,21 +159,21 @@ final class IntentReconciler {
    *
    * @param changed keys of intents that were added, changed or removed
    */
-  void look(Set<String> changed, long nowNanos) {
+  void reconcile(Set<String> changed, long nowNanos) {
     inventory = Optional.empty();
     changed.forEach(key -> read(key, nowNanos));
-    followTopology(nowNanos);
-    if (released) {
-      released = false;
-      works.values().stream()
-          .filter(Work::waitsForOthers)
+    checkTopology(nowNanos);
+    if (resourcesReleased) {
+      resourcesReleased = false;
+      managedIntents.values().stream()
+          .filter(ManagedIntent::isBlockedByOthers)
           .toList()
-          .forEach(work -> compile(work, nowNanos));
+          .forEach(managed -> compile(managed, nowNanos));
     }
     advance(nowNanos);
-    if (nowNanos - reviewNanos >= 0) {
-      reviewNanos = nowNanos + REVIEW.toNanos();
-      review(nowNanos);
+    if (nowNanos - nextAuditNanos >= 0) {
+      nextAuditNanos = nowNanos + AUDIT_INTERVAL.toNanos();
+      audit(nowNanos);
     }
     publish();
   }
@@ -179,13 +184,13 @@ final class IntentReconciler {
     if (stored.isPresent() && now.isEmpty()) {
       return;
     }
-    Optional<Work> known = Optional.ofNullable(works.get(key));
+    Optional<ManagedIntent> known = Optional.ofNullable(managedIntents.get(key));
     if (known.isPresent() && now.filter(e -> e.value().id().equals(known.get().id())).isEmpty()) {
-      works.remove(key);
+      managedIntents.remove(key);
       known.get().withdraw(nowNanos);
       busy.add(known.get());
-      released = true;
-      marked.add(key);
+      resourcesReleased = true;
+      dirtyStatuses.add(key);
     } else if (known.isPresent()) {
       if (known.get().version() != now.get().version()) {
         known.get().redefine(now.get());
@@ -196,130 +201,139 @@ final class IntentReconciler {
     now.ifPresent(entry -> compile(add(key, entry), nowNanos));
   }
 
-  private void followTopology(long nowNanos) {
+  private void checkTopology(long nowNanos) {
     Topology now = context.network().topology();
-    if (now == seen) {
+    if (now == topology) {
       return;
     }
-    TopologyChange change = new TopologyChange(seen, now);
-    seen = now;
-    List<Work> lacking = new ArrayList<>(); // they get what the others leave
-    for (Work work : works.values()) {
-      if (change.harms(work.intent(), work.compilation())) {
-        compile(work, nowNanos);
-      } else if (change.affects(work.intent(), work.compilation())) {
-        lacking.add(work);
+    TopologyChange change = new TopologyChange(topology, now);
+    topology = now;
+    List<ManagedIntent> incomplete =
+        new ArrayList<>(); // compiled last, so that they get only the bandwidth that is left
+    for (ManagedIntent managed : managedIntents.values()) {
+      if (change.invalidates(managed.intent(), managed.compilation())) {
+        compile(managed, nowNanos);
+      } else if (change.affects(managed.intent(), managed.compilation())) {
+        incomplete.add(managed);
       }
     }
-    lacking.forEach(work -> improve(work, nowNanos));
+    incomplete.forEach(managed -> improve(managed, nowNanos));
   }
 
-  /** Compiles an intent that lacks something; if nothing comes of it, what is under way goes on. */
-  private void improve(Work work, long nowNanos) {
-    Compilation result = compiled(work);
+  /**
+   * Compiles an incomplete intent again. If the result is the same, its installation continues
+   * undisturbed.
+   */
+  private void improve(ManagedIntent managed, long nowNanos) {
+    Compilation result = computeCompilation(managed);
     // The rules that a failed intent has kept may be of no use any more.
-    boolean mayKeepRules = result instanceof Failed && !busy.contains(work);
-    if (mayKeepRules || !result.equals(work.compilation())) {
-      take(work, result, nowNanos);
+    boolean mayKeepRules = result instanceof Failed && !busy.contains(managed);
+    if (mayKeepRules || !result.equals(managed.compilation())) {
+      applyCompilation(managed, result, nowNanos);
     }
   }
 
-  private void compile(Work work, long nowNanos) {
-    take(work, compiled(work), nowNanos);
+  private void compile(ManagedIntent managed, long nowNanos) {
+    applyCompilation(managed, computeCompilation(managed), nowNanos);
   }
 
-  private Compilation compiled(Work work) {
-    Compilation result = IntentCompiler.compile(work.intent(), List.of(), seen, others(work));
-    for (FlowRule rule : result.wanted().rules()) {
-      Work owner = owners.getOrDefault(rule.key(), work);
-      if (owner != work) {
+  private Compilation computeCompilation(ManagedIntent managed) {
+    Compilation result =
+        IntentCompiler.compile(managed.intent(), List.of(), topology, others(managed));
+    for (FlowRule rule : result.desiredState().rules()) {
+      ManagedIntent owner = owners.getOrDefault(rule.key(), managed);
+      if (owner != managed) {
         return Failed.takenBy(owner.id());
       }
     }
     return result;
   }
 
-  private void take(Work work, Compilation result, long nowNanos) {
-    if (work.isPaused()) { // what was requested last may never have been committed
-      work.installation.reread(shown(work));
+  private void applyCompilation(ManagedIntent managed, Compilation result, long nowNanos) {
+    if (managed.isPaused()) { // what was requested last may never have been committed
+      managed.installation.resetTo(storedRules(managed));
     }
-    claim(work, result.wanted().rules());
-    Reservations before = work.reservations();
-    boolean hasToAct = work.compiled(result, seen, nowNanos);
-    released |= !before.mbps().isEmpty() && !before.equals(work.reservations());
-    if (hasToAct) {
-      busy.add(work);
-      if (busy.size() <= MAX_UNDER_WAY) {
-        advance(work, nowNanos);
+    claim(managed, result.desiredState().rules());
+    Reservations before = managed.reservations();
+    boolean needsUpdate = managed.setCompilation(result, topology, nowNanos);
+    resourcesReleased |= !before.mbps().isEmpty() && !before.equals(managed.reservations());
+    if (needsUpdate) {
+      busy.add(managed);
+      if (busy.size() <= MAX_IN_PROGRESS) {
+        advance(managed, nowNanos);
       }
     } else {
-      busy.remove(work);
+      busy.remove(managed);
     }
-    marked.add(work.key);
+    dirtyStatuses.add(managed.key);
   }
 
   /** Returns the bandwidth reserved by all other intents. */
-  private Reservations others(Work work) {
+  private Reservations others(ManagedIntent managed) {
     return Reservations.sum(
-        works.values().stream().filter(each -> each != work).map(Work::reservations));
+        managedIntents.values().stream()
+            .filter(each -> each != managed)
+            .map(ManagedIntent::reservations));
   }
 
   private void advance(long nowNanos) {
-    int underWay = 0;
-    for (Work work : List.copyOf(busy)) {
-      if (underWay < MAX_UNDER_WAY && work.isDue(nowNanos)) {
-        advance(work, nowNanos);
-        underWay += busy.contains(work) ? 1 : 0;
+    int inProgress = 0;
+    for (ManagedIntent managed : List.copyOf(busy)) {
+      if (inProgress < MAX_IN_PROGRESS && managed.isDue(nowNanos)) {
+        advance(managed, nowNanos);
+        inProgress += busy.contains(managed) ? 1 : 0;
       }
     }
   }
 
-  private void advance(Work work, long nowNanos) {
-    if (work.isPaused()) {
-      work.resume(shown(work), nowNanos);
+  private void advance(ManagedIntent managed, long nowNanos) {
+    if (managed.isPaused()) {
+      managed.resume(storedRules(managed), nowNanos);
     }
-    Installation.Progress progress = work.installation.advance(nowNanos);
+    Installation.Progress progress = managed.installation.advance(nowNanos);
     if (progress instanceof Installation.Progress.Done) {
-      busy.remove(work);
-      Set<FlowKey> kept = work.installation.keys();
-      released |= work.claims.removeIf(key -> !kept.contains(key) && owners.remove(key, work));
-      work.settled(nowNanos);
+      busy.remove(managed);
+      Set<FlowKey> kept = managed.installation.keys();
+      resourcesReleased |=
+          managed.claims.removeIf(key -> !kept.contains(key) && owners.remove(key, managed));
+      managed.markSettled(nowNanos);
     } else if (progress instanceof Installation.Progress.Stuck stuck) {
-      work.stuck(stuck, nowNanos);
-      busy.remove(work); // others have their turn first
-      busy.add(work);
+      managed.scheduleRetry(stuck, nowNanos);
+      busy.remove(managed); // move it to the end of the queue
+      busy.add(managed);
     }
-    marked.add(work.key);
+    dirtyStatuses.add(managed.key);
   }
 
-  /** Marks the statuses of intents that no longer exist. */
+  /** Marks the statuses of deleted intents for removal. */
   private void markOrphans() {
     Set<String> keys = intents.all().keySet();
-    statuses.all().keySet().stream().filter(key -> !keys.contains(key)).forEach(marked::add);
+    statuses.all().keySet().stream().filter(key -> !keys.contains(key)).forEach(dirtyStatuses::add);
   }
 
   /**
-   * Publishes the status of marked intents, as it is now, to all replicas, as far as limits allow.
-   * If that fails, an intent must be marked again.
+   * Commits the current status of the marked intents, with a limited number of commits in flight.
+   * If a commit fails, the next audit marks the intent again.
    */
   private void publish() {
     publishing.values().removeIf(CompletableFuture::isDone);
-    for (String key : List.copyOf(marked)) {
+    for (String key : List.copyOf(dirtyStatuses)) {
       if (publishing.size() < MAX_PUBLISHING && !publishing.containsKey(key)) {
-        marked.remove(key);
-        Optional<IntentStatus> status = Optional.ofNullable(works.get(key)).map(Work::status);
+        dirtyStatuses.remove(key);
+        Optional<IntentStatus> status =
+            Optional.ofNullable(managedIntents.get(key)).map(ManagedIntent::status);
         if (!status.equals(statuses.get(key))) {
           CompletableFuture<Void> commit =
               status.map(now -> statuses.put(key, now)).orElseGet(() -> statuses.remove(key));
           publishing.put(key, commit);
-          var unused = commit.whenComplete((done, error) -> wake.run());
+          var unused = commit.whenComplete((done, error) -> onProgress.run());
         }
       }
     }
   }
 
-  private DesiredRules shown(Work work) {
-    return inventory().getOrDefault(work.id(), DesiredRules.NOTHING);
+  private DesiredRules storedRules(ManagedIntent managed) {
+    return inventory().getOrDefault(managed.id(), DesiredRules.NOTHING);
   }
 
   private Map<IntentId, DesiredRules> inventory() {
@@ -330,31 +344,34 @@ final class IntentReconciler {
   }
 
   /**
-   * Finds lost rules, rules of intents that do not exist, and what a former leader has published
-   * late.
+   * Finds and repairs lost rules, rules of intents that do not exist, and statuses that a former
+   * leader has committed late.
    */
-  private void review(long nowNanos) {
-    marked.addAll(works.keySet());
+  private void audit(long nowNanos) {
+    dirtyStatuses.addAll(managedIntents.keySet());
     markOrphans();
     inventory = Optional.empty();
-    for (Work work : works.values()) {
-      boolean isCalm =
-          work.wantsRules() && !busy.contains(work) && work.isSettledSince(CALM, nowNanos);
-      if (isCalm && !work.installation.matches(shown(work))) {
-        work.resume(shown(work), nowNanos);
-        busy.add(work);
+    for (ManagedIntent managed : managedIntents.values()) {
+      boolean isStable =
+          managed.needsRules()
+              && !busy.contains(managed)
+              && managed.isSettledSince(VIEW_DELAY, nowNanos);
+      if (isStable && !managed.installation.matches(storedRules(managed))) {
+        managed.resume(storedRules(managed), nowNanos);
+        busy.add(managed);
       }
     }
     Map<IntentId, DesiredRules> unknown = new HashMap<>(inventory());
-    works.values().forEach(work -> unknown.remove(work.id()));
-    busy.forEach(work -> unknown.remove(work.id()));
+    managedIntents.values().forEach(managed -> unknown.remove(managed.id()));
+    busy.forEach(managed -> unknown.remove(managed.id()));
     if (!unknown.isEmpty() && intents.all().containsValue(Optional.<Intent>empty())) {
-      return; // They may be those of an intent that cannot be read.
+      return; // the rules may belong to an unreadable intent
     }
-    // A lagging view may show a rule before its intent: only what is found twice is deleted.
+    // The view may show a rule before its intent, so a rule is deleted only if two audits in a row
+    // find it.
     unknown.entrySet().stream()
-        .filter(entry -> strays.contains(entry.getKey()))
+        .filter(entry -> orphans.contains(entry.getKey()))
         .forEach(entry -> entry.getValue().remove(context));
-    strays = Set.copyOf(unknown.keySet());
+    orphans = Set.copyOf(unknown.keySet());
   }
 }

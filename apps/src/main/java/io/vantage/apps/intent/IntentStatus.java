@@ -8,15 +8,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The status of an intent, reported by the replica that maintains intents. Immutable.
+ * The status of an intent, as the leader of the cluster reports it.
  *
- * @param reason why it has failed or is waiting; otherwise empty
- * @param version version of the entry described; see {@link io.vantage.northbound.AppMap.Versioned}
- * @param routes paths of its packets, one for each direction or branch; empty if it has failed, or
- *     if they have more than {@link #MAX_LINKS} links together
+ * @param reason why the intent has failed or is waiting, or an empty string
+ * @param version the {@linkplain io.vantage.northbound.AppMap.Versioned version} of the stored
+ *     intent that this status describes
+ * @param routes one route for each direction or branch. The list is empty if the intent has failed,
+ *     or if the routes have more than {@link #MAX_LINKS} links in total
  */
 public record IntentStatus(State state, String reason, long version, List<Route> routes) {
-  /** More links would not fit into an entry. */
+  /**
+   * Maximum number of links in a status. More would not fit into one entry of the replicated state.
+   */
   public static final int MAX_LINKS = 500;
 
   public IntentStatus {
@@ -29,19 +32,19 @@ public record IntentStatus(State state, String reason, long version, List<Route>
     INSTALLING,
     /** The switches have confirmed all of its rules. */
     INSTALLED,
-    /** It cannot be satisfied at present; its earlier rules may still work. */
+    /** The intent cannot be satisfied now. Its earlier rules may still work. */
     FAILED
   }
 
   /**
-   * A path that packets take.
+   * The path of one direction or branch of an intent, and its backup.
    *
    * @param backup path that is kept ready in case the first fails
-   * @param unprotected why there is no backup although one was requested; otherwise empty
+   * @param unprotected why there is no backup although one was requested, or an empty string
    */
   public record Route(Path path, Optional<Path> backup, String unprotected) {
     /** Returns where packets come in and leave. */
-    List<ConnectPoint> ends() {
+    List<ConnectPoint> endpoints() {
       return List.of(path.from(), path.to());
     }
 

@@ -19,14 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class IntentWorker {
 
   /** A new leader of the cluster notices its role within this time. */
-  private static final Duration TICK = Duration.ofMillis(50);
+  private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofMillis(50);
 
-  /** Prevents a defect from keeping the processor busy. */
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+  /** The delay after an exception, so that a bug cannot keep the processor busy. */
+  private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(5);
 
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
   private final AppContext context;
-  private final CoalescingTask wakeup;
+  private final CoalescingTask reconcileTask;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
 
@@ -36,7 +36,7 @@ final class IntentWorker {
 
   IntentWorker(AppContext context) {
     this.context = context;
-    wakeup = new CoalescingTask(context, Duration.ZERO, this::look);
+    reconcileTask = new CoalescingTask(context, Duration.ZERO, this::reconcile);
     nextTryNanos = context.nanoTime();
     intents =
         context.map(
@@ -54,13 +54,13 @@ final class IntentWorker {
     intents.onChange(
         (key, intent) -> {
           changed.add(key);
-          wakeup.request();
+          reconcileTask.request();
         });
-    wakeup.follow(event -> concernsIntents(event) && context.leadsCluster());
-    context.every(TICK, this::look);
+    reconcileTask.runOn(event -> isRelevant(event) && context.leadsCluster());
+    context.every(LEADERSHIP_CHECK_INTERVAL, this::reconcile);
   }
 
-  private static boolean concernsIntents(NetworkEvent event) {
+  private static boolean isRelevant(NetworkEvent event) {
     if (event instanceof NetworkEvent.FlowChanged flow) {
       return flow.entry().rule().owner().equals(Intent.OWNER)
           && flow.entry().state() != FlowState.PENDING_ADD;
@@ -72,7 +72,7 @@ final class IntentWorker {
     return CoalescingTask.isTopologyChange(event);
   }
 
-  private void look() {
+  private void reconcile() {
     if (!context.leadsCluster()) {
       reconciler = Optional.empty();
       changed.clear();
@@ -84,14 +84,14 @@ final class IntentWorker {
     }
     Optional<IntentReconciler> before = reconciler;
     reconciler = Optional.empty();
-    nextTryNanos = now + AFTER_FAILURE.toNanos(); // in case one of these throws
+    nextTryNanos = now + FAILURE_BACKOFF.toNanos(); // stays in effect if the code below throws
     Set<String> keys = new HashSet<>(changed);
     changed.removeAll(keys);
-    IntentReconciler mine =
+    IntentReconciler current =
         before.orElseGet(
-            () -> new IntentReconciler(context, intents, statuses, wakeup::request, now));
-    mine.look(keys, now);
-    reconciler = Optional.of(mine);
+            () -> new IntentReconciler(context, intents, statuses, reconcileTask::request, now));
+    current.reconcile(keys, now);
+    reconciler = Optional.of(current);
     nextTryNanos = now;
   }
 }

@@ -10,10 +10,10 @@ import io.vantage.northbound.AppContext;
  */
 @AutoService(App.class)
 public final class Intents implements App {
-  /** Name of the map of intents, by the ids that their owners have chosen. */
+  /** The name of the map of intents. Its keys are the IDs that users have chosen. */
   public static final String MAP = "intents";
 
-  /** Name of the map of their status; see {@link IntentStatus}. */
+  /** The name of the map that holds the {@link IntentStatus} of each intent. */
   public static final String STATUS_MAP = "status";
 
   /** Name of the counter that provides the numbers of intents. */

@@ -6,7 +6,7 @@ import io.vantage.network.HostKey;
 import io.vantage.network.Topology;
 
 /**
- * A change of the topology, as far as it concerns intents.
+ * Decides which intents a change of the topology affects.
  *
  * @param onlyHosts whether switches, ports and links are the same as before
  */
@@ -21,30 +21,33 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
   }
 
   /**
-   * Returns whether an intent must be compiled again: if the change harms it, or if switches, ports
-   * or links have changed and it lacks something. An intent that has everything it requested keeps
-   * its path even if there is a better one now.
+   * Returns whether an intent must be compiled again. That is the case if the change invalidates
+   * its routes, or if the intent is incomplete and switches, ports or links have changed. A
+   * complete intent keeps its path even if there is a better one now.
    *
-   * @param compilation result for the topology before
+   * @param compilation the result for the previous topology
    */
   public boolean affects(Intent intent, Compilation compilation) {
-    return harms(intent, compilation) || (!onlyHosts && !compilation.isComplete());
+    return invalidates(intent, compilation) || (!onlyHosts && !compilation.isComplete());
   }
 
-  /** Returns whether an intent has lost something, or one of its hosts came, moved or went. */
-  boolean harms(Intent intent, Compilation compilation) {
+  /**
+   * Returns whether a route of the intent is broken, or one of its hosts has appeared, moved or
+   * disappeared.
+   */
+  boolean invalidates(Intent intent, Compilation compilation) {
     return (intent instanceof Intent.HostToHost pair && (hasMoved(pair.a()) || hasMoved(pair.b())))
-        || (!onlyHosts && compilation.wanted().routes().stream().anyMatch(this::hasLost));
+        || (!onlyHosts && compilation.desiredState().routes().stream().anyMatch(this::hasLost));
   }
 
   private boolean hasMoved(HostKey host) {
     return before.hosts() != after.hosts()
-        && !IntentCompiler.place(host, before).equals(IntentCompiler.place(host, after));
+        && !IntentCompiler.locationOf(host, before).equals(IntentCompiler.locationOf(host, after));
   }
 
-  /** Returns whether a path or its backup has lost something. */
+  /** Returns whether a path or its backup has lost a link or uses a port that has become worse. */
   private boolean hasLost(Route route) {
-    return route.ends().stream().anyMatch(this::isWorse)
+    return route.endpoints().stream().anyMatch(this::isWorse)
         || route
             .links()
             .anyMatch(
@@ -54,14 +57,14 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
 
   /** Returns whether a port is slower, or its switch uses another version of OpenFlow. */
   private boolean isWorse(ConnectPoint port) {
-    long usual = speedKbps(port, before);
-    return usual == 0 // it was of no use before; its switch may be unknown
-        || speedKbps(port, after) < usual
+    long previous = speedKbps(port, before);
+    return previous == 0 // the port was unusable before, and its switch may be unknown
+        || speedKbps(port, after) < previous
         || after.switches().get(port.dpid()).version()
             != before.switches().get(port.dpid()).version();
   }
 
-  /** Returns the speed that paths can count on; 0 if the port is down or its switch away. */
+  /** Returns the usable speed of a port, or 0 if the port is down or its switch is disconnected. */
   private static long speedKbps(ConnectPoint port, Topology topology) {
     if (!topology.isUp(port) || !topology.connected().contains(port.dpid())) {
       return 0;

@@ -35,66 +35,72 @@ final class MacLearner {
   private static final int IDLE_TIMEOUT_SECONDS = 10;
 
   /**
-   * After this time, a rule ends; after up to three times as long, traffic to a host that has moved
-   * silently is flooded.
+   * The lifetime of a rule. If a host moves silently, traffic to it is flooded again after at most
+   * three times as long.
    */
   private static final int HARD_TIMEOUT_SECONDS = 60;
 
   /** Number of addresses remembered per switch. */
   private static final int CAPACITY = 65_536;
 
-  private static final Duration SOON = Duration.ofMillis(100);
-
-  /** Marks the cookies of this app's rules; the receiver's address in them never has this bit. */
-  private static final long OURS = 1L << 40;
-
-  private final ConcurrentMap<DatapathId, Learned> tables = new ConcurrentHashMap<>();
-  private final AtomicInteger links = new AtomicInteger();
-
-  /** Counts periods of the hard timeout. */
-  private final AtomicInteger age = new AtomicInteger();
-
-  private final AppContext context;
-  private final CoalescingTask ending;
+  private static final Duration FLUSH_DELAY = Duration.ofMillis(100);
 
   /**
-   * What is known of a switch during one mastership, while the links stay the same.
-   *
-   * @param age value of {@link #age} when the table last started over
-   * @param table table for the rules; empty until the network view contains the switch
+   * Marks the cookies of this app's rules. The rest of a cookie is the receiver's MAC address, in
+   * which this multicast bit is never set.
    */
-  private record Learned(Switch of, int links, int age, MacTable ports, OptionalInt table) {}
+  private static final long COOKIE_BIT = 1L << 40;
+
+  private final ConcurrentMap<DatapathId, SwitchTable> tables = new ConcurrentHashMap<>();
+  private final AtomicInteger topologyVersion = new AtomicInteger();
+
+  /** Is incremented once per hard timeout, to age out the learned addresses. */
+  private final AtomicInteger generation = new AtomicInteger();
+
+  private final AppContext context;
+  private final CoalescingTask flushTask;
+
+  /**
+   * The addresses learned on a switch during one mastership, while the links stay the same.
+   *
+   * @param generation the value of the field {@code generation} when the addresses were last aged
+   * @param table the flow table for the rules, or empty until the network view contains the switch
+   */
+  private record SwitchTable(
+      Switch sw, int topologyVersion, int generation, MacTable ports, OptionalInt table) {}
 
   MacLearner(AppContext context) {
     this.context = context;
-    ending = new CoalescingTask(context, SOON, this::endAllRules);
+    flushTask = new CoalescingTask(context, FLUSH_DELAY, this::flushAllRules);
   }
 
   void start() {
     context.onEvent(
         (partition, index, event) -> {
-          // Without its controller, a switch leaves the tree of broadcasts, though its links stay.
+          // Switch events count too, because a disconnected switch leaves the spanning tree
+          // although its links stay.
           if (event instanceof NetworkEvent.LinkChanged
               || event instanceof NetworkEvent.SwitchChanged
               || event instanceof NetworkEvent.PartitionRestored) {
-            links.incrementAndGet();
-            ending.request();
+            topologyVersion.incrementAndGet();
+            flushTask.request();
           }
         });
-    context.every(Duration.ofSeconds(HARD_TIMEOUT_SECONDS), age::incrementAndGet);
+    context.every(Duration.ofSeconds(HARD_TIMEOUT_SECONDS), generation::incrementAndGet);
     context.onPacketIn(this::handle);
-    ending.request(); // those of an earlier start may follow links that have changed since
+    flushTask
+        .request(); // the rules of an earlier instance may follow links that have changed since
   }
 
   /** Deletes rules that follow the old links. Many changes of links are handled together. */
-  private void endAllRules() {
+  private void flushAllRules() {
     long busy =
         context.network().topology().switches().keySet().stream()
             .flatMap(dpid -> context.switchOf(dpid).stream())
-            .filter(each -> !each.removeEphemeral(OURS, OURS))
+            .filter(each -> !each.removeEphemeral(COOKIE_BIT, COOKIE_BIT))
             .count();
     if (busy > 0) {
-      ending.request();
+      flushTask.request();
     }
   }
 
@@ -106,16 +112,16 @@ final class MacLearner {
       return true;
     }
     long tag = (long) EthernetHeader.vlan(frame) << 48;
-    Learned learned = learnedOf(from);
-    MacTable ports = learned.ports;
+    SwitchTable state = stateOf(from);
+    MacTable ports = state.ports;
     int before = ports.get(tag | src);
-    boolean isSettled = true;
+    boolean mayInstall = true;
     if (!EthernetHeader.isMulticast(src)) {
-      if (before != packet.inPort() && !mayReceive(packet)) {
+      if (before != packet.inPort() && !isOnSpanningTree(packet)) {
         return true;
       }
-      isSettled = before == packet.inPort() || endRules(src, before, from);
-      if (isSettled) {
+      mayInstall = before == packet.inPort() || flushRulesTo(src, before, from);
+      if (mayInstall) {
         ports.put(tag | src, packet.inPort());
       }
     }
@@ -128,8 +134,8 @@ final class MacLearner {
       from.flood(packet);
     } else if (port != packet.inPort()) {
       List<Action> output = List.of(new Action.Output(port));
-      if (isSettled && learned.table.isPresent()) {
-        from.installEphemeral(rule(packet, learned.table.getAsInt(), output));
+      if (mayInstall && state.table.isPresent()) {
+        from.installEphemeral(rule(packet, state.table.getAsInt(), output));
       }
       from.packetOut(packet, output);
     }
@@ -137,8 +143,9 @@ final class MacLearner {
   }
 
   /**
-   * Returns the port to a host. Rules of other apps, such as those of segments, may keep its
-   * packets from here for good, so what the network knows of it is taken for learned.
+   * Returns the port that leads to a host. If the address has not been learned, the host's location
+   * in the topology is used, because the rules of other apps, such as segments, may keep its
+   * packets from ever reaching this app.
    */
   private int portTo(long host, PacketIn packet, MacTable ports) {
     int vlan = EthernetHeader.vlan(packet.data());
@@ -155,38 +162,43 @@ final class MacLearner {
   }
 
   /**
-   * Deletes the rules to a host that lead to another port. They may outlast the table's entry, but
-   * OpenFlow 1.0 has to be asked for them, which is too much for every new host.
+   * Deletes the rules that lead to a host's previous port. Such rules can exist even for an address
+   * that is not in the table. On OpenFlow 1.0 that case is ignored, because deleting requires
+   * listing all rules, which is too expensive for every new host.
    *
-   * @return false to try again with the host's next packet, which no rule may keep from coming
+   * @return false if the deletion must be retried with the host's next packet. No rule may be
+   *     installed until then, because it would keep that packet from the controller
    */
-  private static boolean endRules(long host, int port, Switch from) {
+  private static boolean flushRulesTo(long host, int port, Switch from) {
     boolean isNew = port == MacTable.UNKNOWN;
     return (isNew && from.version() == OpenFlowVersion.OF_1_0)
-        || from.removeEphemeral(OURS | host, -1)
+        || from.removeEphemeral(COOKIE_BIT | host, -1)
         || isNew;
   }
 
-  /** A link outside the spanning tree delivers only copies. */
-  private boolean mayReceive(PacketIn packet) {
-    ConnectPoint place = packet.receivedAt();
-    return context.paths().isEdge(place) || context.paths().spanningTree().ports().contains(place);
+  /**
+   * Returns whether the packet came from an edge port or a link of the spanning tree. Other links
+   * deliver only duplicates.
+   */
+  private boolean isOnSpanningTree(PacketIn packet) {
+    ConnectPoint port = packet.receivedAt();
+    return context.paths().isEdge(port) || context.paths().spanningTree().ports().contains(port);
   }
 
-  private Learned learnedOf(Switch from) {
-    int now = links.get();
-    int period = age.get();
-    Learned learned = tables.get(from.id());
-    boolean begin = learned == null || learned.of != from || learned.links != now;
-    if (begin || learned.age != period || learned.table.isEmpty()) {
-      MacTable ports = begin ? new MacTable(CAPACITY) : learned.ports;
-      if (!begin && learned.age != period) {
+  private SwitchTable stateOf(Switch from) {
+    int now = topologyVersion.get();
+    int currentGeneration = generation.get();
+    SwitchTable state = tables.get(from.id());
+    boolean isNew = state == null || state.sw != from || state.topologyVersion != now;
+    if (isNew || state.generation != currentGeneration || state.table.isEmpty()) {
+      MacTable ports = isNew ? new MacTable(CAPACITY) : state.ports;
+      if (!isNew && state.generation != currentGeneration) {
         ports.startGeneration();
       }
-      learned = new Learned(from, now, period, ports, tableOn(from.id()));
-      tables.put(from.id(), learned);
+      state = new SwitchTable(from, now, currentGeneration, ports, tableOn(from.id()));
+      tables.put(from.id(), state);
     }
-    return learned;
+    return state;
   }
 
   private OptionalInt tableOn(DatapathId id) {
@@ -207,7 +219,7 @@ final class MacLearner {
                 ? MatchField.PRIORITY_TAGGED
                 : Field.VLAN_VID.is(EthernetHeader.vlan(frame)))
         .actions(output)
-        .cookie(OURS | EthernetHeader.dst(frame))
+        .cookie(COOKIE_BIT | EthernetHeader.dst(frame))
         .idleTimeoutSeconds(IDLE_TIMEOUT_SECONDS)
         .hardTimeoutSeconds(HARD_TIMEOUT_SECONDS)
         .owner(LearningSwitch.NAME)

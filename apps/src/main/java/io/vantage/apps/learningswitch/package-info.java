@@ -1,6 +1,6 @@
 /**
- * The classic learning switch: each switch learns by itself, from the source addresses it sees, and
- * from the hosts that the network knows if other apps run. It replicates nothing; after a change of
- * leader, learning starts over.
+ * Implements the classic learning switch. Each switch learns from the source addresses that it
+ * sees, and from the hosts that other apps have learned. Nothing is replicated, so a new leader
+ * starts to learn again.
  */
 package io.vantage.apps.learningswitch;

@@ -36,12 +36,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Limits the rate of IP traffic, with one meter per limit. The meter of a host is on the switch to
- * which the host is attached, and counts what it sends and receives together. The meter for other
- * traffic is on every switch with ports to hosts, each of which enforces the limit by itself. The
- * first limit in the list that matches a packet applies. A limit keeps its meter as long as it says
- * the same, wherever it stands in the list. Another rate takes another meter, so that it changes in
- * step with the other lines.
+ * Limits the rate of IP traffic, with one meter per limit. The first limit in the list that matches
+ * a packet applies.
+ *
+ * <p>The meter of a host is on the host's switch, and counts sent and received traffic together.
+ * The meter for other traffic is on every switch with edge ports, and each switch enforces the
+ * limit separately.
+ *
+ * <p>A limit keeps its meter when it moves in the list. A changed rate gets a new meter, so that it
+ * takes effect together with the changes of the other lines.
  */
 @AutoService(App.class)
 public final class Limits implements App {
@@ -51,9 +54,10 @@ public final class Limits implements App {
   private static final int MAX_KBPS = 100_000_000;
 
   /**
-   * The settings.
+   * The settings of the app.
    *
-   * @param limits in order, such as {@code host=10.0.0.1 kbps=1000} or {@code proto=udp kbps=500}
+   * @param limits the limits in order, such as {@code host=10.0.0.1 kbps=1000} or {@code proto=udp
+   *     kbps=500}
    */
   public record Settings(List<String> limits) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of());
@@ -74,7 +78,7 @@ public final class Limits implements App {
       }
       Findings findings = new Findings(network, "limits");
       Set<Long> seen = new HashSet<>();
-      findings.eachLine(
+      findings.forEachLine(
           limits,
           Limit::parse,
           limit -> {
@@ -89,14 +93,14 @@ public final class Limits implements App {
           });
       findings.checkSwitches(sw -> !sw.hasStages(), "nothing is limited there");
       findings.checkBypasses(Stage.LIMITS);
-      return findings.andRefusalsOf(NAME);
+      return findings.withRejectedRulesOf(NAME);
     }
   }
 
   /**
-   * A rate limit.
+   * One rate limit.
    *
-   * @param burstKbits how much may pass at once; 0 lets the switch decide
+   * @param burstKbits the burst size, or 0 to let the switch decide
    */
   private record Limit(TrafficSelector traffic, int kbps, int burstKbits, long cookie) {
     /**
@@ -140,8 +144,8 @@ public final class Limits implements App {
         Settings.DEFAULT,
         settings -> {
           List<Limit> limits = Settings.parse(settings.limits);
-          hosts.follow(limits.stream().map(Limit::traffic));
-          reconciler.want(
+          hosts.track(limits.stream().map(Limit::traffic));
+          reconciler.setDesired(
               (sw, topology) -> {
                 boolean edge = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
                 Predicate<Limit> applies =

@@ -1,2 +1,2 @@
-/** Rate limits for hosts or selected traffic, enforced by the meters of the switches. */
+/** Limits the rate of hosts or selected traffic with the meters of the switches. */
 package io.vantage.apps.limits;

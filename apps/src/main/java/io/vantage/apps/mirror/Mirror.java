@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Makes switches send copies of some packets to another port, in addition to forwarding them. Only
- * packets that the access list and the limits have let pass are copied. The first line of the list
- * that matches a packet applies. The packets of a host are copied at its own switch.
+ * Makes switches send copies of selected packets to another port, in addition to forwarding them.
+ * Only packets that have passed the access list and the limits are copied. The first line that
+ * matches a packet applies. The packets of a host are copied on the host's own switch.
  */
 @AutoService(App.class)
 public final class Mirror implements App {
@@ -31,10 +31,10 @@ public final class Mirror implements App {
   private static final int MAX_MIRRORS = 500;
 
   /**
-   * The settings.
+   * The settings of the app.
    *
-   * @param mirrors in order, such as {@code switch=1 port=2 to=5} or {@code switch=1 host=10.0.0.7
-   *     to=5}
+   * @param mirrors the lines in order, such as {@code switch=1 port=2 to=5} or {@code switch=1
+   *     host=10.0.0.7 to=5}
    */
   public record Settings(List<String> mirrors) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of());
@@ -44,8 +44,8 @@ public final class Mirror implements App {
       mirrors = List.copyOf(mirrors);
     }
 
-    private static List<Copies> parse(List<String> mirrors) {
-      return SettingLine.each("mirrors", mirrors, MAX_MIRRORS, Copies::parse);
+    private static List<MirrorLine> parse(List<String> mirrors) {
+      return SettingLine.each("mirrors", mirrors, MAX_MIRRORS, MirrorLine::parse);
     }
 
     @Override
@@ -55,38 +55,37 @@ public final class Mirror implements App {
       }
       Findings findings = new Findings(network, "mirrors");
       Set<ConnectPoint> remote = MirrorRules.numbers(parse(mirrors)).keySet();
-      findings.eachLine(mirrors, Copies::parse, copies -> check(copies, remote, findings));
+      findings.forEachLine(mirrors, MirrorLine::parse, line -> check(line, remote, findings));
       findings.checkBypasses(Stage.MIRRORS);
-      return findings.andRefusalsOf(NAME);
+      return findings.withRejectedRulesOf(NAME);
     }
 
-    private static void check(Copies copies, Set<ConnectPoint> remote, Findings findings) {
-      ConnectPoint to = copies.to();
-      copies.port().ifPresent(port -> findings.hasPort(new ConnectPoint(to.dpid(), port)));
+    private static void check(MirrorLine line, Set<ConnectPoint> remote, Findings findings) {
+      ConnectPoint to = line.to();
+      line.port().ifPresent(port -> findings.hasPort(new ConnectPoint(to.dpid(), port)));
       findings.hasPort(to);
       findings
           .linkOf(to)
           .ifPresent(
-              far ->
+              peer ->
                   findings.refuse(
                       "port "
                           + to
                           + " has a link to "
-                          + far
+                          + peer
                           + ", so receivers would get every packet twice; nothing is copied"));
-      copies
-          .traffic()
+      line.traffic()
           .ifPresent(
               traffic ->
                   findings.checkHosts(
                       traffic, "only that address is copied, on the analyser's switch"));
-      if (copies.isToItself(findings.topology())) {
+      if (line.mirrorsToItself(findings.topology())) {
         findings.refuse(
             "the host itself is at port "
                 + to
                 + ", and would get every packet twice; nothing is copied");
       }
-      boolean follows = !copies.followed().isEmpty();
+      boolean follows = !line.followedHosts().isEmpty();
       findings.checkSwitches(
           sw -> !sw.hasStages() && (follows || sw.id().equals(to.dpid())),
           follows ? "copies are neither made nor carried there" : "nothing is copied");
@@ -116,12 +115,12 @@ public final class Mirror implements App {
     context.configure(
         Settings.DEFAULT,
         settings -> {
-          List<Copies> mirrors = Settings.parse(settings.mirrors);
-          hosts.follow(mirrors.stream().flatMap(copies -> copies.traffic().stream()));
+          List<MirrorLine> mirrors = Settings.parse(settings.mirrors);
+          hosts.track(mirrors.stream().flatMap(line -> line.traffic().stream()));
           // The rules of all switches follow from the same paths, so these are computed once per
           // topology.
           AtomicReference<MirrorRules> cached = new AtomicReference<>();
-          reconciler.want(
+          reconciler.setDesired(
               (sw, topology) -> {
                 if (cached.get() == null || !cached.get().isFor(topology)) {
                   cached.set(new MirrorRules(mirrors, hosts, topology));

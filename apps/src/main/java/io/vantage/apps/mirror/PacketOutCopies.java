@@ -21,26 +21,26 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Applies the mirrors of a switch to frames that the controller sends out of it without their
- * having passed its tables, such as the first packet of a flow. Thread-safe.
+ * Applies the mirrors of a switch to packet-outs whose frames have not passed that switch's tables,
+ * such as the first packet of a flow. Thread-safe.
  */
 final class PacketOutCopies implements PacketInterceptor {
-  private static final int MAX_PASSED = 65_536;
+  private static final int MAX_SEEN = 65_536;
 
-  /** Longer than a packet waits in the controller. */
-  private static final Duration PASSED = Duration.ofSeconds(4);
+  /** How long a packet-in is remembered. This is longer than any packet waits in the controller. */
+  private static final Duration SEEN_LIFETIME = Duration.ofSeconds(4);
 
   private final NetworkView view;
-  private final ExpiringSet<Passage> passed;
+  private final ExpiringSet<SeenFrame> seen;
 
-  /** The rules of mirrors, the highest priority first. */
+  /** Caches the mirror rules of each switch, sorted by descending priority. */
   private final Map<DatapathId, List<FlowRule>> rules = new ConcurrentHashMap<>();
 
-  private record Passage(DatapathId dpid, int frameHash) {}
+  private record SeenFrame(DatapathId dpid, int frameHash) {}
 
   PacketOutCopies(AppContext context) {
     this.view = context.network();
-    this.passed = new ExpiringSet<>(MAX_PASSED, PASSED, context::nanoTime);
+    this.seen = new ExpiringSet<>(MAX_SEEN, SEEN_LIFETIME, context::nanoTime);
     context.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.FlowChanged changed
@@ -65,9 +65,9 @@ final class PacketOutCopies implements PacketInterceptor {
   @Override
   public boolean onPacketIn(PacketIn packet, Switch from) {
     if (!rulesOn(from.id()).isEmpty()) {
-      Passage passage = new Passage(from.id(), Arrays.hashCode(packet.data()));
-      passed.remove(passage); // so that it counts from now
-      passed.add(passage);
+      SeenFrame frame = new SeenFrame(from.id(), Arrays.hashCode(packet.data()));
+      seen.remove(frame); // restarts its lifetime
+      seen.add(frame);
     }
     return false;
   }
@@ -75,7 +75,7 @@ final class PacketOutCopies implements PacketInterceptor {
   @Override
   public List<Action> copies(DatapathId dpid, byte[] frame) {
     List<FlowRule> mirrors = rulesOn(dpid);
-    if (mirrors.isEmpty() || passed.contains(new Passage(dpid, Arrays.hashCode(frame)))) {
+    if (mirrors.isEmpty() || seen.contains(new SeenFrame(dpid, Arrays.hashCode(frame)))) {
       return List.of();
     }
     PacketFields packet = new PacketFields(PortNumbers.CONTROLLER, 0, frame);

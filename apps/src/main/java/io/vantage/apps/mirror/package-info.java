@@ -1,2 +1,2 @@
-/** Copies the traffic of a port, or selected traffic, to another port of the same switch. */
+/** Copies the traffic of a port, or selected traffic, to the port of an analyser. */
 package io.vantage.apps.mirror;

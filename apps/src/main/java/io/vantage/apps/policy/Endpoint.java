@@ -19,11 +19,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One end of the traffic that a line selects: anybody, some addresses, or a host.
+ * The source or the destination of the traffic that a policy line selects: any address, an IP
+ * prefix, or a host.
  *
- * @param prefix the addresses, or one address of the host
- * @param mac the host's MAC address, if it is named by that
- * @param isHost whether all addresses of the host are meant
+ * @param prefix the IP prefix, or the IP address that names the host
+ * @param mac the MAC address that names the host
+ * @param isHost whether the line applies to all addresses of the host
  */
 public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, boolean isHost) {
   public static final Endpoint ANY = new Endpoint(Optional.empty(), Optional.empty(), false);
@@ -32,7 +33,7 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
 
   private static final Pattern MININET = Pattern.compile("h([1-9]\\d{0,5})");
 
-  /** 10.0.0.0. */
+  /** The address 10.0.0.0, from which Mininet numbers its hosts. */
   private static final int MININET_BASE = 10 << 24;
 
   /** Returns the endpoint for exactly these addresses. */
@@ -63,8 +64,9 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
   }
 
   /**
-   * Returns the name that {@link #parse} takes for a host, if the host looks like Mininet's: it is
-   * in 10.0.0.0/24, or its MAC address is its number, as with {@code mn --mac}.
+   * Returns the name of a host in Mininet, such as h5, if the host seems to be one of Mininet's.
+   * That is the case if its address is in 10.0.0.0/24, or if its MAC address is its number, as with
+   * {@code mn --mac}.
    */
   public static Optional<String> nameOf(Host host) {
     return host.addresses().stream()
@@ -79,52 +81,57 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
 
   /** Returns the IP address by which a host is named. */
   public Optional<InetAddress> hostAddress() {
-    return prefix.filter(any -> isHost).map(IpPrefix::address);
+    return prefix.filter(address -> isHost).map(IpPrefix::address);
   }
 
-  /** Returns the entries of the host in the topology; none unless this is a known host. */
+  /**
+   * Returns the entries of the host in the topology. The list is empty unless this endpoint is a
+   * known host.
+   */
   public List<Host> hosts(Topology topology) {
     return mac.map(topology::hostsWith)
         .or(() -> hostAddress().map(topology::hostsWith))
         .orElse(List.of());
   }
 
-  /** Returns whether packets of an address family can have this end. */
+  /**
+   * Returns whether this endpoint can match IPv4 packets, or IPv6 packets if the argument is false.
+   */
   boolean admits(boolean v4) {
     return isHost || prefix.map(some -> some.isV4() == v4).orElse(true);
   }
 
   /**
-   * Returns the alternative conditions for this end in packets of one address family. A host is
-   * matched by the address that names it, and by its MAC address, which covers addresses that have
-   * never been seen.
+   * Returns the alternative conditions that match this endpoint in packets of one address family. A
+   * host is matched by the IP address that names it, and also by its MAC address, which covers IP
+   * addresses that have not been seen yet.
    *
    * @param eth {@link Field#ETH_SRC} or {@link Field#ETH_DST}
-   * @param ip the IP address of the same end
-   * @param exactly whether to cover nothing but confirmed addresses of one host, as an allow must:
-   *     the host may be a router, or another one may claim its address
+   * @param ip {@link Field#IP_SRC} or {@link Field#IP_DST}, for the same direction
+   * @param strict whether to match only the confirmed addresses of a single host. An allow rule
+   *     needs this, because the host may be a router, or another host may claim its address
    */
   List<List<MatchField>> conditions(
-      boolean v4, Field eth, Field ip, NamedHosts named, boolean exactly) {
+      boolean v4, Field eth, Field ip, NamedHosts named, boolean strict) {
     if (prefix.isEmpty()) {
       return List.of(mac.map(eth::is).stream().toList());
     }
-    List<List<MatchField>> any = new ArrayList<>();
+    List<List<MatchField>> alternatives = new ArrayList<>();
     if (prefix.get().isV4() == v4) {
-      any.add(List.of(ip.is(prefix.get())));
+      alternatives.add(List.of(ip.is(prefix.get())));
     }
     List<Host> hosts = hosts(named.topology());
-    if (isHost && !exactly) {
-      named.macs(this).forEach(each -> any.add(List.of(eth.is(each))));
+    if (isHost && !strict) {
+      named.macs(this).forEach(each -> alternatives.add(List.of(eth.is(each))));
     } else if (hosts.stream().map(Host::mac).distinct().count() == 1) {
       hosts.stream()
           .flatMap(host -> host.addresses().stream())
           .map(IpPrefix::of)
           .filter(other -> other.isV4() == v4 && !other.equals(prefix.get()))
           .sorted(Comparator.comparing(IpPrefix::toString))
-          .forEach(other -> any.add(List.of(eth.is(hosts.get(0).mac()), ip.is(other))));
+          .forEach(other -> alternatives.add(List.of(eth.is(hosts.get(0).mac()), ip.is(other))));
     }
-    return any;
+    return alternatives;
   }
 
   @Override

@@ -34,13 +34,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Collects what keeps the lines of one setting from doing what they say. For one check. */
+/**
+ * Collects the problems that keep the lines of one setting from having their intended effect.
+ * Create a new instance for each check.
+ */
 public final class Findings {
-  /** Switches or lines that a finding names; others are counted. */
-  private static final int NAMED = 3;
+  /** The number of switches that a finding lists by ID. Further ones are only counted. */
+  private static final int MAX_NAMED_SWITCHES = 3;
 
-  /** Characters of a line that each finding repeats; a line can have thousands of findings. */
-  private static final int QUOTED = 200;
+  /**
+   * How many characters of a line a finding quotes. This is limited because one line can have
+   * thousands of findings.
+   */
+  private static final int MAX_QUOTED_LENGTH = 200;
 
   private static final Pattern PREFIX =
       Pattern.compile("(?:^|\\s)(?:src|dst|ip)=(([^\\s/]+)/\\S+)");
@@ -51,14 +57,14 @@ public final class Findings {
   private final String setting;
   private final Set<Finding> found = new LinkedHashSet<>();
   private final Set<Endpoint> unknown = new HashSet<>();
-  private String place;
+  private String context;
 
   public Findings(NetworkView network, String setting) {
     this.network = network;
     this.topology = network.topology();
     this.paths = new Paths(() -> topology);
     this.setting = setting;
-    this.place = setting;
+    this.context = setting;
   }
 
   public Topology topology() {
@@ -69,17 +75,17 @@ public final class Findings {
     return network;
   }
 
-  /** Runs a check on each line; its findings quote the line. */
-  public <T> void eachLine(List<String> lines, Function<String, T> parser, Consumer<T> check) {
+  /** Runs a check on each line. Its findings quote the line. */
+  public <T> void forEachLine(List<String> lines, Function<String, T> parser, Consumer<T> check) {
     for (String line : lines) {
-      place = setting + " '" + Ascii.truncate(line, QUOTED, "...") + "'";
+      context = setting + " '" + Ascii.truncate(line, MAX_QUOTED_LENGTH, "...") + "'";
       check.accept(parser.apply(line));
       checkPrefixes(line);
     }
-    place = setting;
+    context = setting;
   }
 
-  /** Bits beyond a prefix are ignored, which may not be what was meant. */
+  /** Warns of a prefix such as 10.0.0.1/24, whose host bits are ignored. */
   private void checkPrefixes(String line) {
     for (Matcher found = PREFIX.matcher(line); found.find(); ) {
       IpPrefix prefix = IpPrefix.parse(found.group(1));
@@ -89,16 +95,17 @@ public final class Findings {
     }
   }
 
+  /** Records a warning. */
   public void warn(String text) {
-    found.add(new Finding(place + ": " + text, false));
+    found.add(new Finding(context + ": " + text, false));
   }
 
-  /** Records something that can only do harm. */
+  /** Records a harmful finding, for which a change of the settings is refused. */
   public void refuse(String text) {
-    found.add(new Finding(place + ": " + text, true));
+    found.add(new Finding(context + ": " + text, true));
   }
 
-  /** Returns a switch; warns if there is none. */
+  /** Returns a switch, and records a warning if it does not exist. */
   public Optional<SwitchInfo> findSwitch(DatapathId id) {
     Optional<SwitchInfo> sw = Optional.ofNullable(topology.switches().get(id));
     if (sw.isEmpty()) {
@@ -107,7 +114,7 @@ public final class Findings {
     return sw;
   }
 
-  /** Returns whether a port exists; warns if not. */
+  /** Returns whether a port exists, and records a warning if it does not. */
   public boolean hasPort(ConnectPoint port) {
     boolean exists = topology.ports().containsKey(port);
     if (findSwitch(port.dpid()).isPresent() && !exists) {
@@ -121,7 +128,7 @@ public final class Findings {
     return paths.medium(port).stream().filter(other -> !other.equals(port)).findFirst();
   }
 
-  /** Warns of the hosts of some traffic that are not known, once for each. */
+  /** Warns once of each host in a selector that is not known. */
   public void checkHosts(TrafficSelector traffic, String consequence) {
     for (Endpoint end : List.of(traffic.src(), traffic.dst())) {
       if (end.isHost() && end.hosts(topology).isEmpty() && unknown.add(end)) {
@@ -131,9 +138,9 @@ public final class Findings {
   }
 
   /**
-   * Warns of switches that lack something.
+   * Warns of the switches that lack a feature.
    *
-   * @param consequence what follows for them
+   * @param consequence what that means for those switches
    */
   public void checkSwitches(Predicate<SwitchInfo> lacks, String consequence) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
@@ -154,8 +161,14 @@ public final class Findings {
 
   private static String switches(List<DatapathId> ids) {
     String names =
-        ids.stream().limit(NAMED).map(DatapathId::toString).collect(Collectors.joining(", "));
-    String more = ids.size() > NAMED ? " and " + (ids.size() - NAMED) + " more" : "";
+        ids.stream()
+            .limit(MAX_NAMED_SWITCHES)
+            .map(DatapathId::toString)
+            .collect(Collectors.joining(", "));
+    String more =
+        ids.size() > MAX_NAMED_SWITCHES
+            ? " and " + (ids.size() - MAX_NAMED_SWITCHES) + " more"
+            : "";
     return (ids.size() == 1 ? "switch " : "switches ") + names + more;
   }
 
@@ -199,9 +212,10 @@ public final class Findings {
   }
 
   /**
-   * Returns all findings, and one for each reason for which switches have refused an app's rules.
+   * Returns all findings, and adds one for each reason for which switches have rejected rules of
+   * the app.
    */
-  public List<Finding> andRefusalsOf(String owner) {
+  public List<Finding> withRejectedRulesOf(String owner) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
     for (DatapathId dpid : topology.switches().keySet()) {
       DesiredRules.entries(network, dpid, owner)

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The metadata of a fragment on a switch: protocol and ports of the packet, and a bit that marks
- * them as known.
+ * Encodes the label of an IP fragment: the protocol and ports of the whole packet, in the metadata
+ * field of the switch.
  */
 public final class FragmentLabel {
 
@@ -26,6 +26,7 @@ public final class FragmentLabel {
     return PROTOCOLS_WITH_PORTS.contains(protocol);
   }
 
+  /** Returns the label for the fragments of a packet with this protocol and these ports. */
   public static MatchField of(int protocol, int srcPort, int dstPort) {
     return Field.METADATA.is(TableLayout.FRAGMENT_BIT | bits(protocol, srcPort, dstPort), -1);
   }

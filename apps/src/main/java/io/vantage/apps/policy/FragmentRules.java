@@ -22,35 +22,41 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The rules that make a switch apply the rules of others to fragments, too. To a switch, all
- * fragments have port 0, and later ones of IPv6 have another protocol.
+ * Creates the extra rules that make a switch apply other rules to IP fragments too. They are needed
+ * because a switch sees port 0 in every fragment, and a different protocol in IPv6 fragments after
+ * the first.
  *
- * <p>Open vSwitch accepts metadata from the controller. There, fragments that a rule may concern go
- * to the controller, come back with a {@link FragmentLabel}, and match a twin of that rule. On
- * other switches, denying a port denies all fragments of its protocol.
+ * <p>Open vSwitch accepts metadata from the controller. On it, the fragments that a rule may apply
+ * to go to the controller, come back with a {@link FragmentLabel}, and match a <em>fragment
+ * rule</em>: a copy of the rule that matches the label. On other switches, denying a port drops all
+ * fragments of its protocol.
  *
- * @param stage tells the owner's rules that send fragments to the controller from those of others
+ * @param stage gives the owner's rules that send fragments to the controller a priority of their
+ *     own
  */
 public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
-  /** What a switch sees in fragments of TCP. */
+  /** The fields that a switch sees in TCP fragments. */
   private static final List<MatchField> TCP =
       List.of(MatchField.TCP, Field.TCP_SRC.is(0), Field.TCP_DST.is(0));
 
   private static final List<MatchField> UDP =
       List.of(MatchField.UDP, Field.UDP_SRC.is(0), Field.UDP_DST.is(0));
 
-  /** What it sees in all but the first fragment of IPv6. */
-  private static final List<MatchField> LATER = List.of(Field.IP_PROTO.is(Fragment.HEADER));
+  /** The fields that a switch sees in IPv6 fragments after the first. */
+  private static final List<MatchField> LATER_IPV6 = List.of(Field.IP_PROTO.is(Fragment.HEADER));
 
   private static final Set<Field> PORTS =
       Set.of(Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
-  private static final Set<Field> UNTOUCHED_ON_THE_WAY =
+  private static final Set<Field> ADDRESS_FIELDS =
       Set.of(
           Field.IN_PORT, Field.ETH_SRC, Field.ETH_DST, Field.ETH_TYPE, Field.IP_SRC, Field.IP_DST);
 
-  /** A label does not contain these fields, or they take its place. */
-  private static final Set<Field> BEYOND_LABELS =
+  /**
+   * A rule that matches one of these fields gets no fragment rule. The label does not contain the
+   * ICMP fields, and it occupies the metadata.
+   */
+  private static final Set<Field> UNSUPPORTED_FIELDS =
       Set.of(
           Field.METADATA,
           Field.ICMPV4_TYPE,
@@ -58,10 +64,12 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
           Field.ICMPV6_TYPE,
           Field.ICMPV6_CODE);
 
-  /** Returns whether packets can meet a match that their fragments do not. */
-  public static boolean missesFragments(Match match) {
+  /**
+   * Returns whether a match can apply to a whole packet but not to the fragments of that packet.
+   */
+  public static boolean ignoresFragments(Match match) {
     boolean onProtocol = has(match, Set.of(Field.IP_PROTO)) && isIpv6(match);
-    return (onProtocol || has(match, PORTS)) && !has(match, BEYOND_LABELS);
+    return (onProtocol || has(match, PORTS)) && !has(match, UNSUPPORTED_FIELDS);
   }
 
   private static boolean has(Match match, Set<Field> fields) {
@@ -72,14 +80,14 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     return match.fields().contains(MatchField.IPV6);
   }
 
-  /** Returns all rules that are needed in addition to those of others. */
-  public List<FlowRule> beside(List<FlowRule> others) {
-    Set<Match> closed = new HashSet<>();
+  /** Returns the extra rules that the given rules need. */
+  public List<FlowRule> forRules(List<FlowRule> others) {
+    Set<Match> dropped = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (FlowRule rule : others) {
       if (!sw.canResubmit()) {
-        closing(rule).filter(drop -> closed.add(drop.match())).ifPresent(rules::add);
-      } else if (missesFragments(rule.match())) {
+        dropFragments(rule).filter(drop -> dropped.add(drop.match())).ifPresent(rules::add);
+      } else if (ignoresFragments(rule.match())) {
         rules.addAll(labelled(rule));
         fragmentsOf(rule.match()).forEach(each -> rules.add(toController(rule.match(), each)));
       }
@@ -95,59 +103,72 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    */
   private List<FlowRule> labelled(FlowRule rule) {
     MatchField label = FragmentLabel.matching(rule.match());
-    List<Action> onLater =
+    List<Action> laterActions =
         rule.actions().stream().filter(action -> !needsProtocol(action)).toList();
-    if (onLater.equals(rule.actions())) {
-      return List.of(twin(rule, List.of(label)));
+    if (laterActions.equals(rule.actions())) {
+      return List.of(fragmentRule(rule, List.of(label)));
     }
-    FlowRule first = twin(rule, List.of(label, rule.match().get(Field.IP_PROTO).orElseThrow()));
-    FlowRule later = twin(rule.toBuilder().actions(onLater).build(), List.of(label, LATER.get(0)));
+    FlowRule first =
+        fragmentRule(rule, List.of(label, rule.match().get(Field.IP_PROTO).orElseThrow()));
+    FlowRule later =
+        fragmentRule(
+            rule.toBuilder().actions(laterActions).build(), List.of(label, LATER_IPV6.get(0)));
     return isIpv6(rule.match()) ? List.of(first, later) : List.of(first);
   }
 
   private static boolean needsProtocol(Action action) {
     return action instanceof Action.SetField set
         && set.field().field() != Field.METADATA
-        && (PORTS.contains(set.field().field()) || BEYOND_LABELS.contains(set.field().field()));
+        && (PORTS.contains(set.field().field())
+            || UNSUPPORTED_FIELDS.contains(set.field().field()));
   }
 
-  /** Returns a rule that drops all fragments that a denial may concern; empty if it needs none. */
-  private Optional<FlowRule> closing(FlowRule denial) {
+  /**
+   * Returns a rule that drops all fragments to which a drop rule may apply, or empty if none is
+   * needed.
+   */
+  private Optional<FlowRule> dropFragments(FlowRule denial) {
     boolean drops = denial.actions().isEmpty() && denial.gotoTable().isEmpty();
-    return drops && missesFragments(denial.match())
-        ? Optional.of(twin(denial, fragmentsOf(denial.match()).get(0)))
+    return drops && ignoresFragments(denial.match())
+        ? Optional.of(fragmentRule(denial, fragmentsOf(denial.match()).get(0)))
         : Optional.empty();
   }
 
-  /** Returns the same rule with other fields instead of the protocol and the ports. */
-  private FlowRule twin(FlowRule rule, List<MatchField> instead) {
-    List<MatchField> fields = new ArrayList<>(instead);
+  /** Returns a copy of a rule that matches other fields instead of the protocol and the ports. */
+  private FlowRule fragmentRule(FlowRule rule, List<MatchField> replacement) {
+    List<MatchField> fields = new ArrayList<>(replacement);
     rule.match().fields().stream()
         .filter(field -> field.field() != Field.IP_PROTO && !PORTS.contains(field.field()))
         .forEach(fields::add);
-    FlowRule.Builder twin = rule.toBuilder().match(new Match(fields)).owner(owner);
-    return twin.idleTimeoutSeconds(0)
+    FlowRule.Builder builder = rule.toBuilder().match(new Match(fields)).owner(owner);
+    return builder
+        .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)
         .cookie(RuleList.isOfLine(rule) ? rule.cookie() : 0)
         .build();
   }
 
-  /** Returns what a switch sees in fragments of the packets that a match may concern. */
+  /**
+   * Returns the fields that a switch sees in the fragments of packets to which a match may apply.
+   */
   private static List<List<MatchField>> fragmentsOf(Match match) {
     return isIpv6(match)
-        ? List.of(LATER, TCP, UDP)
+        ? List.of(LATER_IPV6, TCP, UDP)
         : List.of(match.fields().contains(MatchField.TCP) ? TCP : UDP);
   }
 
-  private FlowRule toController(Match concerned, List<MatchField> fragments) {
+  private FlowRule toController(Match match, List<MatchField> fragments) {
     List<MatchField> fields = new ArrayList<>(fragments);
     fields.add(FragmentLabel.NONE);
-    concerned.fields().stream()
-        .filter(field -> UNTOUCHED_ON_THE_WAY.contains(field.field()))
+    match.fields().stream()
+        .filter(field -> ADDRESS_FIELDS.contains(field.field()))
         .forEach(fields::add);
-    // Later fragments wait for the first one, so their rule comes after its rule, and goes before.
+    // Later fragments wait for the first one. Their lower priority makes sure that their rule is
+    // added after the rule for first fragments, and deleted before it.
     int priority =
-        TableLayout.FRAGMENT_PRIORITY - 2 * stage.ordinal() - (fragments.equals(LATER) ? 1 : 0);
+        TableLayout.FRAGMENT_PRIORITY
+            - 2 * stage.ordinal()
+            - (fragments.equals(LATER_IPV6) ? 1 : 0);
     return DesiredRules.rule(sw, Stage.ACCESS, priority, new Match(fields), owner)
         .output(PortNumbers.CONTROLLER)
         .cookie(PacketInterceptor.COOKIE)

@@ -19,12 +19,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The hosts that an app's settings name by an IP address. Searches once for those that have not
- * been seen, and remembers the MAC addresses of the others: a host must not escape its policy by
- * staying silent until it is forgotten. For the leader of the cluster, on the app's thread.
+ * Resolves the hosts that an app's settings name by an IP address. It searches once for hosts that
+ * have not been seen. It also stores the MAC addresses of the others, so that a host cannot escape
+ * its policy by staying silent until it is forgotten. Used by the leader of the cluster, on the
+ * app's thread.
  */
 public final class NamedHosts {
-  private static final Duration TIDY = Duration.ofSeconds(5);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_SEARCHES = 100;
 
   private final AppContext context;
@@ -39,18 +40,18 @@ public final class NamedHosts {
             "hosts",
             macs -> macs.stream().map(MacAddress::toString).collect(Collectors.joining(",")),
             text -> Stream.of(text.split(",")).map(MacAddress::parse).toList());
-    context.every(TIDY, this::tidy);
+    context.every(CLEANUP_INTERVAL, this::cleanUpAndSearch);
   }
 
-  /** Takes the traffic that the settings select from now on; thread-safe. */
-  public void follow(Stream<TrafficSelector> selected) {
+  /** Sets the selectors whose hosts are tracked from now on. May be called on any thread. */
+  public void track(Stream<TrafficSelector> selected) {
     Map<String, InetAddress> now = new TreeMap<>();
     selected
         .flatMap(traffic -> Stream.of(traffic.src(), traffic.dst()))
         .flatMap(end -> end.hostAddress().stream())
         .forEach(address -> now.put(address.getHostAddress(), address));
     named = now;
-    context.schedule(Duration.ZERO, this::tidy);
+    context.schedule(Duration.ZERO, this::cleanUpAndSearch);
   }
 
   Topology topology() {
@@ -68,7 +69,10 @@ public final class NamedHosts {
     return now.isEmpty() ? before : now;
   }
 
-  /** Returns the switches to which a host is attached; behind an unmanaged switch, several. */
+  /**
+   * Returns the switches to which a host is attached. There may be several if it is behind an
+   * unmanaged switch.
+   */
   public Set<DatapathId> switchesOf(Endpoint host) {
     Topology topology = topology();
     List<Host> hosts =
@@ -81,7 +85,7 @@ public final class NamedHosts {
         .collect(Collectors.toSet());
   }
 
-  private void tidy() {
+  private void cleanUpAndSearch() {
     if (!context.leadsCluster()) {
       return;
     }

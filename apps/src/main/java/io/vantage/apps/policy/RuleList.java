@@ -23,27 +23,29 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Turns an ordered list of lines, of which the first matching one applies, into the rules of one
- * table. A line is known by what it says, not by its position: its rules carry that as their
- * cookie, and keep their priority as long as the order allows. So a change of the list touches only
- * the lines that differ, and {@link RuleChanges} puts it in an order that is safe.
+ * Turns an ordered list of policy lines, in which the first match applies, into the rules of one
+ * table.
+ *
+ * <p>A line is identified by its content and not by its position. Its rules carry a hash of the
+ * content as their cookie, and keep their priority as long as the order allows. So a change of the
+ * list touches only the lines that differ, and {@link RuleChanges} can apply it in a safe order.
  */
 public final class RuleList {
 
-  /** Where a new list begins, which leaves room for lines in front. */
+  /** The priority of the first line of a new list. It leaves room to insert lines before it. */
   private static final int START = 29_000;
 
-  /** Distance between lines, where there is room. */
+  /** The distance between the priorities of adjacent lines, if there is enough room. */
   private static final int STEP = 8;
 
-  private static final long MARK = 0x70;
-  private static final int MARK_SHIFT = 40;
+  private static final long COOKIE_TAG = 0x70;
+  private static final int COOKIE_TAG_SHIFT = 40;
 
   private final SwitchInfo sw;
   private final Stage stage;
   private final String owner;
 
-  /** By cookie; a line that repeats an earlier one can never apply. */
+  /** The rules of each line, by cookie. A repeated line is left out, because it can never apply. */
   private final Map<Long, List<FlowRule>> lines = new LinkedHashMap<>();
 
   private final List<FlowRule> guards = new ArrayList<>();
@@ -58,17 +60,17 @@ public final class RuleList {
   public static long cookie(String identity) {
     long hash =
         UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
-    return MARK << MARK_SHIFT | (hash & (1L << MARK_SHIFT) - 1);
+    return COOKIE_TAG << COOKIE_TAG_SHIFT | (hash & (1L << COOKIE_TAG_SHIFT) - 1);
   }
 
-  /** Returns whether a rule stands for a line, or for its fragments. */
+  /** Returns whether a rule belongs to a policy line. This includes the line's fragment rules. */
   public static boolean isOfLine(FlowRule rule) {
-    return rule.cookie() >>> MARK_SHIFT == MARK;
+    return rule.cookie() >>> COOKIE_TAG_SHIFT == COOKIE_TAG;
   }
 
   /** Returns whether an event may change the rules of a policy. */
   public static boolean dependsOn(NetworkEvent event) {
-    return CoalescingTask.isTopologyChange(event) || SecondPass.isOf(event);
+    return CoalescingTask.isTopologyChange(event) || SecondPass.isAffectedBy(event);
   }
 
   /**
@@ -105,7 +107,10 @@ public final class RuleList {
     }
   }
 
-  /** Returns the rules, with those for fragments and for the {@link SecondPass}. */
+  /**
+   * Returns the rules of all lines, including their fragment rules and their copies for the {@link
+   * SecondPass}.
+   */
   public List<FlowRule> rules(NetworkView view) {
     if (lines.isEmpty()) {
       return List.of();
@@ -128,20 +133,20 @@ public final class RuleList {
       int priority = priorities[position++];
       line.forEach(rule -> rules.add(rule.toBuilder().priority(priority).build()));
     }
-    List<FlowRule> again = SecondPass.beside(rules, view, sw, stage);
-    rules.addAll(new FragmentRules(sw, stage, owner).beside(rules));
-    rules.addAll(again);
+    List<FlowRule> secondPass = SecondPass.forRules(rules, view, sw, stage);
+    rules.addAll(new FragmentRules(sw, stage, owner).forRules(rules));
+    rules.addAll(secondPass);
     rules.addAll(guards);
     return rules;
   }
 
   /**
-   * Returns descending priorities, of which most are as before.
+   * Assigns descending priorities to the lines, and keeps as many previous priorities as possible.
    *
-   * @param before 0 for a new line
+   * @param before the previous priority of each line, or 0 for a new line
    */
   static int[] priorities(int[] before) {
-    int[] after = longestDescent(before);
+    int[] after = longestDecreasing(before);
     for (int first = 0; first < after.length; first++) {
       if (after[first] != 0) {
         continue;
@@ -152,7 +157,7 @@ public final class RuleList {
       while (end < after.length
           && (after[end] == 0 || high - after[end] < needed * (end - first + 1))) {
         if (after[end] != 0) {
-          needed = STEP / 2; // a line that gives way leaves room for more
+          needed = STEP / 2; // if a line must move anyway, leave gaps for later insertions
         }
         end++;
       }
@@ -173,20 +178,24 @@ public final class RuleList {
   }
 
   /** Returns a longest strictly descending subsequence, with 0 in place of all other values. */
-  private static int[] longestDescent(int[] values) {
-    TreeMap<Integer, Integer> ends = new TreeMap<>(); // positions of the best end of each length
+  private static int[] longestDecreasing(int[] values) {
+    TreeMap<Integer, Integer> ends =
+        new TreeMap<>(); // the index of the last element of the best subsequence of each length, by
+                         // its value
     int[] previous = new int[values.length];
-    for (int at = 0; at < values.length; at++) {
-      if (values[at] != 0) {
-        Map.Entry<Integer, Integer> above = ends.higherEntry(values[at]);
-        previous[at] = above == null ? -1 : above.getValue();
-        Optional.ofNullable(ends.floorKey(values[at])).ifPresent(ends::remove);
-        ends.put(values[at], at);
+    for (int index = 0; index < values.length; index++) {
+      if (values[index] != 0) {
+        Map.Entry<Integer, Integer> above = ends.higherEntry(values[index]);
+        previous[index] = above == null ? -1 : above.getValue();
+        Optional.ofNullable(ends.floorKey(values[index])).ifPresent(ends::remove);
+        ends.put(values[index], index);
       }
     }
     int[] kept = new int[values.length];
-    for (int at = ends.isEmpty() ? -1 : ends.firstEntry().getValue(); at >= 0; at = previous[at]) {
-      kept[at] = values[at];
+    for (int index = ends.isEmpty() ? -1 : ends.firstEntry().getValue();
+        index >= 0;
+        index = previous[index]) {
+      kept[index] = values[index];
     }
     return kept;
   }

@@ -16,16 +16,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A packet whose destination a load balancer has rewritten passes the tables of its switch again,
- * so that a virtual address is no way around a policy for the real one. The access list applies in
- * full. Limits and mirrors have seen the packet already, so only a rule for the real destination,
- * which could not match before, has an effect.
+ * Creates the rules for a packet's second pass through the tables of a switch. The load balancer
+ * resubmits a packet after it has rewritten the destination, so that a virtual address cannot be
+ * used to bypass a policy for the real address.
+ *
+ * <p>The access list applies in full. Limits and mirrors have already seen the packet, so only
+ * their rules for the real destination apply, which could not match in the first pass.
  */
 public final class SecondPass {
   private static final MatchField MARKED =
       Field.METADATA.is(TableLayout.SECOND_PASS_BIT, TableLayout.SECOND_PASS_BIT);
 
-  /** Actions that begin it, on a switch that {@linkplain SwitchInfo#canResubmit can}. */
+  /**
+   * The actions that start the second pass, on a switch that {@linkplain SwitchInfo#canResubmit can
+   * resubmit}.
+   */
   public static final List<Action> BEGIN =
       List.of(
           new Action.SetField(Field.METADATA.is(TableLayout.SECOND_PASS_BIT, -1)),
@@ -45,9 +50,10 @@ public final class SecondPass {
   }
 
   /**
-   * Returns whether the second pass of a switch, or the services that take it, may have changed.
+   * Returns whether an event may have changed the second pass of a switch, or the services that use
+   * it.
    */
-  static boolean isOf(NetworkEvent event) {
+  static boolean isAffectedBy(NetworkEvent event) {
     return event instanceof NetworkEvent.FlowChanged changed
         && (changed.entry().rule().priority() == TableLayout.SECOND_PASS_PRIORITY
             || isService(changed.entry().rule()));
@@ -58,11 +64,13 @@ public final class SecondPass {
   }
 
   /**
-   * Returns the rules that apply a list in the second pass, if its stage is skipped.
+   * Returns the copies of a policy's rules for the second pass. There are none unless the second
+   * pass skips the policy's stage.
    *
-   * @param rules the highest priority first
+   * @param rules sorted by descending priority
    */
-  static List<FlowRule> beside(List<FlowRule> rules, NetworkView view, SwitchInfo sw, Stage stage) {
+  static List<FlowRule> forRules(
+      List<FlowRule> rules, NetworkView view, SwitchInfo sw, Stage stage) {
     if (view.flow(skip(sw, stage, "").key()).isEmpty()) {
       return List.of();
     }
@@ -70,7 +78,7 @@ public final class SecondPass {
         DesiredRules.rulesOn(view, sw.id(), SecondPass::isService)
             .map(rule -> Match.of(MatchField.IPV4, rule.match().get(Field.IP_DST).orElseThrow()))
             .toList();
-    List<FlowRule> again = new ArrayList<>();
+    List<FlowRule> copies = new ArrayList<>();
     int needed = 0;
     for (FlowRule rule : rules) {
       Match match = rule.match();
@@ -78,20 +86,20 @@ public final class SecondPass {
         continue;
       }
       int priority = rule.priority() + TableLayout.SECOND_PASS_OFFSET;
-      boolean isElsewhere =
+      boolean isForOtherAddress =
           match.get(Field.IP_DST).isPresent() && services.stream().noneMatch(match::overlaps);
-      if (isElsewhere || match.get(Field.ETH_DST).isPresent()) {
-        again.add(rule.toBuilder().match(match.and(MARKED)).priority(priority).build());
-        needed = again.size();
-      } else { // it has applied already, and hides the lines that follow
+      if (isForOtherAddress || match.get(Field.ETH_DST).isPresent()) {
+        copies.add(rule.toBuilder().match(match.and(MARKED)).priority(priority).build());
+        needed = copies.size();
+      } else { // the rule has applied in the first pass, so its copy only hides the lines below
 
-        again.add(
+        copies.add(
             DesiredRules.rule(sw, stage, priority, match.and(MARKED), rule.owner())
                 .cookie(rule.cookie())
                 .gotoTable(sw.tableAfter(stage))
                 .build());
       }
     }
-    return again.subList(0, needed);
+    return copies.subList(0, needed);
   }
 }

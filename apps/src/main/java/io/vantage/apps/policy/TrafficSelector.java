@@ -19,11 +19,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * IP traffic selected by its ends, protocol and ports; empty fields match anything. It covers IPv4
- * and IPv6, as far as prefixes and the protocol allow.
+ * Selects IP traffic by its source, destination, protocol and ports. Empty fields match anything.
+ * It covers both IPv4 and IPv6, unless a prefix or the protocol restricts it to one family.
  *
- * @param bothWays whether source and destination may be swapped; the ports are not
- * @param protocol condition on the IP protocol
+ * @param bothWays whether source and destination may be swapped. The ports are never swapped
+ * @param protocol the condition on the IP protocol
  */
 public record TrafficSelector(
     Endpoint src,
@@ -33,7 +33,7 @@ public record TrafficSelector(
     Optional<Integer> srcPort,
     Optional<Integer> dstPort) {
 
-  /** Keys of a {@link SettingLine} that select traffic, in the order of the alphabet. */
+  /** The keys of a {@link SettingLine} that select traffic, in alphabetical order. */
   public static final Set<String> KEYS = keysAnd();
 
   private static final Optional<MatchField> TCP = Optional.of(MatchField.TCP);
@@ -61,7 +61,7 @@ public record TrafficSelector(
         "proto=icmp is for IPv4 only, icmpv6 for IPv6 only");
   }
 
-  /** Returns the keys that select traffic, and others. */
+  /** Returns the keys that select traffic together with the given keys. */
   public static SortedSet<String> keysAnd(String... others) {
     SortedSet<String> keys =
         new TreeSet<>(List.of("host", "ip", "src", "dst", "proto", "sport", "dport"));
@@ -114,7 +114,10 @@ public record TrafficSelector(
         : Field.IP_PROTO.is(SettingLine.number(value, 0, 255, rule));
   }
 
-  /** Returns the address families of packets that can have all of this: true for IPv4. */
+  /**
+   * Returns the address families that the arguments allow: true stands for IPv4, and false for
+   * IPv6.
+   */
   private static List<Boolean> families(Endpoint src, Endpoint dst, Optional<MatchField> protocol) {
     return Stream.of(true, false)
         .filter(v4 -> src.admits(v4) && dst.admits(v4))
@@ -127,24 +130,26 @@ public record TrafficSelector(
     return Optional.of(src).filter(end -> bothWays && end.isHost());
   }
 
-  /** Returns a text that is the same for equal selectors only, in every process. */
+  /** Returns a text that identifies this selector, and is the same on every replica. */
   public String identity() {
     return List.of(src, src.isHost(), dst, dst.isHost(), bothWays, protocol, srcPort, dstPort)
         .toString();
   }
 
   /**
-   * Returns the matches for this traffic, with the hosts as they are known now.
+   * Returns the matches for this traffic, based on the hosts as they are known now.
    *
-   * @param exactly whether to match too little rather than too much, as an allow must
+   * @param strict whether to match too little rather than too much, as an allow rule must
    */
-  public List<Match> matches(NamedHosts hosts, boolean exactly) {
+  public List<Match> matches(NamedHosts hosts, boolean strict) {
     Set<Match> matches = new LinkedHashSet<>();
-    for (List<Endpoint> ends :
+    for (List<Endpoint> endpoints :
         bothWays ? List.of(List.of(src, dst), List.of(dst, src)) : List.of(List.of(src, dst))) {
       for (boolean v4 : families(src, dst, protocol)) {
-        for (var from : ends.get(0).conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, exactly)) {
-          for (var to : ends.get(1).conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, exactly)) {
+        for (var from :
+            endpoints.get(0).conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, strict)) {
+          for (var to :
+              endpoints.get(1).conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, strict)) {
             matches.add(match(v4, Stream.concat(from.stream(), to.stream()).toList()));
           }
         }
@@ -153,9 +158,12 @@ public record TrafficSelector(
     return List.copyOf(matches);
   }
 
-  /** Returns the match for the protocol and ports of this traffic between other ends. */
-  public Match match(boolean v4, List<MatchField> ends) {
-    List<MatchField> fields = new ArrayList<>(ends);
+  /**
+   * Returns a match for the protocol and ports of this selector, with the given conditions on the
+   * addresses.
+   */
+  public Match match(boolean v4, List<MatchField> endpoints) {
+    List<MatchField> fields = new ArrayList<>(endpoints);
     fields.add(v4 ? MatchField.IPV4 : MatchField.IPV6);
     protocol.ifPresent(fields::add);
     boolean tcp = protocol.equals(TCP);

@@ -1,8 +1,7 @@
 /**
- * Shared by the apps that want rules on switches: settings written as lines, the traffic and hosts
- * that they select, the rules for an ordered list of them ({@link
- * io.vantage.apps.policy.RuleList}), the difference between what is requested and what is wanted
- * ({@link io.vantage.apps.support.RuleChanges}), and its reconciler ({@link
- * io.vantage.apps.support.RuleReconciler}).
+ * Provides what the policy apps (acl, limits, mirror, balancer and segments) have in common:
+ * selecting traffic ({@link io.vantage.apps.policy.TrafficSelector}), turning an ordered list of
+ * lines into rules ({@link io.vantage.apps.policy.RuleList}), and checking settings against the
+ * network ({@link io.vantage.apps.policy.Findings}).
  */
 package io.vantage.apps.policy;

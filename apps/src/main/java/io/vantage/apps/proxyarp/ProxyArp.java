@@ -39,16 +39,17 @@ public final class ProxyArp implements App {
       PacketIn packet, Switch from, AppContext context, Neighbours neighbours) {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     ConnectPoint ingress = packet.receivedAt();
-    if (parsed.isEmpty() || !isOfNeighbours(parsed.get()) || !context.isEdge(ingress)) {
+    if (parsed.isEmpty() || !isAddressResolution(parsed.get()) || !context.isEdge(ingress)) {
       return false;
     }
     EthernetFrame frame = parsed.get();
-    neighbours.meet(frame, ingress);
-    // A unicast request asks whether a host is still there: only the host can answer that.
+    neighbours.learnSender(frame, ingress);
+    // A unicast request checks whether a host is still there, so only the host itself may answer
+    // it.
     return frame.dst().isMulticast() && neighbours.answer(frame, packet, from);
   }
 
-  private static boolean isOfNeighbours(EthernetFrame frame) {
+  private static boolean isAddressResolution(EthernetFrame frame) {
     return frame.payload() instanceof Arp
         || (frame.payload() instanceof Ip ip
             && (ip.transport() instanceof NeighbourSolicitation

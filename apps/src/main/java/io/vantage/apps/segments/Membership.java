@@ -17,10 +17,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The VLAN of everything that belongs to a segment. All else is in VLAN 0. Immutable.
+ * Assigns ports and hosts to the VLANs of their segments. Everything else is in VLAN 0. It is not
+ * modified after it has been built.
  *
- * @param ports VLAN of the untagged frames at a port
- * @param hosts VLAN of the untagged frames of a host, at any port
+ * @param ports the VLAN of the untagged frames at each port
+ * @param hosts the VLAN of the untagged frames of each host, at any port
  */
 record Membership(
     SortedMap<ConnectPoint, Integer> ports,
@@ -32,7 +33,7 @@ record Membership(
   /** A port that carries a VLAN with its tag. */
   record Trunk(ConnectPoint port, int vlan) {}
 
-  /** Returns a membership to fill. */
+  /** Returns a new, empty membership that the caller can fill. */
   static Membership empty() {
     return new Membership(
         new TreeMap<>(),
@@ -75,8 +76,8 @@ record Membership(
   }
 
   /**
-   * Starts at an id derived from the name, so that few ids change when segments are added or
-   * removed.
+   * Finds a free VLAN ID. The search starts at a hash of the name, so that few IDs change when
+   * segments are added or removed.
    */
   private static int freeVlan(String name, Map<Object, String> owners) {
     int vlan = Math.floorMod(name.hashCode(), Segment.MAX_VLAN) + 1;
@@ -111,7 +112,10 @@ record Membership(
     return new Membership(ports, hosts, all);
   }
 
-  /** Returns a line of words such as {@code p10=1/3}: kind, VLAN and member. */
+  /**
+   * Returns the stored form: words such as {@code p10=1/3}, each with the kind of member (port,
+   * host or trunk), the VLAN and the member.
+   */
   String text() {
     List<String> words = new ArrayList<>();
     ports.forEach((port, vlan) -> words.add("p" + vlan + "=" + text(port)));

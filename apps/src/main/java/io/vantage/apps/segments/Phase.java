@@ -9,11 +9,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What all switches do with segments at one step of a {@link Rollout}.
+ * The configuration of all switches during one step of a {@link Rollout}.
  *
- * @param sending decides which VLAN frames get where they come in
- * @param other members receive the frames of their VLAN in this one, too
- * @param reserved VLANs that only members may use
+ * @param sending decides which VLAN a frame gets when it enters the network
+ * @param other a second membership, whose VLANs the members also receive
+ * @param reserved the VLANs that only members may use
  */
 record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) {
   /** Returns the phase in which nothing changes. */
@@ -26,7 +26,10 @@ record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) 
     return new TreeSet<>(List.of(sending.vlanOf(host, port), other.vlanOf(host, port)));
   }
 
-  /** Returns the same for a host that is no member by its address. */
+  /**
+   * Returns the VLANs whose frames leave a port untagged, for hosts that are not members by their
+   * MAC address.
+   */
   SortedSet<Integer> vlansOf(ConnectPoint port) {
     return new TreeSet<>(List.of(sending.vlanOf(port), other.vlanOf(port)));
   }
@@ -41,8 +44,8 @@ record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) 
   }
 
   /**
-   * Returns whether segments decide on a host's VLAN: it is neither on a trunk nor in a foreign
-   * VLAN.
+   * Returns whether the segments determine a host's VLAN. They do not if the host is on a trunk, or
+   * in a VLAN that no segment uses.
    */
   boolean assigns(Host host) {
     return host.vlan() == 0

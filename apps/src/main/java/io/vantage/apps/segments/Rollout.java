@@ -19,42 +19,38 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A change of segments in phases, such that at every moment, hosts that are together before and
- * after reach each other, and hosts that are apart before and after do not. Each phase begins when
- * all switches have confirmed the last one, and its frames have arrived.
+ * Plans a change of segments in phases. At every moment, hosts that share a segment both before and
+ * after the change reach each other, and hosts that are apart both before and after do not. A phase
+ * begins when all switches have confirmed the previous one and its frames have drained.
  *
- * <p>A member moves as in a two-phase update (Reitblatt et al., SIGCOMM 2012): it receives its new
- * VLAN as well, then sends in it, then ceases to receive the old one. That is safe unless a VLAN
- * gains and loses members at once, as when two segments swap their IDs. So those who would join
- * such a VLAN wait in a spare one until the others have left, together with all who come from the
- * same VLAN. Immutable.
+ * <p>A member moves as in a two-phase update (Reitblatt et al., SIGCOMM 2012). First it also
+ * receives its new VLAN, then it sends in the new VLAN, and finally it stops receiving the old one.
+ * This is unsafe if a VLAN gains and loses members at once, for example when two segments swap
+ * their IDs. So members that would join such a VLAN first move to a spare VLAN, and wait there
+ * until the others have left.
  *
  * @param via the membership between the two moves
  */
 record Rollout(Membership from, Membership via, Membership to) {
   private record Move(int from, int to) {}
 
-  static Rollout steady(Membership members) {
-    return new Rollout(members, members, members);
-  }
-
-  /** Plans a change, with the hosts where they are known to be. */
+  /** Plans a change, based on the current locations of the hosts. */
   static Rollout plan(Membership from, Membership to, Topology topology) {
     Map<ConnectPoint, Move> ports = new TreeMap<>();
     Stream.of(from, to)
         .flatMap(members -> members.ports().keySet().stream())
         .forEach(port -> ports.put(port, new Move(from.vlanOf(port), to.vlanOf(port))));
-    Map<MacAddress, ConnectPoint> places = new HashMap<>();
-    topology.hosts().forEach(host -> places.put(host.mac(), host.location()));
-    Function<MacAddress, ConnectPoint> placeOf =
-        host -> places.getOrDefault(host, ConnectPoint.NOWHERE);
+    Map<MacAddress, ConnectPoint> locations = new HashMap<>();
+    topology.hosts().forEach(host -> locations.put(host.mac(), host.location()));
+    Function<MacAddress, ConnectPoint> locationOf =
+        host -> locations.getOrDefault(host, ConnectPoint.NOWHERE);
     Map<MacAddress, Move> hosts = new TreeMap<>();
     Stream.of(from, to)
         .flatMap(members -> members.hosts().keySet().stream())
         .forEach(
             host -> {
-              ConnectPoint place = placeOf.apply(host);
-              hosts.put(host, new Move(from.vlanOf(host, place), to.vlanOf(host, place)));
+              ConnectPoint location = locationOf.apply(host);
+              hosts.put(host, new Move(from.vlanOf(host, location), to.vlanOf(host, location)));
             });
 
     Set<Integer> losing = new HashSet<>();
@@ -72,23 +68,23 @@ record Rollout(Membership from, Membership via, Membership to) {
         IntStream.iterate(Segment.MAX_VLAN, vlan -> vlan > 0, vlan -> vlan - 1)
             .filter(vlan -> !used.contains(vlan))
             .iterator();
-    Map<Move, Integer> stops = new HashMap<>();
-    Function<Move, Integer> stop =
+    Map<Move, Integer> viaVlans = new HashMap<>();
+    Function<Move, Integer> viaVlan =
         move ->
             move.from != move.to && losing.contains(move.to) && spare.hasNext()
                 ? spare.next()
                 : move.to;
 
     Membership via = Membership.empty();
-    ports.forEach((port, move) -> via.ports().put(port, stops.computeIfAbsent(move, stop)));
-    hosts.forEach((host, move) -> via.hosts().put(host, stops.computeIfAbsent(move, stop)));
+    ports.forEach((port, move) -> via.ports().put(port, viaVlans.computeIfAbsent(move, viaVlan)));
+    hosts.forEach((host, move) -> via.hosts().put(host, viaVlans.computeIfAbsent(move, viaVlan)));
     via.ports().values().removeIf(vlan -> vlan == 0);
     via.hosts()
         .entrySet()
-        .removeIf( // hosts that follow their port from here on
+        .removeIf( // from now on, these hosts get the VLAN of their port
             host ->
                 !to.hosts().containsKey(host.getKey())
-                    && host.getValue() == via.vlanOf(placeOf.apply(host.getKey())));
+                    && host.getValue() == via.vlanOf(locationOf.apply(host.getKey())));
     to.trunks().stream()
         .filter(trunk -> from.trunks().contains(trunk) || !losing.contains(trunk.vlan()))
         .forEach(via.trunks()::add);
@@ -101,9 +97,9 @@ record Rollout(Membership from, Membership via, Membership to) {
     reserved.addAll(via.vlans());
     reserved.addAll(to.vlans());
     // Ports outside segments carry all VLANs that no segment has, as trunks do.
-    Membership first = from.and(carriedAnyway(to, from));
-    Membership middle = via.and(carriedAnyway(from, to));
-    Membership last = to.and(carriedAnyway(from, to));
+    Membership first = from.and(implicitTrunks(to, from));
+    Membership middle = via.and(implicitTrunks(from, to));
+    Membership last = to.and(implicitTrunks(from, to));
     List<Phase> phases = new ArrayList<>(List.of(Phase.steady(from)));
     Consumer<Phase> add =
         phase -> {
@@ -121,7 +117,7 @@ record Rollout(Membership from, Membership via, Membership to) {
     return phases;
   }
 
-  private static Stream<Trunk> carriedAnyway(Membership trunked, Membership other) {
+  private static Stream<Trunk> implicitTrunks(Membership trunked, Membership other) {
     Set<Integer> owned = other.vlans();
     return trunked.trunks().stream()
         .filter(trunk -> !owned.contains(trunk.vlan()) && other.vlanOf(trunk.port()) == 0);

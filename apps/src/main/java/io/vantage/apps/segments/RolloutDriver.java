@@ -20,21 +20,24 @@ import java.util.concurrent.CompletableFuture;
  */
 final class RolloutDriver {
 
-  private static final Duration SWEEP = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long frames of the last phase may be on their way, or in the caches of a switch. */
-  private static final Duration DRAIN = Duration.ofMillis(100);
+  /**
+   * How long frames of the previous phase may still be in transit, or match the cached flows of a
+   * switch.
+   */
+  private static final Duration DRAIN_TIME = Duration.ofMillis(100);
 
-  private volatile Membership wanted = Membership.NONE;
+  private volatile Membership target = Membership.NONE;
   private final SegmentGuard guard;
   private final AppContext context;
   private final RuleReconciler reconciler;
   private final RolloutStore store;
 
   // Used on the app's thread only.
-  private CompletableFuture<?> begun = CompletableFuture.completedFuture(true);
-  private long followedVersion;
-  private boolean hasFollowed;
+  private CompletableFuture<?> pendingStart = CompletableFuture.completedFuture(true);
+  private long appliedVersion;
+  private boolean hasApplied;
 
   RolloutDriver(AppContext context) {
     this.context = context;
@@ -44,44 +47,47 @@ final class RolloutDriver {
   }
 
   void start() {
-    CoalescingTask follow = new CoalescingTask(context, Duration.ZERO, this::follow);
+    CoalescingTask reconcileTask = new CoalescingTask(context, Duration.ZERO, this::reconcile);
     context.configure(
         Segments.Settings.DEFAULT,
         settings -> {
-          wanted = Membership.parse(settings.segments());
-          follow.request();
+          target = Membership.parse(settings.segments());
+          reconcileTask.request();
         });
-    store.onChange(follow::request);
-    context.every(SWEEP, this::follow);
+    store.onChange(reconcileTask::request);
+    context.every(CHECK_INTERVAL, this::reconcile);
     context.intercept(guard);
   }
 
-  /** Follows the stored rollout; the leader begins the next one when it is done. */
-  private void follow() {
+  /**
+   * Applies the current phase of the stored rollout. If that rollout is done and the settings have
+   * changed, the leader starts the next one.
+   */
+  private void reconcile() {
     Optional<Progress> stored = store.read();
     if (stored.isEmpty() && store.exists()) {
       return;
     }
     Membership settled = stored.map(last -> last.rollout().to()).orElse(Membership.NONE);
     if (stored.map(Progress::isDone).orElse(true)
-        && (!settled.equals(wanted) || wasCleared(settled))) {
-      followedVersion = 0;
-      reconciler.want(reconciler::present);
-      if (context.leadsCluster() && begun.isDone()) {
-        begun = store.begin(plan(settled));
+        && (!settled.equals(target) || wasCleared(settled))) {
+      appliedVersion = 0;
+      reconciler.setDesired(reconciler::present);
+      if (context.leadsCluster() && pendingStart.isDone()) {
+        pendingStart = store.begin(plan(settled));
       }
       return;
     }
-    hasFollowed = true;
+    hasApplied = true;
     long version = stored.map(Progress::version).orElse(-1L);
-    if (version != followedVersion) {
-      followedVersion = version;
+    if (version != appliedVersion) {
+      appliedVersion = version;
       Phase now = stored.map(Progress::phase).orElse(guard.phase());
-      boolean isOn =
+      boolean isEnabled =
           stored.filter(last -> !last.isDone() || !settled.equals(Membership.NONE)).isPresent();
       guard.enter(now);
-      reconciler.want(
-          (sw, topology) -> desired(sw, topology, now, isOn),
+      reconciler.setDesired(
+          (sw, topology) -> desired(sw, topology, now, isEnabled),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
     }
     Phase phase = guard.phase();
@@ -89,16 +95,13 @@ final class RolloutDriver {
       Topology topology = context.network().topology();
       topology.hosts().stream()
           .filter(phase::assigns)
-          .forEach(host -> transfer(host, phase, topology));
+          .forEach(host -> moveToVlans(host, phase, topology));
     }
   }
 
   /** Returns whether the rules were deleted while the app was stopped. */
   private boolean wasCleared(Membership settled) {
-    return !hasFollowed
-        && context.leadsCluster()
-        && !settled.equals(Membership.NONE)
-        && !hasRules();
+    return !hasApplied && context.leadsCluster() && !settled.equals(Membership.NONE) && !hasRules();
   }
 
   private boolean hasRules() {
@@ -110,17 +113,20 @@ final class RolloutDriver {
   /** Plans the rollout of the desired membership. Without rules, nobody is in a segment yet. */
   private Rollout plan(Membership settled) {
     return Rollout.plan(
-        hasRules() ? settled : Membership.NONE, wanted, context.network().topology());
+        hasRules() ? settled : Membership.NONE, target, context.network().topology());
   }
 
   private void advance(Progress confirmed) {
-    context.schedule(DRAIN, () -> store.advance(confirmed));
+    context.schedule(DRAIN_TIME, () -> store.advance(confirmed));
   }
 
-  /** Egress groups go before the rules that they lead to. */
-  private DesiredRules desired(SwitchInfo sw, Topology topology, Phase now, boolean isOn) {
+  /**
+   * Returns the desired rules of a switch. When segments are turned off, the egress groups are
+   * deleted before the rules that they lead to.
+   */
+  private DesiredRules desired(SwitchInfo sw, Topology topology, Phase now, boolean isEnabled) {
     NetworkView view = context.network();
-    if (isOn) {
+    if (isEnabled) {
       return new SegmentRules(sw, now).all(view, topology, context.paths());
     }
     return view.groups(sw.id()).stream()
@@ -130,30 +136,30 @@ final class RolloutDriver {
   }
 
   /**
-   * Makes a host known, with its addresses, in the VLANs that it receives. Only then is it
-   * forgotten in any other.
+   * Records a host, with its addresses, in each VLAN that it receives. Only after that is it
+   * removed from a VLAN that it has left.
    */
-  private void transfer(Host host, Phase phase, Topology topology) {
+  private void moveToVlans(Host host, Phase phase, Topology topology) {
     Set<Integer> vlans = phase.vlansOf(host.mac(), host.location());
     boolean canTag = topology.switches().get(host.location().dpid()).canResubmit();
-    boolean isTransferred = true;
+    boolean isComplete = true;
     for (int vlan : vlans) {
       Optional<Host> known = topology.host(host.mac(), vlan);
-      boolean lacks =
+      boolean isMissing =
           known
               .map(
-                  there ->
-                      there.location().equals(host.location())
-                          && !there.addresses().containsAll(host.addresses()))
+                  entry ->
+                      entry.location().equals(host.location())
+                          && !entry.addresses().containsAll(host.addresses()))
               .orElse(true);
-      if (lacks && (canTag || vlan == 0)) {
-        isTransferred = false;
+      if (isMissing && (canTag || vlan == 0)) {
+        isComplete = false;
         context.learn(
             new Host(
                 host.mac(), vlan, host.addresses(), host.location(), context.clock().millis()));
       }
     }
-    if (isTransferred && !vlans.contains(host.vlan())) {
+    if (isComplete && !vlans.contains(host.vlan())) {
       context.forget(host);
     }
   }

@@ -1,6 +1,8 @@
 package io.vantage.apps.segments;
 
+import com.google.common.base.Splitter;
 import io.vantage.apps.policy.RuleList;
+import io.vantage.concurrent.Async;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.northbound.AppContext;
@@ -14,32 +16,50 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The latest rollout and its phase in the replicated state, so that the next leader continues it. A
- * rollout may be larger than an entry: its parts are written first, and then the one entry that
- * names them. Confined to the app's thread.
+ * Stores the latest rollout and its current phase in the replicated state, so that a new leader can
+ * continue it. A rollout may be too large for one entry, so its parts are written first, and then a
+ * header that names them. Must be used only on the app's thread.
  */
 final class RolloutStore {
   private static final String MAP = "rollout";
 
-  /** Holds the name of the rollout, the number of its parts, its phase and its last phase. */
+  /** The key of the {@link Header}. */
   private static final String PROGRESS = "progress";
 
   private static final int PART_LENGTH = 40_000;
 
   /**
-   * The state of a rollout.
+   * A rollout and how far it has come.
    *
-   * @param version of the stored progress
+   * @param version the version of the stored header
    */
   record Progress(
-      String name, int parts, Rollout rollout, List<Phase> phases, int at, long version) {
+      String name, int parts, Rollout rollout, List<Phase> phases, int phaseIndex, long version) {
     Phase phase() {
-      return phases.get(Math.min(at, phases.size() - 1));
+      return phases.get(Math.min(phaseIndex, phases.size() - 1));
     }
 
     /** Returns whether all switches have confirmed the last phase. */
     boolean isDone() {
-      return at == phases.size();
+      return phaseIndex == phases.size();
+    }
+  }
+
+  /**
+   * The stored form of a {@link Progress}. It names the rollout, whose parts are in other entries.
+   */
+  private record Header(String name, int parts, int phaseIndex, int phases) {
+    static Header parse(String text) {
+      String[] words = text.split(" ", -1);
+      return new Header(
+          words[0],
+          Integer.parseInt(words[1]),
+          Integer.parseInt(words[2]),
+          Integer.parseInt(words[3]));
+    }
+
+    String text() {
+      return name + " " + parts + " " + phaseIndex + " " + phases;
     }
   }
 
@@ -50,16 +70,16 @@ final class RolloutStore {
     this.map = context.map(MAP, Function.identity(), Function.identity());
   }
 
-  /** Registers a listener, which any thread calls after each change. */
+  /** Registers a listener that is called after each change, on any thread. */
   void onChange(Runnable listener) {
     map.onChange((key, value) -> listener.run());
   }
 
-  /** Returns whether a rollout is under way. */
-  static boolean isUnderWay(NetworkView view) {
+  /** Returns whether a rollout is in progress. */
+  static boolean isInProgress(NetworkView view) {
     return view.state(new StateKey(Segments.NAME, StateKey.ofMap(MAP), PROGRESS))
-        .map(entry -> entry.value().split(" "))
-        .filter(words -> !words[2].equals(words[3]))
+        .map(entry -> Header.parse(entry.value()))
+        .filter(header -> header.phaseIndex != header.phases)
         .isPresent();
   }
 
@@ -68,20 +88,23 @@ final class RolloutStore {
     return map.get(PROGRESS).isPresent();
   }
 
-  /** Returns the latest rollout; empty if there is none, or this replica lacks parts of it yet. */
+  /**
+   * Returns the latest rollout, or empty if there is none, or this replica lacks parts of it yet.
+   */
   Optional<Progress> read() {
     known =
         map.versioned(PROGRESS)
-            .flatMap(stored -> read(stored.value().split(" "), stored.version()));
+            .flatMap(stored -> read(Header.parse(stored.value()), stored.version()));
     return known;
   }
 
-  private Optional<Progress> read(String[] words, long version) {
-    String name = words[0];
-    int parts = Integer.parseInt(words[1]);
-    int at = Integer.parseInt(words[2]);
+  private Optional<Progress> read(Header header, long version) {
+    String name = header.name;
+    int parts = header.parts;
+    int phaseIndex = header.phaseIndex;
     if (known.isPresent() && known.get().name.equals(name)) {
-      return known.map(same -> new Progress(name, parts, same.rollout, same.phases, at, version));
+      return known.map(
+          same -> new Progress(name, parts, same.rollout, same.phases, phaseIndex, version));
     }
     List<String> texts =
         IntStream.range(0, parts)
@@ -91,37 +114,35 @@ final class RolloutStore {
     return Optional.of(texts)
         .filter(all -> all.size() == parts)
         .map(all -> Rollout.read(String.join("", all)))
-        .map(rollout -> new Progress(name, parts, rollout, rollout.phases(), at, version));
+        .map(rollout -> new Progress(name, parts, rollout, rollout.phases(), phaseIndex, version));
   }
 
-  /** Stores a rollout in place of the one that was read last, unless that has changed. */
+  /** Stores a new rollout, unless the stored one has changed since it was last read. */
   CompletableFuture<?> begin(Rollout rollout) {
     String text = rollout.text();
     String name = Long.toHexString(RuleList.cookie(text));
     String before = known.map(Progress::name).orElse(name);
     long version = known.map(Progress::version).orElse(0L);
     List<CompletableFuture<?>> puts = new ArrayList<>();
-    for (int at = 0; at < text.length(); at += PART_LENGTH) {
-      puts.add(
-          map.put(
-              name + "/" + puts.size(),
-              text.substring(at, Math.min(text.length(), at + PART_LENGTH))));
+    for (String part : Splitter.fixedLength(PART_LENGTH).split(text)) {
+      puts.add(map.put(name + "/" + puts.size(), part));
     }
     map.all().keySet().stream()
         .filter(key -> Stream.of(PROGRESS, name, before).noneMatch(key::startsWith))
         .forEach(map::remove);
     Progress first = new Progress(name, puts.size(), rollout, rollout.phases(), 0, version);
-    return CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new))
-        .thenCompose(done -> write(first, 0));
+    return Async.allOf(puts).thenCompose(done -> write(first, 0));
   }
 
-  /** Goes on to the next phase, unless somebody has done so already. */
+  /** Advances to the next phase, unless that has happened already. */
   void advance(Progress progress) {
-    var unused = write(progress, progress.at + 1);
+    var unused = write(progress, progress.phaseIndex + 1);
   }
 
-  private CompletableFuture<Boolean> write(Progress of, int at) {
+  private CompletableFuture<Boolean> write(Progress progress, int phaseIndex) {
     return map.putIf(
-        PROGRESS, of.name + " " + of.parts + " " + at + " " + of.phases.size(), of.version);
+        PROGRESS,
+        new Header(progress.name, progress.parts, phaseIndex, progress.phases.size()).text(),
+        progress.version);
   }
 }

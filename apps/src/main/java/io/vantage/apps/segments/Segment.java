@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * A group of hosts that reach each other and no others.
  *
- * @param vlan VLAN id of its frames inside the network and on trunks; 0 for any free one
+ * @param vlan VLAN ID of its frames inside the network and on trunks, or 0 for any free one
  * @param ports ports whose untagged frames belong to it
  * @param trunks ports that carry its frames with their tag
  * @param hosts hosts whose untagged frames belong to it, at any port
@@ -61,10 +61,10 @@ record Segment(
         list(line, "hosts", Segment::host));
   }
 
-  private static <T> Set<T> list(SettingLine line, String key, Function<String, T> reader) {
+  private static <T> Set<T> list(SettingLine line, String key, Function<String, T> parser) {
     Function<String, Set<T>> all =
         value ->
-            Arrays.stream(value.split(",", -1)).map(reader).collect(Collectors.toUnmodifiableSet());
+            Arrays.stream(value.split(",", -1)).map(parser).collect(Collectors.toUnmodifiableSet());
     return line.value(key, all).orElse(Set.of());
   }
 
@@ -95,12 +95,12 @@ record Segment(
       findings
           .linkOf(port)
           .ifPresent(
-              far ->
+              peer ->
                   findings.warn(
                       "port "
                           + port
                           + " has a link to "
-                          + far
+                          + peer
                           + "; links carry all segments, so it is no member"));
     }
     SortedSet<MacAddress> unknown = new TreeSet<>(hosts);

@@ -21,15 +21,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Keeps segments apart in the controller where a switch does not: it has just connected, a port is
- * new, or it cannot have an egress table. Runs on the event loops of switches.
+ * Enforces the segments in the controller, for the cases in which a switch does not: it has just
+ * connected, a port is new, or it cannot have an egress table. Runs on the event loops of the
+ * switches.
  */
 final class SegmentGuard implements PacketInterceptor {
-  /** Longer than a frame waits in the controller. */
-  private static final Duration HELD = Duration.ofSeconds(4);
+  /** An upper bound for the time that a frame waits in the controller. */
+  private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(4);
 
-  /** Ample time for the leader to install a host's rules. */
-  private static final int FIRST_SECONDS = 2;
+  /**
+   * The lifetime of the temporary rule for a new host. It gives the leader enough time to install
+   * the permanent rules.
+   */
+  private static final int TEMPORARY_RULE_SECONDS = 2;
 
   private final AppContext context;
   private volatile Phase phase = Phase.steady(Membership.NONE);
@@ -39,7 +43,7 @@ final class SegmentGuard implements PacketInterceptor {
     this.context = context;
   }
 
-  /** Returns what the switches do now. */
+  /** Returns the phase that the switches are in now. */
   Phase phase() {
     return phase;
   }
@@ -49,85 +53,96 @@ final class SegmentGuard implements PacketInterceptor {
     phase = next;
   }
 
-  /** Drops packets of members that have no tag. Lets answers reach a new host at once. */
+  /**
+   * Drops packets that do not have the VLAN of their sender's segment. For a new host, installs a
+   * temporary rule so that replies reach it at once.
+   */
   @Override
   public boolean onPacketIn(PacketIn packet, Switch from) {
-    Phase now = phase;
-    ConnectPoint place = packet.receivedAt();
-    if (packet.cookie() == COOKIE || now.reserved().isEmpty() || !context.paths().isEdge(place)) {
+    Phase current = phase;
+    ConnectPoint port = packet.receivedAt();
+    if (packet.cookie() == COOKIE
+        || current.reserved().isEmpty()
+        || !context.paths().isEdge(port)) {
       return false; // packets for interceptors only, such as fragments, are not tagged yet
     }
     Optional<Host> sender =
         EthernetFrame.parse(packet.data())
-            .map(frame -> Neighbours.sender(frame, place))
-            .filter(now::assigns);
+            .map(frame -> Neighbours.sender(frame, port))
+            .filter(current::assigns);
     if (sender.isEmpty()) {
       return false;
     }
     Host host = sender.get();
-    if (!now.vlansOf(host.mac(), place).contains(host.vlan())) {
+    if (!current.vlansOf(host.mac(), port).contains(host.vlan())) {
       return true;
     }
-    if (!host.mac().isMulticast() && context.isEdge(place)) {
-      meet(host, now, from);
+    if (!host.mac().isMulticast() && context.isEdge(port)) {
+      learnHost(host, current, from);
     }
     return false;
   }
 
-  private void meet(Host host, Phase now, Switch at) {
+  private void learnHost(Host host, Phase current, Switch from) {
     Topology topology = context.network().topology();
-    SwitchInfo sw = topology.switches().get(at.id());
+    SwitchInfo sw = topology.switches().get(from.id());
     List<Host> known = topology.hostsAt(host.location());
     boolean isNew = known.stream().noneMatch(each -> each.mac().equals(host.mac()));
     boolean differs =
-        now.isMember(host.mac()) || known.stream().anyMatch(each -> now.isMember(each.mac()));
+        current.isMember(host.mac())
+            || known.stream().anyMatch(each -> current.isMember(each.mac()));
     if (isNew && differs && sw != null && sw.canResubmit()) {
-      at.installEphemeral(
-          new SegmentRules(sw, now).firstTo(host).hardTimeoutSeconds(FIRST_SECONDS).build());
+      from.installEphemeral(
+          new SegmentRules(sw, current)
+              .temporaryRuleTo(host)
+              .hardTimeoutSeconds(TEMPORARY_RULE_SECONDS)
+              .build());
     }
     context.learn(host);
   }
 
   /**
-   * An output that is still plain passes no egress table, so it is for frames outside segments
-   * only.
+   * Removes the outputs that could leak a frame between segments. A plain output does not pass the
+   * egress table, so on an edge port it is allowed only for traffic outside all segments.
    */
   @Override
   public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
-    Phase now = phase;
+    Phase current = phase;
     boolean isResubmitted = actions.contains(new Action.Output(PortNumbers.TABLE));
-    if (now.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {
+    if (current.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {
       return actions;
     }
-    if (context.nanoTime() - changedNanos < HELD.toNanos() && isOutdated(frame, now)) {
+    if (context.nanoTime() - changedNanos < MAX_HOLD_TIME.toNanos() && isOutdated(frame, current)) {
       return List.of();
     }
-    boolean isOfSegment = now.reserved().contains(EthernetHeader.vlan(frame));
+    boolean isOfSegment = current.reserved().contains(EthernetHeader.vlan(frame));
     MacAddress to = new MacAddress(EthernetHeader.dst(frame));
-    Predicate<ConnectPoint> isClosed =
-        port -> context.paths().isEdge(port) && (isOfSegment || !now.vlansOf(to, port).contains(0));
+    Predicate<ConnectPoint> isBlocked =
+        port ->
+            context.paths().isEdge(port) && (isOfSegment || !current.vlansOf(to, port).contains(0));
     return actions.stream()
         .filter(
             action ->
                 !(action instanceof Action.Output output
                     && PortNumbers.mayHaveHost(output.port())
-                    && isClosed.test(new ConnectPoint(dpid, output.port()))))
+                    && isBlocked.test(new ConnectPoint(dpid, output.port()))))
         .toList();
   }
 
   /**
-   * Returns whether a frame has waited until its sender has left its VLAN, which others may join.
+   * Returns whether the sender has left the frame's VLAN while the frame waited. Other hosts may
+   * have joined that VLAN since.
    */
-  private boolean isOutdated(byte[] frame, Phase now) {
+  private boolean isOutdated(byte[] frame, Phase current) {
     int vlan = EthernetHeader.vlan(frame);
     List<Host> sender =
         context.network().topology().hostsWith(new MacAddress(EthernetHeader.src(frame)));
-    return (vlan == 0 || now.reserved().contains(vlan))
+    return (vlan == 0 || current.reserved().contains(vlan))
         && !sender.isEmpty()
         && sender.stream()
             .noneMatch(
                 host ->
-                    now.isTrunk(host.location(), vlan)
-                        || now.vlansOf(host.mac(), host.location()).contains(vlan));
+                    current.isTrunk(host.location(), vlan)
+                        || current.vlansOf(host.mac(), host.location()).contains(vlan));
   }
 }

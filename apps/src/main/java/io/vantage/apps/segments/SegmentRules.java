@@ -27,10 +27,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rules of all segments on one switch. In the segments stage, frames that come in at the edge
- * get the VLAN of their segment, and those with a VLAN that is not theirs are dropped. The {@link
- * Egress} table lets frames out only where their VLAN belongs, and removes the tag there. A switch
- * that cannot have that table only drops: the frames of members, and all with their tags.
+ * Computes the rules of all segments on one switch.
+ *
+ * <p>In the segments table, a frame from an edge port gets the VLAN of its segment, and a frame
+ * with the VLAN of another segment is dropped. The {@link Egress} table lets a frame out only at
+ * the ports of its VLAN, and removes the tag there. A switch that cannot have an egress table drops
+ * all frames of members, and all frames with the VLAN of a segment.
  */
 final class SegmentRules {
   // Priorities in the segments stage, above a base.
@@ -47,8 +49,8 @@ final class SegmentRules {
   private static final int TO_PORT = 3;
   private static final int OTHERS_TO_HOST = 4;
   private static final int TO_HOST = 5;
-  private static final int AS_IT_IS = 6;
-  private static final int FIRST_TO_HOST = 7;
+  private static final int UNCHANGED = 6;
+  private static final int TEMPORARY_TO_HOST = 7;
 
   private static final int TAG = 0x8100;
 
@@ -62,55 +64,55 @@ final class SegmentRules {
   }
 
   /**
-   * Returns all desired rules and groups. They come in three steps, each once the switch has
-   * confirmed the last: the egress table, the groups that lead there, and the rules that tag. Until
-   * then, members are cut off.
+   * Returns all desired rules and groups. They are added in three steps, each after the switch has
+   * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
+   * tag frames. Until then, members are blocked.
    */
   DesiredRules all(NetworkView view, Topology topology, Paths paths) {
     List<ConnectPoint> ports = topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
-    phase.reserved().forEach(vlan -> add(sorting(FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
+    phase.reserved().forEach(vlan -> add(ingress(FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
     if (Egress.of(view, sw.id()).ports().isEmpty()) {
-      cutOff(paths);
+      blockMembers(paths);
     } else {
       ports.stream()
           .filter(port -> !paths.isEdge(port))
-          .forEach(link -> goOn(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
-      sort();
+          .forEach(link -> addGoto(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
+      addIngressRules();
     }
     if (!sw.canResubmit()) {
       return DesiredRules.of(List.copyOf(rules));
     }
-    enterEgress();
+    addEgressEntry();
     for (ConnectPoint port : ports) {
       if (paths.isEdge(port)) {
-        deliver(port, topology.hostsAt(port));
+        addEgressRules(port, topology.hostsAt(port));
       } else {
-        add(egress(AS_IT_IS, port).output(port.port()));
+        add(egress(UNCHANGED, port).output(port.port()));
       }
     }
-    boolean isEntered =
+    boolean hasEgressEntry =
         view.flow(Egress.entry(sw.id()))
             .filter(rule -> rule.state() == FlowState.ADDED)
             .isPresent();
     List<Group> groups =
         ports.stream()
-            .filter(any -> isEntered)
+            .filter(any -> hasEgressEntry)
             .map(port -> Egress.group(sw.id(), port.port(), Segments.NAME))
             .toList();
     return new DesiredRules(List.copyOf(rules), List.of(), groups);
   }
 
-  private void cutOff(Paths paths) {
+  private void blockMembers(Paths paths) {
     for (MacAddress host : phase.sending().hosts().keySet()) {
-      add(sorting(MEMBER_HOST, Field.ETH_SRC.is(host)));
-      add(sorting(MEMBER_HOST, Field.ETH_DST.is(host)));
+      add(ingress(MEMBER_HOST, Field.ETH_SRC.is(host)));
+      add(ingress(MEMBER_HOST, Field.ETH_DST.is(host)));
     }
     phase.sending().ports().keySet().stream()
         .filter(port -> isHere(port) && paths.isEdge(port))
-        .forEach(port -> add(sorting(CLOSED_PORT, Field.IN_PORT.is(port.port()))));
+        .forEach(port -> add(ingress(CLOSED_PORT, Field.IN_PORT.is(port.port()))));
   }
 
-  private void sort() {
+  private void addIngressRules() {
     Membership members = phase.sending();
     members.hosts().forEach((host, vlan) -> tag(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
     members
@@ -119,14 +121,14 @@ final class SegmentRules {
             (port, vlan) -> {
               if (isHere(port)) {
                 tag(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
-                add(sorting(CLOSED_PORT, Field.IN_PORT.is(port.port())));
+                add(ingress(CLOSED_PORT, Field.IN_PORT.is(port.port())));
               }
             });
     members.trunks().stream()
         .filter(trunk -> isHere(trunk.port()))
         .forEach(
             trunk ->
-                goOn(
+                addGoto(
                     MEMBER_PORT,
                     List.of(),
                     Field.IN_PORT.is(trunk.port().port()),
@@ -135,30 +137,33 @@ final class SegmentRules {
 
   private void tag(int priority, MatchField member, int vlan) {
     Action set = new Action.SetField(Field.VLAN_VID.is(vlan));
-    goOn(priority, List.of(new Action.PushVlan(TAG), set), member, MatchField.UNTAGGED);
-    goOn(priority, List.of(set), member, MatchField.PRIORITY_TAGGED);
+    addGoto(priority, List.of(new Action.PushVlan(TAG), set), member, MatchField.UNTAGGED);
+    addGoto(priority, List.of(set), member, MatchField.PRIORITY_TAGGED);
   }
 
   /**
-   * A frame that is to leave passes the segments stage again, since a rule in an early table may
-   * have sent it out before. If it has a tag by now, that must be one that its sender may have.
+   * Adds the rules that lead outgoing frames to the egress table. Such a frame passes the segments
+   * table again, because a rule in an earlier table may have sent it out before it was checked. If
+   * it already has a tag, that must be a VLAN that its sender may use.
    */
-  private void enterEgress() {
+  private void addEgressEntry() {
     int table = Egress.tableOf(sw);
     int top = Egress.entry(sw.id()).priority();
     add(rule(Stage.ACCESS, top, Egress.LEAVING).gotoTable(sw.table(Stage.SEGMENTS)));
     for (Membership members : List.of(phase.sending(), phase.other())) {
-      members.hosts().forEach((host, vlan) -> mayLeave(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
-      members.ports().forEach(this::mayLeave);
-      members.trunks().forEach(trunk -> mayLeave(trunk.port(), trunk.vlan()));
+      members
+          .hosts()
+          .forEach((host, vlan) -> allowEgress(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
+      members.ports().forEach(this::allowEgress);
+      members.trunks().forEach(trunk -> allowEgress(trunk.port(), trunk.vlan()));
     }
-    goOn(
+    addGoto(
         FROM_LINK,
         List.of(),
         Egress.LEAVING,
         Field.IN_PORT.is(PortNumbers.CONTROLLER),
         MatchField.TAGGED);
-    goOn(UNCLAIMED, List.of(), Egress.LEAVING);
+    addGoto(UNCLAIMED, List.of(), Egress.LEAVING);
     add(rule(Stage.SERVICES, top, Egress.LEAVING).gotoTable(table));
     phase
         .reserved()
@@ -166,18 +171,21 @@ final class SegmentRules {
     add(rule(Stage.ACCESS, 0).table(table));
   }
 
-  private void mayLeave(ConnectPoint from, int vlan) {
+  private void allowEgress(ConnectPoint from, int vlan) {
     if (isHere(from)) {
-      mayLeave(MEMBER_PORT, Field.IN_PORT.is(from.port()), vlan);
+      allowEgress(MEMBER_PORT, Field.IN_PORT.is(from.port()), vlan);
     }
   }
 
-  private void mayLeave(int priority, MatchField sender, int vlan) {
-    goOn(priority, List.of(), Egress.LEAVING, sender, Field.VLAN_VID.is(vlan));
+  private void allowEgress(int priority, MatchField sender, int vlan) {
+    addGoto(priority, List.of(), Egress.LEAVING, sender, Field.VLAN_VID.is(vlan));
   }
 
-  /** A port gets the VLANs of the hosts that are known there, or else its own. */
-  private void deliver(ConnectPoint port, List<Host> known) {
+  /**
+   * Adds the egress rules of an edge port. It receives the VLANs of the hosts that are known there,
+   * or its own VLAN if there are none.
+   */
+  private void addEgressRules(ConnectPoint port, List<Host> known) {
     SortedSet<Integer> vlans = known.isEmpty() ? phase.vlansOf(port) : new TreeSet<>();
     for (MacAddress host : known.stream().map(Host::mac).distinct().toList()) {
       vlans.addAll(phase.vlansOf(host, port));
@@ -193,12 +201,12 @@ final class SegmentRules {
     }
     phase.reserved().stream()
         .filter(vlan -> phase.isTrunk(port, vlan))
-        .forEach(vlan -> add(egress(AS_IT_IS, port, Field.VLAN_VID.is(vlan)).output(port.port())));
+        .forEach(vlan -> add(egress(UNCHANGED, port, Field.VLAN_VID.is(vlan)).output(port.port())));
   }
 
-  /** Returns a rule that lets frames out to a host until the others cover it. */
-  FlowRule.Builder firstTo(Host host) {
-    return toHost(FIRST_TO_HOST, host.mac(), host.location(), host.vlan());
+  /** Returns a rule that delivers frames to a new host until its permanent rules are installed. */
+  FlowRule.Builder temporaryRuleTo(Host host) {
+    return toHost(TEMPORARY_TO_HOST, host.mac(), host.location(), host.vlan());
   }
 
   private FlowRule.Builder toHost(int priority, MacAddress host, ConnectPoint port, int vlan) {
@@ -211,15 +219,15 @@ final class SegmentRules {
     return vlan == 0 ? List.of(output) : List.of(new Action.PopVlan(), output);
   }
 
-  private boolean isHere(ConnectPoint place) {
-    return place.dpid().equals(sw.id());
+  private boolean isHere(ConnectPoint port) {
+    return port.dpid().equals(sw.id());
   }
 
-  private void goOn(int priority, List<Action> actions, MatchField... match) {
-    add(sorting(priority, match).actions(actions).gotoTable(sw.tableAfter(Stage.SEGMENTS)));
+  private void addGoto(int priority, List<Action> actions, MatchField... match) {
+    add(ingress(priority, match).actions(actions).gotoTable(sw.tableAfter(Stage.SEGMENTS)));
   }
 
-  private FlowRule.Builder sorting(int priority, MatchField... match) {
+  private FlowRule.Builder ingress(int priority, MatchField... match) {
     return rule(
         Stage.SEGMENTS,
         (sw.hasStages() ? TableLayout.SEGMENT_PRIORITY : TableLayout.SINGLE_TABLE_SEGMENT_PRIORITY)

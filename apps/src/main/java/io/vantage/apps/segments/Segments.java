@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Isolates the hosts of different segments from each other. Switches tag frames with the VLAN of
- * their segment where they come in, and their {@link Egress} removes the tag where they leave, so
- * all other apps see one VLAN per segment and need not know more. The leader of the cluster takes
- * the switches from one setting to the next in a {@link Rollout}.
+ * Isolates the hosts of different segments from each other. A switch tags each incoming frame with
+ * the VLAN of its segment, and its {@link Egress} table removes the tag when the frame leaves. So
+ * all other apps simply see one VLAN per segment. The leader of the cluster applies a change of the
+ * settings in the phases of a {@link Rollout}.
  */
 @AutoService(App.class)
 public final class Segments implements App {
   public static final String NAME = "segments";
 
   /**
-   * The settings.
+   * The settings of the app.
    *
-   * @param segments one per line, such as {@code sales ports=1/1,2/1 vlan=10}
+   * @param segments one line per segment, such as {@code sales ports=1/1,2/1 vlan=10}
    */
   public record Settings(List<String> segments) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of());
@@ -40,15 +40,15 @@ public final class Segments implements App {
         return List.of();
       }
       Findings findings = new Findings(network, "segments");
-      findings.eachLine(segments, Segment::parse, segment -> segment.check(findings));
+      findings.forEachLine(segments, Segment::parse, segment -> segment.check(findings));
       findings.checkSwitches(sw -> !sw.canResubmit(), "segments do not pass there");
-      return findings.andRefusalsOf(NAME);
+      return findings.withRejectedRulesOf(NAME);
     }
   }
 
-  /** Returns whether the switches are between two settings. */
+  /** Returns whether a change of the segments is still being rolled out. */
   public static boolean isChanging(NetworkView view) {
-    return RolloutStore.isUnderWay(view);
+    return RolloutStore.isInProgress(view);
   }
 
   @Override

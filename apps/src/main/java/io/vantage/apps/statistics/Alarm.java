@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A problem with a port.
+ * An alarm about a port. Its key in the map of alarms names the port and the {@link Kind}.
  *
  * @param sinceMillis when it was raised, by the wall clock of the leader
- * @param what description
+ * @param what a description for users
  */
 public record Alarm(long sinceMillis, String what) {
   /** The kinds of problems. */
@@ -35,7 +35,9 @@ public record Alarm(long sinceMillis, String what) {
     return new ConnectPoint(DatapathId.parse(words[0]), Integer.parseUnsignedInt(words[1]));
   }
 
-  /** Returns the kind of problem in a key; empty if only another release knows it. */
+  /**
+   * Returns the kind of alarm in a key. Returns empty for a kind that a newer version has added.
+   */
   public static Optional<Kind> kindOf(String key) {
     return Arrays.stream(Kind.values())
         .filter(kind -> key.equals(key(portOf(key), kind)))

@@ -25,9 +25,9 @@ final class PortMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
   private static final long LONG_AGO = 0;
-  private static final Duration CLEANING = Duration.ofSeconds(10);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
-  private final Flaps flaps = new Flaps();
+  private final FlapCounter flaps = new FlapCounter();
   private volatile StatisticsSettings settings = StatisticsSettings.DEFAULT;
   private final AppContext context;
   private final AppMap<Alarm> alarms;
@@ -39,23 +39,23 @@ final class PortMonitor {
 
   void start() {
     context.configure(StatisticsSettings.DEFAULT, now -> settings = now);
-    context.onEvent((partition, index, event) -> follow(event));
-    PortPoller.begin(context, () -> settings.pollSeconds(), this::look);
-    context.every(CLEANING, this::forgetAlarmsOfNobody);
+    context.onEvent((partition, index, event) -> onEvent(event));
+    PortPoller.start(context, () -> settings.pollSeconds(), this::check);
+    context.every(CLEANUP_INTERVAL, this::clearOrphanedAlarms);
   }
 
-  private void follow(NetworkEvent event) {
+  private void onEvent(NetworkEvent event) {
     if (event instanceof NetworkEvent.PortChanged changed) {
       if (changed.change() == Change.PUT) {
-        flaps.see(changed.port(), context.isUpToDate() ? context.clock().millis() : LONG_AGO);
+        flaps.observe(changed.port(), context.isUpToDate() ? context.clock().millis() : LONG_AGO);
       } else {
         flaps.forget(changed.port().connectPoint());
       }
     }
   }
 
-  private void look(DatapathId dpid, Map<Port, Optional<PortRates>> ports) {
-    ports.forEach((port, rates) -> look(port.connectPoint(), port.speedKbps(), rates));
+  private void check(DatapathId dpid, Map<Port, Optional<PortRates>> ports) {
+    ports.forEach((port, rates) -> check(port.connectPoint(), port.speedKbps(), rates));
     for (String key : alarms.all().keySet()) {
       ConnectPoint port = Alarm.portOf(key);
       if (port.dpid().equals(dpid)
@@ -65,39 +65,40 @@ final class PortMonitor {
     }
   }
 
-  private void look(ConnectPoint place, long speedKbps, Optional<PortRates> rates) {
+  private void check(ConnectPoint point, long speedKbps, Optional<PortRates> rates) {
     StatisticsSettings limits = settings;
     rates.ifPresent(
         rate -> {
           double percent = rate.utilisationPercent(speedKbps);
           String load = "%.0f %% of %d Mbit/s".formatted(percent, speedKbps / 1000);
-          judge(place, Kind.UTILISATION, percent, limits.utilisationPercent(), load);
+          updateAlarm(point, Kind.UTILISATION, percent, limits.utilisationPercent(), load);
           double errors = rate.errorsPerMinute();
-          String lost = "%.0f errors and drops per minute".formatted(errors);
-          judge(place, Kind.ERRORS, errors, limits.errorsPerMinute(), lost);
+          String errorText = "%.0f errors and drops per minute".formatted(errors);
+          updateAlarm(point, Kind.ERRORS, errors, limits.errorsPerMinute(), errorText);
         });
     long window = limits.flapSeconds() * 1000L;
-    int changes = flaps.since(place, context.clock().millis() - window);
+    int changes = flaps.since(point, context.clock().millis() - window);
     String changed = "%d changes within %d s".formatted(changes, limits.flapSeconds());
-    judge(place, Kind.FLAPS, changes, limits.flaps(), changed);
+    updateAlarm(point, Kind.FLAPS, changes, limits.flaps(), changed);
   }
 
-  /** Raises or clears an alarm; a limit of 0 switches it off. */
-  private void judge(ConnectPoint port, Kind kind, double value, int limit, String what) {
+  /** Raises or clears an alarm. A limit of 0 disables it. */
+  private void updateAlarm(
+      ConnectPoint port, Kind kind, double value, int limit, String description) {
     String key = Alarm.key(port, kind);
-    boolean wrong = limit > 0 && value >= limit;
+    boolean isExceeded = limit > 0 && value >= limit;
     boolean known = alarms.get(key).isPresent();
-    if (wrong && !known) {
-      LOG.warn("alarm {}: {}", key, what);
-      alarms.putIf(key, new Alarm(context.clock().millis(), what), 0);
-    } else if (known && !wrong) {
-      LOG.info("alarm {} cleared: {}", key, what);
+    if (isExceeded && !known) {
+      LOG.warn("alarm {}: {}", key, description);
+      alarms.putIf(key, new Alarm(context.clock().millis(), description), 0);
+    } else if (known && !isExceeded) {
+      LOG.info("alarm {} cleared: {}", key, description);
       alarms.remove(key);
     }
   }
 
   /** Clears the alarms of switches that have been removed. */
-  private void forgetAlarmsOfNobody() {
+  private void clearOrphanedAlarms() {
     if (context.leadsCluster()) {
       Set<DatapathId> switches = context.network().topology().switches().keySet();
       alarms.all().keySet().stream()

@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * Polls the port counters of the switches that this replica leads, and raises and clears alarms.
- * Alarms are committed: every replica knows them, and the next leader of a switch continues with
- * them. Rates are kept by the leader only.
+ * Alarms are replicated, so that every replica can show them and a new leader can clear them. Rates
+ * are known only to the leader.
  */
 @AutoService(App.class)
 public final class Statistics implements App {

@@ -3,7 +3,7 @@ package io.vantage.apps.statistics;
 import io.vantage.apps.support.SettingLine;
 
 /**
- * Thresholds of alarms; 0 switches a kind of alarm off.
+ * The thresholds for alarms. A threshold of 0 disables that kind of alarm.
  *
  * @param pollSeconds interval between requests to a switch
  * @param utilisationPercent share of a port's speed, in its busier direction

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Runs a task on the app's thread soon after it is requested; one run serves many requests.
- * Thread-safe.
+ * Runs a task on the app's thread shortly after it is requested. Requests that arrive before the
+ * task starts are merged into one run. Thread-safe.
  */
 public final class CoalescingTask {
   private final AppContext context;
@@ -27,11 +27,11 @@ public final class CoalescingTask {
     this.task = task;
   }
 
-  /** Requests a run after each event that concerns the task. */
-  public void follow(Predicate<NetworkEvent> concerns) {
+  /** Requests a run after each network event that matches. */
+  public void runOn(Predicate<NetworkEvent> isRelevant) {
     context.onEvent(
         (partition, index, event) -> {
-          if (concerns.test(event)) {
+          if (isRelevant.test(event)) {
             request();
           }
         });
@@ -47,8 +47,8 @@ public final class CoalescingTask {
   }
 
   /**
-   * Requests a run. Does nothing if too many tasks of the app are waiting: the next request tries
-   * again, and what must not wait for one is checked periodically, too.
+   * Requests a run. The request is lost if too many tasks of the app are waiting, so an important
+   * task should also run periodically.
    */
   public void request() {
     if (requested.compareAndSet(false, true)) {
@@ -61,7 +61,7 @@ public final class CoalescingTask {
   }
 
   private void run() {
-    requested.set(false); // first: what happens from here on needs another run
+    requested.set(false); // first, so that a request during the task causes another run
     task.run();
   }
 }

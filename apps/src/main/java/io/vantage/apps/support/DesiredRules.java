@@ -1,5 +1,6 @@
 package io.vantage.apps.support;
 
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
 import io.vantage.model.FlowEntry;
@@ -21,7 +22,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Rules, meters and groups that an app wants on switches, or has requested there. */
+/**
+ * A set of flow rules, meters and groups that an app needs on the switches, or has already
+ * requested.
+ */
 public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group> groups) {
   public static final DesiredRules NOTHING = new DesiredRules(List.of(), List.of(), List.of());
 
@@ -35,7 +39,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     return new DesiredRules(rules, List.of(), List.of());
   }
 
-  /** Returns all that is in some parts, which may share meters and groups. */
+  /** Merges several sets, which may share meters and groups. */
   public static DesiredRules union(List<DesiredRules> parts) {
     return new DesiredRules(
         parts.stream().flatMap(part -> part.rules.stream()).toList(),
@@ -43,7 +47,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
         parts.stream().flatMap(part -> part.groups.stream()).distinct().toList());
   }
 
-  /** Begins a rule in the table that a switch has for a stage. */
+  /** Returns a builder for a rule in the table that the switch uses for a stage. */
   public static FlowRule.Builder rule(
       SwitchInfo sw, Stage stage, int priority, Match match, String owner) {
     return FlowRule.on(sw.id()).table(sw.table(stage)).priority(priority).match(match).owner(owner);
@@ -61,9 +65,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
             .toList());
   }
 
-  /**
-   * Returns an app's rules, meters and groups on a switch with their states, whatever these are.
-   */
+  /** Returns the entries of an app's rules, meters and groups on a switch, in any state. */
   public static Stream<DesiredEntry> entries(NetworkView view, DatapathId dpid, String owner) {
     return Stream.<Stream<? extends DesiredEntry>>of(
             view.flows(dpid, entry -> entry.rule().owner().equals(owner)).stream(),
@@ -72,15 +74,18 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
         .flatMap(Function.identity());
   }
 
-  /** Returns the rules that anybody has requested on a switch, without those that are to go. */
+  /** Returns the rules of all owners on a switch, except those that are being removed. */
   public static Stream<FlowRule> rulesOn(NetworkView view, DatapathId dpid) {
     return rulesOn(view, dpid, any -> true);
   }
 
-  /** Returns some of those rules; much faster than filtering all of them afterwards. */
+  /**
+   * Returns the matching rules on a switch, except those that are being removed. This is much
+   * faster than filtering the stream of all rules.
+   */
   public static Stream<FlowRule> rulesOn(
-      NetworkView view, DatapathId dpid, Predicate<FlowRule> wanted) {
-    return requested(view.flows(dpid, entry -> wanted.test(entry.rule())), FlowEntry::rule);
+      NetworkView view, DatapathId dpid, Predicate<FlowRule> filter) {
+    return requested(view.flows(dpid, entry -> filter.test(entry.rule())), FlowEntry::rule);
   }
 
   private static <E extends DesiredEntry, T> Stream<T> requested(
@@ -92,21 +97,21 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     return new DesiredRules(List.of(), meters, groups);
   }
 
-  /** Requests all of this at once; completes when it is committed. */
+  /** Adds everything in this set concurrently. The future completes when all is committed. */
   public CompletableFuture<Void> put(AppContext context) {
     List<CompletableFuture<?>> commits = new ArrayList<>();
     meters.forEach(meter -> commits.add(context.putMeter(meter)));
     groups.forEach(group -> commits.add(context.putGroup(group)));
     commits.add(context.addFlows(rules));
-    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
+    return Async.allOf(commits);
   }
 
-  /** Deletes all of this at once; completes when that is committed. */
+  /** Deletes everything in this set concurrently. The future completes when all is committed. */
   public CompletableFuture<Void> remove(AppContext context) {
     List<CompletableFuture<?>> commits = new ArrayList<>();
     commits.add(context.removeFlows(rules.stream().map(FlowRule::key).toList()));
     meters.forEach(meter -> commits.add(context.removeMeter(meter.dpid(), meter.id())));
     groups.forEach(group -> commits.add(context.removeGroup(group.dpid(), group.id())));
-    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
+    return Async.allOf(commits);
   }
 }

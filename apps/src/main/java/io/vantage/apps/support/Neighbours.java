@@ -22,22 +22,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * ARP (RFC 826) and IPv6 neighbour discovery (RFC 4861), answered from the known hosts. Thread-safe
- * and non-blocking.
+ * Learns hosts from their frames, and answers ARP requests (RFC 826) and IPv6 neighbour
+ * solicitations (RFC 4861) on behalf of known hosts. Thread-safe and non-blocking.
  */
 public final class Neighbours {
-  private static final int MAX_GUESSES = 16_384;
-  private static final Duration GUESS = Duration.ofSeconds(1);
+  private static final int MAX_RECENT_PROBES = 16_384;
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
   private final AppContext context;
-  private final ExpiringSet<Guess> guesses;
+  private final ExpiringSet<ProbeKey> recentProbes;
 
-  /** One address of each family at a time per host: behind a router there are many. */
-  private record Guess(MacAddress mac, boolean isV4) {}
+  /**
+   * Limits probes to one address per family and host at a time, because a router sends packets from
+   * many addresses.
+   */
+  private record ProbeKey(MacAddress mac, boolean isV4) {}
 
   public Neighbours(AppContext context) {
     this.context = context;
-    this.guesses = new ExpiringSet<>(MAX_GUESSES, GUESS, context::nanoTime);
+    this.recentProbes = new ExpiringSet<>(MAX_RECENT_PROBES, PROBE_INTERVAL, context::nanoTime);
   }
 
   /** Returns the host that sent a frame at an edge port, with the address that the frame claims. */
@@ -47,11 +50,11 @@ public final class Neighbours {
   }
 
   /**
-   * Learns the sender of a frame that came in at an edge port. Packets other than ARP and neighbour
-   * discovery may come from far behind a router, so the host is asked whether the address is its
-   * own.
+   * Learns the sender of a frame that arrived at an edge port. The source address of an ordinary IP
+   * packet may belong to a host behind a router, so it is recorded only if the sender answers a
+   * probe for it.
    */
-  public void meet(EthernetFrame frame, ConnectPoint at) {
+  public void learnSender(EthernetFrame frame, ConnectPoint at) {
     if (frame.src().isMulticast() || frame.src().value() == 0) {
       return;
     }
@@ -59,14 +62,14 @@ public final class Neighbours {
     context.learn(sender);
     if (sender.addresses().isEmpty()
         && frame.payload() instanceof Ip ip
-        && mayBeOfHost(ip.src())
+        && isUnicast(ip.src())
         && !knows(sender, ip.src())
-        && guesses.add(new Guess(sender.mac(), ip.src() instanceof Inet4Address))) {
+        && recentProbes.add(new ProbeKey(sender.mac(), ip.src() instanceof Inet4Address))) {
       var unused = context.confirm(sender, ip.src());
     }
   }
 
-  private static boolean mayBeOfHost(InetAddress address) {
+  private static boolean isUnicast(InetAddress address) {
     return !address.isAnyLocalAddress()
         && !address.isMulticastAddress()
         && !address.isLoopbackAddress();
@@ -78,25 +81,27 @@ public final class Neighbours {
   }
 
   /**
-   * Answers a request for the address of a known host, once the host has confirmed that it is
-   * there; if it does not, the request is flooded.
+   * Answers a request for the address of a known host. The host is probed first, and the request is
+   * flooded if the host does not answer.
    *
-   * @return false for any other packet, and if no host in the broadcast domain of the request is
-   *     known to have the address
+   * @return false if the packet is not such a request, or if no known host in its broadcast domain
+   *     has the address
    */
   public boolean answer(EthernetFrame frame, PacketIn packet, Switch from) {
-    ConnectPoint asker = packet.receivedAt();
+    ConnectPoint requester = packet.receivedAt();
     // A request from an unmanaged switch is flooded by the other ports on that switch anyway.
-    Optional<InetAddress> wanted = wanted(frame).filter(any -> context.paths().isEdge(asker));
-    Optional<Host> owner = wanted.flatMap(address -> owner(address, frame.vlan(), asker));
+    Optional<InetAddress> requestedAddress =
+        requestedAddress(frame).filter(any -> context.paths().isEdge(requester));
+    Optional<Host> owner =
+        requestedAddress.flatMap(address -> owner(address, frame.vlan(), requester));
     owner.ifPresent(
         host ->
             context
-                .confirm(host, wanted.get())
+                .confirm(host, requestedAddress.get())
                 .thenAccept(
-                    there -> {
-                      if (there) {
-                        context.send(asker, answer(frame, host.mac()));
+                    confirmed -> {
+                      if (confirmed) {
+                        context.send(requester, answer(frame, host.mac()));
                       } else {
                         from.floodMulticast(packet);
                       }
@@ -105,29 +110,29 @@ public final class Neighbours {
   }
 
   /**
-   * Asks for the receiver of a packet again, in the name of its sender, which may still use a MAC
-   * address that no host has any more.
+   * Sends an address request for the receiver of a packet, on behalf of its sender. This refreshes
+   * the sender's cache, which may hold a MAC address that no host has any more.
    */
   public void resolveAgain(EthernetFrame frame, PacketIn packet, Switch from) {
     if (frame.payload() instanceof Ip ip
-        && mayBeOfHost(ip.src())
-        && mayBeOfHost(ip.dst())
-        && guesses.add(new Guess(frame.dst(), ip.dst() instanceof Inet4Address))) {
+        && isUnicast(ip.src())
+        && isUnicast(ip.dst())
+        && recentProbes.add(new ProbeKey(frame.dst(), ip.dst() instanceof Inet4Address))) {
       from.flood(packet.withData(Frames.request(frame.src(), ip.src(), ip.dst(), frame.vlan())));
     }
   }
 
   /**
-   * Returns the requested address. Empty for a host that announces or probes its own address,
-   * because the others must hear that.
+   * Returns the address that a frame asks for. Returns empty if a host announces or probes its own
+   * address, because all other hosts must receive such a frame.
    */
-  private static Optional<InetAddress> wanted(EthernetFrame frame) {
+  private static Optional<InetAddress> requestedAddress(EthernetFrame frame) {
     if (frame.payload() instanceof Arp arp) {
-      boolean asks =
+      boolean isRequest =
           arp.operation() == Arp.REQUEST
               && !arp.senderAddress().isAnyLocalAddress()
               && !arp.senderAddress().equals(arp.targetAddress());
-      return asks ? Optional.of(arp.targetAddress()) : Optional.empty();
+      return isRequest ? Optional.of(arp.targetAddress()) : Optional.empty();
     }
     return frame.payload() instanceof Ip ip
             && ip.transport() instanceof NeighbourSolicitation solicitation
@@ -136,7 +141,9 @@ public final class Neighbours {
         : Optional.empty();
   }
 
-  /** Returns the answer to a request, which has the MAC address of its owner. */
+  /**
+   * Builds the reply to an address request, with the MAC address of the host that owns the address.
+   */
   public static byte[] answer(EthernetFrame frame, MacAddress owner) {
     if (frame.payload() instanceof Arp arp) {
       return Frames.arpReply(
@@ -148,17 +155,18 @@ public final class Neighbours {
   }
 
   /**
-   * Ignores hosts at the asker's own port, which hear the request themselves. If several hosts have
-   * the address, the request must reach all of them.
+   * Returns the only host that has an address. Hosts at the requester's own port are ignored,
+   * because they receive the request directly. If several hosts have the address, the result is
+   * empty, so that the request reaches all of them.
    */
-  private Optional<Host> owner(InetAddress address, int vlan, ConnectPoint asker) {
+  private Optional<Host> owner(InetAddress address, int vlan, ConnectPoint requester) {
     Topology topology = context.network().topology();
     List<Host> owners =
         topology.hostsWith(address).stream()
             .filter(host -> host.vlan() == vlan)
-            .filter(host -> !host.location().equals(asker))
+            .filter(host -> !host.location().equals(requester))
             .filter(host -> isReachable(host, topology, context.paths()))
-            .filter(host -> context.paths().areJoined(asker.dpid(), host.location().dpid()))
+            .filter(host -> context.paths().areJoined(requester.dpid(), host.location().dpid()))
             .toList();
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
   }
@@ -169,8 +177,8 @@ public final class Neighbours {
   }
 
   /**
-   * Returns whether a host can be reached. Not so if a link has since been found where it was seen:
-   * the host is elsewhere.
+   * Returns whether a host can be reached at its known location. That is not the case if the port
+   * is down, or if a link has since been found on it.
    */
   public static boolean isReachable(Host host, Topology topology, Paths paths) {
     return topology.isUp(host.location())

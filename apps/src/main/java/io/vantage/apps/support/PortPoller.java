@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the port counters of the switches that this replica leads, with at most one request in
- * flight per switch, and reports how fast they grow. Rates are known from the second answer on, and
- * only on this replica: the next leader of a switch starts over.
+ * Polls the port counters of the switches that this replica leads, and reports their rates. Each
+ * switch has at most one request in flight. Rates are known from the second reply on. They are not
+ * replicated, so a new leader starts over.
  */
 public final class PortPoller {
   private static final Logger LOG = LoggerFactory.getLogger(PortPoller.class);
@@ -32,16 +32,19 @@ public final class PortPoller {
   private final IntSupplier pollSeconds;
   private final Listener listener;
   private final ConcurrentMap<DatapathId, PortSample> samples = new ConcurrentHashMap<>();
-  private final Set<DatapathId> asked = ConcurrentHashMap.newKeySet();
+  private final Set<DatapathId> inFlight = ConcurrentHashMap.newKeySet();
   private volatile long polledNanos;
 
   /**
-   * Receives the answers of switches, one at a time per switch, on the thread on which they arrive.
+   * Receives the rates of a switch. Calls for one switch never overlap, and run on the thread that
+   * receives the reply.
    */
   @FunctionalInterface
   public interface Listener {
     /**
-     * @param rates rates of the reported ports; empty in a switch's first answer, or if it has
+     * Reports the rates of one switch.
+     *
+     * @param rates the rates by port. They are empty for a switch's first reply, and after it has
      *     reset its counters
      */
     void onAnswer(DatapathId dpid, Map<Port, Optional<PortRates>> rates);
@@ -55,11 +58,12 @@ public final class PortPoller {
   }
 
   /**
-   * Polls until the app is stopped.
+   * Starts to poll, until the app is stopped.
    *
-   * @param pollSeconds interval between requests to a switch; read before each poll
+   * @param pollSeconds returns the interval between requests to a switch, and is called before each
+   *     poll
    */
-  public static void begin(AppContext context, IntSupplier pollSeconds, Listener listener) {
+  public static void start(AppContext context, IntSupplier pollSeconds, Listener listener) {
     context.every(Duration.ofSeconds(1), new PortPoller(context, pollSeconds, listener)::poll);
   }
 
@@ -69,19 +73,19 @@ public final class PortPoller {
       return;
     }
     polledNanos = now;
-    Set<DatapathId> mine = new HashSet<>();
+    Set<DatapathId> led = new HashSet<>();
     for (SwitchInfo sw : context.network().topology().switches().values()) {
       if (sw.connected() && context.leads(sw.id())) {
-        mine.add(sw.id());
-        ask(sw.id());
+        led.add(sw.id());
+        request(sw.id());
       }
     }
-    samples.keySet().retainAll(mine);
+    samples.keySet().retainAll(led);
   }
 
-  private void ask(DatapathId dpid) {
-    if (!asked.add(dpid)) {
-      return; // It has not answered yet: one request at a time.
+  private void request(DatapathId dpid) {
+    if (!inFlight.add(dpid)) {
+      return; // the previous request is still unanswered
     }
     context
         .portCounters(dpid)
@@ -89,17 +93,17 @@ public final class PortPoller {
             (counters, error) -> {
               try {
                 if (error == null) {
-                  look(dpid, counters);
+                  onCounters(dpid, counters);
                 } else {
                   LOG.debug("switch {} did not report its counters", dpid, error);
                 }
               } finally {
-                asked.remove(dpid);
+                inFlight.remove(dpid);
               }
             });
   }
 
-  private void look(DatapathId dpid, List<PortCounters> counters) {
+  private void onCounters(DatapathId dpid, List<PortCounters> counters) {
     PortSample now = PortSample.of(counters, context.nanoTime());
     Optional<PortSample> before = Optional.ofNullable(samples.put(dpid, now));
     Map<ConnectPoint, Port> ports = context.network().topology().ports();

@@ -3,12 +3,14 @@ package io.vantage.apps.support;
 import io.vantage.model.PortCounters;
 import java.util.Optional;
 
-/** How fast the counters of a port grew between two samples. */
+/** The traffic and error rates of a port between two samples of its counters. */
 public record PortRates(
     double receivedBitsPerSecond, double sentBitsPerSecond, double errorsPerMinute) {
   private static final double NANOS = 1e9;
 
-  /** Returns the rates; empty if the switch has reset its counters or no time has passed. */
+  /**
+   * Computes the rates. Returns empty if the switch has reset its counters or no time has passed.
+   */
   public static Optional<PortRates> between(PortCounters before, PortCounters after, long nanos) {
     long received = after.receivedBytes() - before.receivedBytes();
     long sent = after.sentBytes() - before.sentBytes();
@@ -32,7 +34,7 @@ public record PortRates(
     return Math.max(0, counter);
   }
 
-  /** Returns the utilisation of the busier direction; 0 if the speed is unknown. */
+  /** Returns the utilisation of the busier direction, or 0 if the speed is unknown. */
   public double utilisationPercent(long speedKbps) {
     double busier = Math.max(receivedBitsPerSecond, sentBitsPerSecond);
     return speedKbps <= 0 ? 0 : busier / (10.0 * speedKbps);

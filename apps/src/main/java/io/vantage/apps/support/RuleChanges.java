@@ -10,34 +10,35 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The changes that turn what an app has requested into what it wants now.
+ * The difference between the rules, meters and groups that an app has requested so far, and those
+ * that it needs now.
  *
- * @param missing what to add or replace
- * @param stale what to delete
+ * @param missing what must be added or replaced
+ * @param stale what must be deleted
  */
 public record RuleChanges(DesiredRules missing, DesiredRules stale) {
   private static final Comparator<FlowRule> BY_PRIORITY =
       Comparator.comparingInt(FlowRule::priority);
 
   /**
-   * Returns the difference. Rules come by descending priority and go by ascending priority. So
-   * while they change, also in parts, the first match of a packet is always that of the old rules
-   * or that of the new ones.
+   * Computes the difference. Missing rules are sorted by descending priority, and stale rules by
+   * ascending priority. With this order, a packet that arrives during the change matches either its
+   * old rule or its new rule, and never a different one.
    */
-  public static RuleChanges between(DesiredRules present, DesiredRules wanted) {
+  public static RuleChanges between(DesiredRules present, DesiredRules desired) {
     return new RuleChanges(
         new DesiredRules(
-            without(wanted.rules(), present.rules(), rule -> rule).stream()
+            without(desired.rules(), present.rules(), rule -> rule).stream()
                 .sorted(BY_PRIORITY.reversed())
                 .toList(),
-            without(wanted.meters(), present.meters(), meter -> meter),
-            without(wanted.groups(), present.groups(), group -> group)),
+            without(desired.meters(), present.meters(), meter -> meter),
+            without(desired.groups(), present.groups(), group -> group)),
         new DesiredRules(
-            without(present.rules(), wanted.rules(), FlowRule::key).stream()
+            without(present.rules(), desired.rules(), FlowRule::key).stream()
                 .sorted(BY_PRIORITY)
                 .toList(),
-            without(present.meters(), wanted.meters(), each -> List.of(each.dpid(), each.id())),
-            without(present.groups(), wanted.groups(), each -> List.of(each.dpid(), each.id()))));
+            without(present.meters(), desired.meters(), each -> List.of(each.dpid(), each.id())),
+            without(present.groups(), desired.groups(), each -> List.of(each.dpid(), each.id()))));
   }
 
   private static <T> List<T> without(List<T> all, List<T> others, Function<T, Object> identity) {
@@ -50,9 +51,10 @@ public record RuleChanges(DesiredRules missing, DesiredRules stale) {
   }
 
   /**
-   * Applies the changes: meters and groups before their rules, and new rules before old ones go.
+   * Applies the changes. Meters and groups are added before the rules that use them, and new rules
+   * are added before old ones are deleted.
    */
-  public CompletableFuture<Void> make(AppContext context) {
+  public CompletableFuture<Void> apply(AppContext context) {
     return missing
         .withoutRules()
         .put(context)

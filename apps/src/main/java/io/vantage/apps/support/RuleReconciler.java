@@ -19,53 +19,55 @@ import java.util.function.Predicate;
 
 /**
  * Keeps an app's rules, meters and groups on the switches consistent with its settings and the
- * network. One replica manages all switches: the leader of the system partition, which is sure to
- * know the latest settings. Shortly after each change of settings, switches, ports, links or hosts,
- * it checks whether the desired rules have changed. Periodically it also checks whether they are
- * present, which retries anything that failed. They are desired state, so they outlive the replica
- * that requested them.
+ * network. The leader of the system partition does this for all switches, because it is sure to
+ * know the latest settings.
  *
- * <p>A switch gets one change at a time: the next waits until it has confirmed the last one, since
- * the order that makes {@link RuleChanges} safe holds only within one. Runs on the app's thread.
+ * <p>Shortly after each relevant event, the reconciler computes the desired rules again. Every five
+ * seconds it also compares them with the replicated state, which retries anything that has failed.
+ *
+ * <p>Each switch gets one change at a time, and must confirm it before it gets the next, because
+ * the safe order of {@link RuleChanges} holds only within one change. Runs on the app's thread.
  */
 public final class RuleReconciler {
-  private static final Duration SOON = Duration.ofMillis(100);
-  private static final Duration OFTEN = Duration.ofSeconds(1);
-  private static final Duration NOW_AND_THEN = Duration.ofSeconds(5);
+  private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(100);
+  private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FULL_CHECK_INTERVAL = Duration.ofSeconds(5);
 
   /** How long this replica may take to show a committed change. */
-  private static final Duration VISIBLE = Duration.ofSeconds(2);
+  private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(2);
 
   /** How long a switch may take to confirm a change. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(30);
 
   private final AppContext context;
   private final String owner;
-  private final CoalescingTask soon;
+  private final CoalescingTask reconcileTask;
   private final Map<DatapathId, DesiredRules> confirmed = new HashMap<>();
-  private final Map<DatapathId, Request> underWay = new HashMap<>();
+  private final Map<DatapathId, Request> inFlight = new HashMap<>();
   private volatile Goal goal;
-  private volatile boolean waiting;
-  private boolean led;
+  private volatile boolean awaitsConfirmation;
+  private boolean wasLeader;
 
   private record Goal(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {}
 
   private record Request(DesiredRules rules, CompletableFuture<?> commit, long sinceNanos) {}
 
   /**
-   * Begins to keep the rules of an app. Until it says what it wants, they stay as they are.
+   * Starts to reconcile the rules of an app. They stay as they are until {@link #setDesired} is
+   * called.
    *
-   * @param owner name of the app; all rules, meters and groups of this owner are the app's
-   * @param concerns whether the desired rules depend on an event
+   * @param owner the name of the app. All rules, meters and groups with this owner are managed here
+   * @param isRelevant whether an event may change the desired rules
    */
-  public RuleReconciler(AppContext context, String owner, Predicate<NetworkEvent> concerns) {
+  public RuleReconciler(AppContext context, String owner, Predicate<NetworkEvent> isRelevant) {
     this.context = context;
     this.owner = owner;
-    this.soon = new CoalescingTask(context, SOON, () -> look(false));
+    this.reconcileTask =
+        new CoalescingTask(context, DEBOUNCE_DELAY, () -> scheduleReconcile(false));
     this.goal = new Goal(this::present, () -> {});
-    soon.follow(event -> concerns.test(event) || (waiting && isOurs(event)));
-    context.every(NOW_AND_THEN, () -> look(true));
-    context.every(OFTEN, this::followLeader);
+    reconcileTask.runOn(event -> isRelevant.test(event) || (awaitsConfirmation && isOurs(event)));
+    context.every(FULL_CHECK_INTERVAL, () -> scheduleReconcile(true));
+    context.every(LEADERSHIP_CHECK_INTERVAL, this::checkLeadership);
   }
 
   private boolean isOurs(NetworkEvent event) {
@@ -81,83 +83,85 @@ public final class RuleReconciler {
   }
 
   /**
-   * Sets what the app wants from now on.
+   * Sets the function that computes the desired rules.
    *
-   * @param rules returns what is wanted on a switch; called on the app's thread
+   * @param rules returns the desired rules of a switch, and is called on the app's thread
    */
-  public void want(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
+  public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
     goal = new Goal(rules, () -> {});
     request();
   }
 
   /**
-   * Does the same for one step of a longer change, which begins at once.
+   * Sets the desired rules for one step of a longer change, and starts to apply them at once.
    *
-   * @param reached called on the app's thread whenever all connected switches are found to have
-   *     confirmed these rules, or have had 30 s for that
+   * @param reached is called on the app's thread whenever a check finds that all connected switches
+   *     have confirmed these rules, or have not done so within 30 s
    */
-  public void want(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
+  public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
     goal = new Goal(rules, reached);
-    look(false);
+    scheduleReconcile(false);
   }
 
-  /** Checks as soon as this replica leads: its predecessor may have missed the latest changes. */
-  private void followLeader() {
+  /**
+   * Reconciles as soon as this replica becomes leader, because the previous leader may have missed
+   * the latest changes.
+   */
+  private void checkLeadership() {
     boolean leads = context.leadsCluster();
-    if (leads && (!led || waiting)) {
-      look(false);
+    if (leads && (!wasLeader || awaitsConfirmation)) {
+      scheduleReconcile(false);
     }
     if (!leads) {
       confirmed.clear();
-      underWay.clear();
-      waiting = false;
+      inFlight.clear();
+      awaitsConfirmation = false;
     }
-    led = leads;
+    wasLeader = leads;
   }
 
-  /** Requests a check soon; one check serves many requests. Thread-safe. */
+  /** Requests a reconciliation soon. May be called on any thread. */
   public void request() {
-    soon.request();
+    reconcileTask.request();
   }
 
-  private void look(boolean thorough) {
+  private void scheduleReconcile(boolean fullCheck) {
     if (context.leadsCluster()) {
-      // The leader has applied all settings, but the app may not have been notified yet: that comes
-      // first.
-      context.schedule(Duration.ZERO, () -> keep(thorough));
+      // Queue the work, so that it runs after any pending notification of new settings.
+      context.schedule(Duration.ZERO, () -> reconcile(fullCheck));
     }
   }
 
-  private void keep(boolean thorough) {
-    Goal now = goal;
+  private void reconcile(boolean fullCheck) {
+    Goal current = goal;
     Topology topology = context.network().topology();
     confirmed.keySet().retainAll(topology.switches().keySet());
-    underWay.keySet().retainAll(topology.switches().keySet());
-    waiting = true; // first, so that no confirmation is missed
+    inFlight.keySet().retainAll(topology.switches().keySet());
+    awaitsConfirmation = true; // first, so that no confirmation is missed
     boolean reached = true;
     for (SwitchInfo sw : topology.switches().values()) {
-      reached &= keep(sw, topology, now, thorough) || !sw.connected();
+      reached &= reconcile(sw, topology, current, fullCheck) || !sw.connected();
     }
-    waiting = !underWay.isEmpty();
+    awaitsConfirmation = !inFlight.isEmpty();
     if (reached) {
-      now.reached.run();
+      current.reached.run();
     }
   }
 
-  /** Returns whether the switch has what is wanted. */
-  private boolean keep(SwitchInfo sw, Topology topology, Goal now, boolean thorough) {
+  /** Reconciles one switch, and returns whether it already has the desired rules. */
+  private boolean reconcile(SwitchInfo sw, Topology topology, Goal current, boolean fullCheck) {
     DatapathId id = sw.id();
     if (!confirmed.containsKey(id) && isBusy(sw, topology)) {
       return false;
     }
-    underWay.remove(id);
-    DesiredRules desired = now.rules.apply(sw, topology);
-    if (thorough || !desired.equals(confirmed.get(id))) {
+    inFlight.remove(id);
+    DesiredRules desired = current.rules.apply(sw, topology);
+    if (fullCheck || !desired.equals(confirmed.get(id))) {
       RuleChanges changes = RuleChanges.between(present(sw, topology), desired);
       if (!changes.isEmpty()) {
         confirmed.remove(id);
-        CompletableFuture<Void> commit = changes.make(context);
-        underWay.put(id, new Request(desired, commit, context.nanoTime()));
+        CompletableFuture<Void> commit = changes.apply(context);
+        inFlight.put(id, new Request(desired, commit, context.nanoTime()));
         var unused = commit.whenComplete((done, error) -> request());
         return false;
       }
@@ -166,36 +170,39 @@ public final class RuleReconciler {
     return true;
   }
 
-  /** Returns whether the last change, perhaps that of another replica, is still on its way. */
+  /**
+   * Returns whether the switch's last change, which another replica may have made, is still
+   * unconfirmed.
+   */
   private boolean isBusy(SwitchInfo sw, Topology topology) {
     DesiredRules present = present(sw, topology);
     Request last =
-        underWay.computeIfAbsent(
+        inFlight.computeIfAbsent(
             sw.id(),
             id ->
                 new Request(present, CompletableFuture.completedFuture(true), context.nanoTime()));
     long age = context.nanoTime() - last.sinceNanos;
-    boolean isHidden =
-        age < VISIBLE.toNanos() && !RuleChanges.between(present, last.rules).isEmpty();
+    boolean isNotVisibleYet =
+        age < VIEW_TIMEOUT.toNanos() && !RuleChanges.between(present, last.rules).isEmpty();
     boolean isPending =
-        age < PATIENCE.toNanos()
+        age < CONFIRM_TIMEOUT.toNanos()
             && DesiredRules.entries(context.network(), sw.id(), owner)
                 .map(DesiredEntry::state)
                 .anyMatch(
                     state -> state == FlowState.PENDING_ADD || state == FlowState.PENDING_REMOVE);
-    return !last.commit.isDone() || isHidden || isPending;
+    return !last.commit.isDone() || isNotVisibleYet || isPending;
   }
 
   /**
-   * Returns whether a switch has a port without a link, where a host may be attached, or with a
-   * link through an unmanaged switch with hosts.
+   * Returns whether hosts may be attached to a switch: it has a port without a link, or a link
+   * through an unmanaged switch with hosts.
    *
-   * @param which ports that count, such as {@code Port::up}
+   * @param filter selects the ports to consider, such as {@code Port::up}
    */
   public static boolean isAtEdge(
-      AppContext context, SwitchInfo sw, Topology topology, Predicate<Port> which) {
+      AppContext context, SwitchInfo sw, Topology topology, Predicate<Port> filter) {
     return topology.portsOf(sw.id()).stream()
-        .filter(port -> which.test(port) && PortNumbers.mayHaveHost(port.number()))
+        .filter(port -> filter.test(port) && PortNumbers.mayHaveHost(port.number()))
         .map(port -> new ConnectPoint(sw.id(), port.number()))
         .anyMatch(
             port ->

@@ -15,7 +15,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A line of settings: words and key-value pairs, as in {@code deny src=10.0.0.1 proto=tcp}. */
+/**
+ * A parsed line of an app's settings. It consists of words and key-value pairs, as in {@code deny
+ * src=10.0.0.1 proto=tcp}.
+ */
 public record SettingLine(List<String> words, Map<String, String> values) {
   public SettingLine {
     words = List.copyOf(words);
@@ -56,20 +59,20 @@ public record SettingLine(List<String> words, Map<String, String> values) {
    * @throws IllegalArgumentException naming the setting, the line and the rule that it breaks
    */
   public static <T> List<T> each(
-      String setting, List<String> lines, int max, Function<String, T> reader) {
+      String setting, List<String> lines, int max, Function<String, T> parser) {
     checkArgument(lines != null, "%s: must be a list of strings", setting);
     checkArgument(lines.size() <= max, "%s: at most %s lines, not %s", setting, max, lines.size());
-    List<T> read = new ArrayList<>();
+    List<T> parsed = new ArrayList<>();
     for (String line : lines) {
-      String place = setting + "[" + read.size() + "]";
-      checkArgument(line != null, "%s: must be a string", place);
+      String position = setting + "[" + parsed.size() + "]";
+      checkArgument(line != null, "%s: must be a string", position);
       try {
-        read.add(reader.apply(line));
+        parsed.add(parser.apply(line));
       } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(place + " '" + line + "': " + e.getMessage(), e);
+        throw new IllegalArgumentException(position + " '" + line + "': " + e.getMessage(), e);
       }
     }
-    return List.copyOf(read);
+    return List.copyOf(parsed);
   }
 
   public Optional<String> value(String key) {
@@ -77,7 +80,7 @@ public record SettingLine(List<String> words, Map<String, String> values) {
   }
 
   /**
-   * Returns what a value means.
+   * Returns the parsed value of a key, if the line has the key.
    *
    * @throws IllegalArgumentException naming the key if the parser throws one
    */
@@ -135,17 +138,20 @@ public record SettingLine(List<String> words, Map<String, String> values) {
         value >= min && value <= max, "%s must be from %s to %s, got %s", setting, min, max, value);
   }
 
-  /** Returns the end of an error message that suggests a similar word; empty if there is none. */
+  /**
+   * Returns the end of an error message that suggests a similar word, or an empty string if there
+   * is none.
+   */
   public static String hint(String word, Collection<String> known) {
     return Spelling.closest(word, known).map(near -> "; did you mean " + near + "?").orElse("");
   }
 
-  /** What to throw where a key must not be missing. */
+  /** Returns a supplier of the exception for a required key that is missing. */
   public static Supplier<IllegalArgumentException> missing(String key) {
     return () -> new IllegalArgumentException(key + " is missing");
   }
 
-  /** Returns this line; rejects words, where only key-value pairs are allowed. */
+  /** Checks that the line has only key-value pairs and no words, and returns it. */
   public SettingLine noWords() {
     if (!words.isEmpty()) {
       throw new IllegalArgumentException(

@@ -1,7 +1,7 @@
 package io.vantage.apps.traffic;
 
 import io.vantage.apps.forwarding.Forwarding;
-import io.vantage.apps.forwarding.Pair;
+import io.vantage.apps.forwarding.HostPair;
 import io.vantage.apps.forwarding.Rerouting;
 import io.vantage.apps.support.PortPoller;
 import io.vantage.apps.support.PortRates;
@@ -48,21 +48,21 @@ import org.slf4j.LoggerFactory;
 final class CongestionRelief {
   private static final Logger LOG = LoggerFactory.getLogger(Traffic.class);
 
-  private static final int WORTH_TELLING_PERCENT = 10;
+  private static final int MIN_REPORTED_PERCENT = 10;
   private static final int MAX_SHARES = 20;
 
   /** Number of polls after a move until the loads of all switches reflect it. */
-  private static final int SETTLING = 3;
+  private static final int POLLS_AFTER_MOVE = 3;
 
   private final ConcurrentMap<DatapathId, Sample> samples = new ConcurrentHashMap<>();
   private volatile TrafficSettings settings = TrafficSettings.DEFAULT;
   private final AppContext context;
   private final AppMap<LinkLoad> loads;
   private final Rerouting rerouting;
-  private volatile long relievedNanos;
+  private volatile long lastDecisionNanos;
 
-  /** Polls from then until the next look. */
-  private volatile int pause = 1;
+  /** The number of polls between the last decision and the next. */
+  private volatile int pollsToWait = 1;
 
   /** Number of bytes matched by rules, at a moment of {@link AppContext#nanoTime}. */
   private record Sample(Map<FlowKey, Long> bytes, long nanos) {}
@@ -71,36 +71,37 @@ final class CongestionRelief {
     this.context = context;
     loads = context.map("loads", LinkLoad::text, LinkLoad::parse);
     rerouting = new Rerouting(context, Traffic.NAME, TableLayout.REROUTED_PRIORITY);
-    relievedNanos = context.nanoTime();
+    lastDecisionNanos = context.nanoTime();
   }
 
   void start() {
     context.configure(TrafficSettings.DEFAULT, now -> settings = now);
-    PortPoller.begin(context, () -> settings.pollSeconds(), this::measure);
+    PortPoller.start(context, () -> settings.pollSeconds(), this::measure);
     context.every(Duration.ofSeconds(1), this::relieve);
   }
 
   private void measure(DatapathId dpid, Map<Port, Optional<PortRates>> rates) {
     if (rates.values().stream().allMatch(Optional::isEmpty)) {
-      samples.remove(dpid); // The previous leader has counted what came since.
-      return; // What it reported still holds.
+      samples.remove(
+          dpid); // This replica may have just become leader, so an earlier sample is outdated.
+      return; // the load that the previous leader reported stays valid
     }
     Map<Integer, Long> sent = new TreeMap<>();
-    boolean crowded = false;
+    boolean congested = false;
     for (Map.Entry<Port, Optional<PortRates>> each : rates.entrySet()) {
       Port port = each.getKey();
       long kbps = each.getValue().map(rate -> (long) rate.sentBitsPerSecond() / 1000).orElse(0L);
       double percent = settings.percent(kbps, port.speedKbps());
-      if (percent >= WORTH_TELLING_PERCENT && !context.paths().isEdge(port.connectPoint())) {
+      if (percent >= MIN_REPORTED_PERCENT && !context.paths().isEdge(port.connectPoint())) {
         sent.put(port.number(), kbps);
-        crowded |= percent >= settings.congestedPercent();
+        congested |= percent >= settings.congestedPercent();
       }
     }
-    if (crowded) {
+    if (congested) {
       context.flowCounters(dpid).thenAccept(rules -> measureRules(dpid, sent, rules));
     } else {
       samples.remove(dpid);
-      tell(dpid, new LinkLoad(sent, List.of()));
+      publish(dpid, new LinkLoad(sent, List.of()));
     }
   }
 
@@ -114,10 +115,10 @@ final class CongestionRelief {
     }
     List<Share> shares = new ArrayList<>();
     long millis = Math.max(1, (now.nanos() - before.nanos()) / 1_000_000);
-    for (FlowCounters counted : counters) {
-      FlowKey key = counted.rule().key();
-      long more = counted.bytes() - before.bytes().getOrDefault(key, 0L);
-      long kbps = 8 * more / millis;
+    for (FlowCounters ruleCounters : counters) {
+      FlowKey key = ruleCounters.rule().key();
+      long newBytes = ruleCounters.bytes() - before.bytes().getOrDefault(key, 0L);
+      long kbps = 8 * newBytes / millis;
       context
           .network()
           .flow(key)
@@ -128,15 +129,15 @@ final class CongestionRelief {
           .ifPresent(shares::add);
     }
     shares.sort(Comparator.comparingLong(Share::kbps).reversed());
-    tell(dpid, new LinkLoad(sent, shares.stream().limit(MAX_SHARES).toList()));
+    publish(dpid, new LinkLoad(sent, shares.stream().limit(MAX_SHARES).toList()));
   }
 
   private static Optional<Share> share(FlowRule rule, long kbps) {
-    return Pair.of(rule)
-        .flatMap(pair -> Pair.output(rule).map(out -> new Share(out.port(), pair, kbps)));
+    return HostPair.of(rule)
+        .flatMap(pair -> HostPair.output(rule).map(out -> new Share(out.port(), pair, kbps)));
   }
 
-  private void tell(DatapathId dpid, LinkLoad load) {
+  private void publish(DatapathId dpid, LinkLoad load) {
     if (!load.equals(loads.get(dpid.toString()).orElse(LinkLoad.NONE))) {
       loads.put(dpid.toString(), load);
     }
@@ -144,45 +145,48 @@ final class CongestionRelief {
 
   private void relieve() {
     long now = context.nanoTime();
-    if (now - relievedNanos < TimeUnit.SECONDS.toNanos((long) pause * settings.pollSeconds())) {
+    if (now - lastDecisionNanos
+        < TimeUnit.SECONDS.toNanos((long) pollsToWait * settings.pollSeconds())) {
       return;
     }
-    relievedNanos = now;
-    pause = 1;
+    lastDecisionNanos = now;
+    pollsToWait = 1;
     if (context.leadsCluster()) {
       Selection selection = new Selection(context.network().topology());
-      selection.next().ifPresent(move -> make(move, selection.percent(move.crowded(), 0)));
+      selection.next().ifPresent(move -> apply(move, selection.percent(move.congested(), 0)));
     }
   }
 
-  private void make(Move move, double congestedPercent) {
+  private void apply(Move move, double congestedPercent) {
     LOG.info(
         "rerouting {} to {} over {} links, which takes {} Mbit/s off {} (utilisation {} %)",
         move.pair().src(),
         move.pair().dst(),
         move.path().links().size(),
         move.kbps() / 1000,
-        move.crowded(),
+        move.congested(),
         Math.round(congestedPercent));
     rerouting.move(move.pair(), move.path());
-    pause = SETTLING;
+    pollsToWait = POLLS_AFTER_MOVE;
   }
 
-  /** Moves a pair, which sends {@code kbps}, from a congested port to a path. */
-  private record Move(Pair pair, long kbps, ConnectPoint crowded, Path path) {}
+  /** The decision to move a pair that sends {@code kbps} from a congested port to another path. */
+  private record Move(HostPair pair, long kbps, ConnectPoint congested, Path path) {}
 
   /**
-   * Selects the next pair of hosts to move: on the fullest congested link, the heaviest pair for
-   * which there is a path whose links, with the pair on them, are all used clearly less than the
-   * congested one is now. So a move always relieves the fuller link, and the next move never undoes
-   * it; a pair that fills a link by itself stays. Nor does a path enter an external switch where
-   * {@linkplain io.vantage.path.Paths#mayEnter rerouting} would take it back.
+   * Selects the next pair of hosts to move. It takes the most congested link, and on it the
+   * heaviest pair that has a better path. A path is better if all its links, with the pair's
+   * traffic added, are clearly less loaded than the congested link is now. So the next move never
+   * undoes this one, and a pair that fills a link by itself stays.
+   *
+   * <p>A path must enter an unmanaged switch only where it {@linkplain
+   * io.vantage.path.Paths#mayEnter may}, because {@link Rerouting} would otherwise undo the move.
    */
   private final class Selection {
     private final Topology topology;
     private final Map<DatapathId, LinkLoad> known = new TreeMap<>();
 
-    /** Considers the loads of connected switches, and forgets those of others. */
+    /** Reads the loads of the connected switches, and deletes those of all others. */
     Selection(Topology topology) {
       this.topology = topology;
       for (Map.Entry<String, LinkLoad> each : loads.all().entrySet()) {
@@ -211,20 +215,21 @@ final class CongestionRelief {
           .findFirst();
     }
 
-    private Optional<Move> move(Share share, ConnectPoint crowded) {
-      Pair pair = share.pair();
-      double most = percent(crowded, 0) - settings.gainPercent();
-      Set<ConnectPoint> present = outputs(pair); // where it is already counted
+    private Optional<Move> move(Share share, ConnectPoint congested) {
+      HostPair pair = share.pair();
+      double maxPercent = percent(congested, 0) - settings.gainPercent();
+      Set<ConnectPoint> present =
+          outputs(pair); // the load of these ports already includes the pair
       Optional<ConnectPoint> from = topology.host(pair.src(), pair.vlan()).map(Host::location);
       Optional<ConnectPoint> to = topology.host(pair.dst(), pair.vlan()).map(Host::location);
-      Predicate<Link> hasRoom =
+      Predicate<Link> hasCapacity =
           link ->
-              percent(link.from(), present.contains(link.from()) ? 0 : share.kbps()) <= most
+              percent(link.from(), present.contains(link.from()) ? 0 : share.kbps()) <= maxPercent
                   && from.filter(it -> context.paths().mayEnter(it, link.from())).isPresent();
-      ConstrainedPaths withRoom = new ConstrainedPaths(topology, Reservations.NONE, hasRoom);
+      ConstrainedPaths paths = new ConstrainedPaths(topology, Reservations.NONE, hasCapacity);
       try {
-        return from.flatMap(a -> to.map(b -> withRoom.shortest(a, b, Constraints.NONE)))
-            .map(path -> new Move(pair, share.kbps(), crowded, path));
+        return from.flatMap(a -> to.map(b -> paths.shortest(a, b, Constraints.NONE)))
+            .map(path -> new Move(pair, share.kbps(), congested, path));
       } catch (NoPathException e) {
         return Optional.empty();
       }
@@ -239,14 +244,14 @@ final class CongestionRelief {
   }
 
   /** Returns the ports by which switches send the packets of a pair. */
-  private Set<ConnectPoint> outputs(Pair pair) {
+  private Set<ConnectPoint> outputs(HostPair pair) {
     Map<String, Set<ConnectPoint>> byOwner = new HashMap<>();
     for (DatapathId dpid : context.network().topology().switches().keySet()) {
       for (FlowEntry entry : context.network().flows(dpid)) {
         FlowRule rule = entry.rule();
-        if (Pair.of(rule).filter(pair::equals).isPresent()) {
+        if (HostPair.of(rule).filter(pair::equals).isPresent()) {
           Set<ConnectPoint> outputs = byOwner.computeIfAbsent(rule.owner(), o -> new HashSet<>());
-          Pair.output(rule).ifPresent(outputs::add);
+          HostPair.output(rule).ifPresent(outputs::add);
         }
       }
     }

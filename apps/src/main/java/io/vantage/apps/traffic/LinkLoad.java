@@ -1,6 +1,6 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.apps.forwarding.Pair;
+import io.vantage.apps.forwarding.HostPair;
 import io.vantage.model.MacAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +16,11 @@ import java.util.stream.Stream;
  * @param shares contributions of pairs of hosts at congested ports, heaviest first
  */
 record LinkLoad(Map<Integer, Long> ports, List<Share> shares) {
-  /** No significant load. */
+  /** The load of a switch without significant traffic. */
   static final LinkLoad NONE = new LinkLoad(Map.of(), List.of());
 
-  record Share(int port, Pair pair, long kbps) {}
+  /** The traffic that one pair of hosts sends out of a port. */
+  record Share(int port, HostPair pair, long kbps) {}
 
   /** Returns a text such as {@code 2=950000 2/00:00:00:00:00:01/00:00:00:00:00:02/0=480000}. */
   String text() {
@@ -30,7 +31,7 @@ record LinkLoad(Map<Integer, Long> ports, List<Share> shares) {
   }
 
   private static String text(Share share) {
-    Pair pair = share.pair();
+    HostPair pair = share.pair();
     return "%d/%s/%s/%d=%d"
         .formatted(share.port(), pair.src(), pair.dst(), pair.vlan(), share.kbps());
   }
@@ -48,7 +49,7 @@ record LinkLoad(Map<Integer, Long> ports, List<Share> shares) {
       } else {
         MacAddress src = MacAddress.parse(parts[1]);
         MacAddress dst = MacAddress.parse(parts[2]);
-        shares.add(new Share(port, new Pair(src, dst, Integer.parseInt(parts[3])), kbps));
+        shares.add(new Share(port, new HostPair(src, dst, Integer.parseInt(parts[3])), kbps));
       }
     }
     return new LinkLoad(ports, shares);

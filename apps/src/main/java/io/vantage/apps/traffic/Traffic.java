@@ -6,10 +6,12 @@ import io.vantage.northbound.AppContext;
 import java.util.Optional;
 
 /**
- * Moves pairs of hosts from congested links to paths that have room. Every replica measures the
- * switches that it leads and commits significant loads; the leader of the cluster decides, one move
- * at a time. A move leaves only rules behind: they take precedence over those of forwarding, follow
- * the network in the same way, and expire when the pair is silent.
+ * Moves pairs of hosts from congested links to paths with spare capacity. Every replica measures
+ * the switches that it leads, and commits significant loads. The leader of the cluster then decides
+ * on one move at a time.
+ *
+ * <p>A move only installs rules. They take precedence over those of the forwarding app, are
+ * repaired in the same way, and expire when the pair is idle.
  */
 @AutoService(App.class)
 public final class Traffic implements App {

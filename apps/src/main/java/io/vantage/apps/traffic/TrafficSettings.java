@@ -3,13 +3,13 @@ package io.vantage.apps.traffic;
 import io.vantage.apps.support.SettingLine;
 
 /**
- * Decides when a pair of hosts is moved.
+ * The settings that decide when a pair of hosts is moved.
  *
- * @param pollSeconds interval between requests to a switch
- * @param congestedPercent utilisation from which a link is relieved
- * @param gainPercent percentage points by which all links of the new path, with the pair on them,
- *     must be used less than the congested link
- * @param linkMbps capacity of each link in each direction; 0 for the speed of its port
+ * @param pollSeconds the interval between requests to a switch
+ * @param congestedPercent the utilisation from which a link counts as congested
+ * @param gainPercent by how many percentage points each link of the new path, including the pair's
+ *     traffic, must be less loaded than the congested link
+ * @param linkMbps the capacity of each link in each direction, or 0 to use the speed of its port
  */
 public record TrafficSettings(
     int pollSeconds, int congestedPercent, int gainPercent, int linkMbps) {
@@ -22,7 +22,7 @@ public record TrafficSettings(
     SettingLine.requireWithin("linkMbps", linkMbps, 0, 1_000_000);
   }
 
-  /** Returns the utilisation of a link; 0 if its capacity is unknown. */
+  /** Returns the utilisation of a link, or 0 if its capacity is unknown. */
   double percent(long kbps, long speedKbps) {
     long capacity = linkMbps > 0 ? linkMbps * 1000L : speedKbps;
     return capacity <= 0 ? 0 : 100.0 * kbps / capacity;

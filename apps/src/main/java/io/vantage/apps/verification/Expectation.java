@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a user expects of some traffic, such as {@code h1 to h5 tcp/80: denied}. */
+/** The outcome that a user expects for some traffic, such as {@code h1 to h5 tcp/80: denied}. */
 public record Expectation(TestTraffic traffic, Outcome outcome) {
   private static final Pattern LINE =
       Pattern.compile("(\\S+)\\s+to\\s+(\\S+)(?:\\s+(\\S+))?\\s*:\\s*([^\\s:]+)");
@@ -36,8 +36,9 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
   }
 
   /**
-   * Returns the trace of the first packet that fares otherwise, or else of any. A denial must hold
-   * for link-local addresses, too; nobody needs those while there are others.
+   * Traces the traffic. Returns the first trace with an unexpected outcome, or the first trace if
+   * all are as expected. A denial is also tested with link-local addresses. An allow is not,
+   * because hosts that have other addresses do not need them.
    */
   public Trace test(PacketTracer tracer) {
     return Trace.firstUnlike(outcome, traffic.follow(tracer, outcome == Outcome.DENIED));

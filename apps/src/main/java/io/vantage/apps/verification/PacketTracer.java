@@ -49,15 +49,16 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Follows frames through the rules and groups of the switches, without sending any. Where no rule
+ * Traces frames through the rules and groups of the switches, without sending any. If no rule
  * forwards a frame, it takes the shortest path to its receiver, as it would with a forwarding app.
- * Meters let it pass, and mirrors make no copies. For one thread and one moment.
+ * Meters and mirrors are ignored. An instance works on one snapshot of the topology, and is not
+ * thread-safe.
  */
 public final class PacketTracer {
-  /** Ends a loop that changes the frame each time. */
-  private static final int MAX_CROSSINGS = 1000;
+  /** Maximum number of hops. It ends a loop that changes the frame each time. */
+  private static final int MAX_HOPS = 1000;
 
-  private static final int MAX_WAYS = 512;
+  private static final int MAX_TRACES = 512;
 
   final Topology topology;
   private final NetworkView view;
@@ -75,7 +76,10 @@ public final class PacketTracer {
     this.rules = rules;
   }
 
-  /** Uses the desired rules, without those with a timeout, which come and go with traffic. */
+  /**
+   * Returns a tracer for the desired rules, except those with a timeout, which come and go with the
+   * traffic.
+   */
   public static PacketTracer ofPolicies(NetworkView view) {
     return new PacketTracer(
         view,
@@ -84,7 +88,7 @@ public final class PacketTracer {
   }
 
   /**
-   * Uses all desired rules.
+   * Returns a tracer for all desired rules.
    *
    * @param forwards whether an app forwards what reaches the controller
    */
@@ -92,7 +96,7 @@ public final class PacketTracer {
     return new PacketTracer(view, forwards, (dpid, egress) -> desired(view, dpid, egress));
   }
 
-  /** Uses the rules that were found on the switches, and the desired groups. */
+  /** Returns a tracer for the rules that were read from the switches, with the desired groups. */
   public static PacketTracer ofSwitches(
       NetworkView view, boolean forwards, Function<DatapathId, Stream<FlowRule>> found) {
     return new PacketTracer(view, forwards, (dpid, egress) -> found.apply(dpid));
@@ -104,7 +108,7 @@ public final class PacketTracer {
         .map(entry -> egress.apply(entry.rule()));
   }
 
-  private RuleTables at(DatapathId dpid) {
+  private RuleTables tablesOf(DatapathId dpid) {
     return switches.computeIfAbsent(
         dpid, id -> new RuleTables(view, id, egress -> rules.apply(id, egress)));
   }
@@ -123,10 +127,10 @@ public final class PacketTracer {
         sender.stream().anyMatch(host -> host.vlan() == 0) ? untagged : asSent(latest, untagged);
     List<Trace> traces = new ArrayList<>();
     Deque<List<Integer>> untried = new ArrayDeque<>(List.of(List.of()));
-    while (!untried.isEmpty() && traces.size() < MAX_WAYS) {
-      Journey journey = new Journey(frame, untried.remove());
-      traces.add(journey.from(latest.location()));
-      untried.addAll(journey.alternatives);
+    while (!untried.isEmpty() && traces.size() < MAX_TRACES) {
+      Traversal traversal = new Traversal(frame, untried.remove());
+      traces.add(traversal.from(latest.location()));
+      untried.addAll(traversal.alternatives);
     }
     return traces;
   }
@@ -136,7 +140,7 @@ public final class PacketTracer {
     int port = host.location().port();
     PacketFields packet = new PacketFields(port, 0, untagged);
     byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan()));
-    RuleTables first = at(host.location().dpid());
+    RuleTables first = tablesOf(host.location().dpid());
     int table = topology.table(host.location().dpid(), Stage.SEGMENTS);
     boolean getsTag =
         first
@@ -152,7 +156,10 @@ public final class PacketTracer {
     return getsTag && !isTrunk ? untagged : tagged;
   }
 
-  /** Returns the receiver of a frame; if it is not in the frame's VLAN, the egress will tell. */
+  /**
+   * Returns the receiver of a frame. It may be in another VLAN, in which case the egress table
+   * decides whether the frame is delivered.
+   */
   private Optional<Host> receiver(byte[] frame) {
     MacAddress mac = new MacAddress(EthernetHeader.dst(frame));
     return topology
@@ -160,9 +167,11 @@ public final class PacketTracer {
         .or(() -> topology.hostsWith(mac).stream().findFirst());
   }
 
-  /** One frame and its copies. It counts as arrived if any of them does. */
-  private final class Journey {
-    private final Deque<Runnable> underWay = new ArrayDeque<>();
+  /**
+   * Follows one frame and its copies through the network. The frame has arrived if any copy has.
+   */
+  private final class Traversal {
+    private final Deque<Runnable> pending = new ArrayDeque<>();
     private final Set<List<Object>> entered = new HashSet<>();
     private final SortedSet<String> arrivals = new TreeSet<>();
     private final Set<ConnectPoint> hops = new LinkedHashSet<>();
@@ -170,43 +179,49 @@ public final class PacketTracer {
     private final byte[] sent;
     private final List<Integer> choices;
     private final List<List<Integer>> alternatives = new ArrayList<>();
-    private int made;
+    private int choicesMade;
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
 
-    /** Makes these choices in the first select groups, and takes the first bucket in later ones. */
-    Journey(byte[] sent, List<Integer> choices) {
+    /**
+     * Creates a traversal that takes the given buckets in the first select groups, and the first
+     * bucket in all later ones.
+     */
+    Traversal(byte[] sent, List<Integer> choices) {
       this.sent = sent;
       this.choices = new ArrayList<>(choices);
     }
 
     int choose(int buckets) {
-      if (made == choices.size()) {
+      if (choicesMade == choices.size()) {
         for (int other = 1; other < buckets; other++) {
           alternatives.add(Stream.concat(choices.stream(), Stream.of(other)).toList());
         }
         choices.add(0);
       }
-      return choices.get(made++);
+      return choices.get(choicesMade++);
     }
 
-    Trace from(ConnectPoint place) {
-      enter(place, sent);
-      while (!underWay.isEmpty()) {
-        underWay.remove().run();
+    Trace from(ConnectPoint port) {
+      enter(port, sent);
+      while (!pending.isEmpty()) {
+        pending.remove().run();
       }
       String end = arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals);
-      String doubt = steps.stream().flatMap(step -> step.tie().stream()).findFirst().orElse("");
+      String tieNote = steps.stream().flatMap(step -> step.tie().stream()).findFirst().orElse("");
       return new Trace(
-          arrivals.isEmpty() ? outcome : Outcome.ALLOWED, end + doubt, List.copyOf(hops), steps);
+          arrivals.isEmpty() ? outcome : Outcome.ALLOWED, end + tieNote, List.copyOf(hops), steps);
     }
 
-    void end(Outcome how, String why) {
-      outcome = how;
-      reason = why;
+    void end(Outcome newOutcome, String explanation) {
+      outcome = newOutcome;
+      reason = explanation;
     }
 
-    /** A host has no use for a packet whose addresses are not those of its connection. */
+    /**
+     * Records an arrival. It does not count if a rule has changed the IP addresses so that the
+     * receiver would discard the packet.
+     */
     void arrive(Host receiver, ConnectPoint port, byte[] frame) {
       Payload.Ip before = ip(sent);
       Payload.Ip now = ip(frame);
@@ -225,48 +240,47 @@ public final class PacketTracer {
           : ip(sent);
     }
 
-    void enter(ConnectPoint place, byte[] frame) {
-      hops.add(place);
-      if (at(place.dpid()).isEmpty()) {
-        end(Outcome.UNKNOWN, "no rules of switch " + place.dpid() + " are known");
-      } else if (entered.size() < MAX_CROSSINGS
-          && entered.add(List.of(place, ByteBuffer.wrap(frame)))) {
-        underWay.add(new Pipeline(new Hop(this, place), place.port(), frame)::run);
+    void enter(ConnectPoint port, byte[] frame) {
+      hops.add(port);
+      if (tablesOf(port.dpid()).isEmpty()) {
+        end(Outcome.UNKNOWN, "no rules of switch " + port.dpid() + " are known");
+      } else if (entered.size() < MAX_HOPS && entered.add(List.of(port, ByteBuffer.wrap(frame)))) {
+        pending.add(new Pipeline(new Hop(this, port), port.port(), frame)::run);
       } else {
-        end(Outcome.DENIED, "rules send it in a loop, back to " + place);
+        end(Outcome.DENIED, "rules send it in a loop, back to " + port);
       }
     }
   }
 
-  /** A frame in one switch. */
+  /** Processes a frame in one switch. */
   private final class Hop implements Pipeline.Tables {
-    private final Journey journey;
+    private final Traversal traversal;
     private final ConnectPoint in;
     private final DatapathId id;
     private final RuleTables tables;
 
-    /** Names what has sent the frame on. */
+    /** Describes the rule or app that has forwarded the frame, for messages. */
     private String sender = "";
 
-    Hop(Journey journey, ConnectPoint in) {
-      this.journey = journey;
+    Hop(Traversal traversal, ConnectPoint in) {
+      this.traversal = traversal;
       this.in = in;
       this.id = in.dpid();
-      this.tables = at(id);
+      this.tables = tablesOf(id);
     }
 
     @Override
     public Optional<FlowRule> lookup(int table, PacketFields packet) {
-      Optional<FlowRule> met = tables.matching(table, packet).findFirst();
-      if (met.isEmpty()) {
-        journey.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
+      Optional<FlowRule> matched = tables.matching(table, packet).findFirst();
+      if (matched.isEmpty()) {
+        traversal.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
         return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build())
             .filter(miss -> topology.switches().get(id).version() == OpenFlowVersion.OF_1_0);
       }
-      FlowRule rule = met.get();
-      tables.step(in, rule, packet).ifPresent(journey.steps::add);
+      FlowRule rule = matched.get();
+      tables.step(in, rule, packet).ifPresent(traversal.steps::add);
       if (rule.gotoTable().isEmpty()) {
-        journey.end(Outcome.DENIED, tables.whyDropped(rule));
+        traversal.end(Outcome.DENIED, tables.whyDropped(rule));
         sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(tables.asWritten(rule));
       }
       boolean isMirror = tables.asWritten(rule).owner().equals(Egress.MIRROR);
@@ -281,7 +295,7 @@ public final class PacketTracer {
               .filter(each -> each.id() == number)
               .findFirst();
       if (group.isEmpty()) {
-        journey.end(
+        traversal.end(
             Outcome.UNKNOWN,
             sender
                 + " sends it to group "
@@ -297,7 +311,7 @@ public final class PacketTracer {
         return group.bucketsFor(0, isLive).stream();
       }
       List<Group.Bucket> distinct = group.selectable(isLive).stream().distinct().toList();
-      return distinct.stream().skip(journey.choose(distinct.size())).limit(1);
+      return distinct.stream().skip(traversal.choose(distinct.size())).limit(1);
     }
 
     @Override
@@ -316,20 +330,22 @@ public final class PacketTracer {
       boolean isUntagged = vlan == 0 && tables.egress.ports().contains(port);
       Optional<Host> receiver = receiver(frame).filter(host -> medium.contains(host.location()));
       if (port == PortNumbers.NORMAL) {
-        journey.end(Outcome.UNKNOWN, sender + " leaves it to the switch's own forwarding");
+        traversal.end(Outcome.UNKNOWN, sender + " leaves it to the switch's own forwarding");
       } else if (!topology.isUp(out)) {
         String state =
             topology.ports().containsKey(out) ? ", which is down" : ", which does not exist";
-        journey.end(Outcome.UNKNOWN, sender + " sends it to port " + out + state);
+        traversal.end(Outcome.UNKNOWN, sender + " sends it to port " + out + state);
       } else if (receiver.filter(host -> vlan == host.vlan() || isUntagged).isPresent()) {
-        journey.arrive(receiver.get(), out, frame);
+        traversal.arrive(receiver.get(), out, frame);
       } else if (receiver.isPresent()) {
-        journey.end(
+        traversal.end(
             Outcome.UNKNOWN, "no policy drops it, but the hosts were last seen in different VLANs");
       } else {
-        journey.end(
+        traversal.end(
             Outcome.DENIED, sender + " sends it out of " + out + ", where the receiver is not");
-        medium.stream().filter(far -> !far.equals(out)).forEach(far -> journey.enter(far, frame));
+        medium.stream()
+            .filter(peer -> !peer.equals(out))
+            .forEach(peer -> traversal.enter(peer, frame));
       }
     }
 
@@ -337,19 +353,19 @@ public final class PacketTracer {
     public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
       Optional<Host> receiver = receiver(frame);
       if (receiver.isEmpty() && tables.isForService(new PacketFields(inPort, 0, frame))) {
-        journey.end(
+        traversal.end(
             Outcome.DENIED,
             "the service there is for another protocol or port, or the sender is in a segment");
       } else if (EthernetHeader.dst(frame) == EthernetHeader.src(frame)) {
-        journey.end(Outcome.DENIED, "the service sends it back to its sender");
+        traversal.end(Outcome.DENIED, "the service sends it back to its sender");
       } else if (receiver.isEmpty()) {
-        journey.end(
+        traversal.end(
             Outcome.UNKNOWN,
             "no policy drops it, but no host or service is known to have that address");
       } else if (paths.medium(receiver.get().location()).contains(in)) {
-        journey.arrivals.add("the same port, without passing the switch");
+        traversal.arrivals.add("the same port, without passing the switch");
       } else if (!forwards) {
-        journey.end(
+        traversal.end(
             Outcome.UNKNOWN, "it reaches the controller, where no app forwards; start forwarding");
       } else {
         forward(receiver.get().location(), frame);
@@ -359,13 +375,13 @@ public final class PacketTracer {
     private void forward(ConnectPoint to, byte[] frame) {
       Optional<Path> path = paths.toHost(in, to);
       if (path.isEmpty()) {
-        String why =
+        String explanation =
             Stream.of(id, to.dpid())
                 .filter(dpid -> !topology.connected().contains(dpid))
                 .findFirst()
                 .map(dpid -> "switch " + dpid + " is not connected to the controller")
                 .orElse("no links lead from switch " + id + " to switch " + to.dpid());
-        journey.end(Outcome.UNKNOWN, why);
+        traversal.end(Outcome.UNKNOWN, explanation);
         return;
       }
       Action output = new Action.Output(path.get().firstOutput().port());

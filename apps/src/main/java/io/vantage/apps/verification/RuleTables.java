@@ -22,7 +22,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The rules of one switch, desired or read from it, as a packet that is traced meets them. */
+/**
+ * Holds the flow tables of one switch for a {@link PacketTracer}. The rules are either the desired
+ * ones or those read from the switch.
+ */
 final class RuleTables {
   /** Owner of the rules that every switch has. */
   private static final String CORE = "core";
@@ -35,7 +38,9 @@ final class RuleTables {
   private final List<FlowEntry> refused;
 
   /**
-   * @param rules as the switch has them
+   * Sorts the rules of a switch into tables.
+   *
+   * @param rules returns the rules in the form that the switch has them
    */
   RuleTables(NetworkView view, DatapathId dpid, Function<Egress, Stream<FlowRule>> rules) {
     this.view = view;
@@ -73,36 +78,37 @@ final class RuleTables {
   }
 
   /**
-   * Returns what there is to tell of a rule that a packet meets; nothing if it just passes it on.
+   * Returns the step to show for a rule that a packet matches. Returns empty for an internal rule
+   * that only passes the packet to the next table.
    */
-  Optional<Step> step(ConnectPoint at, FlowRule met, PacketFields packet) {
-    FlowRule rule = asWritten(met);
-    List<FlowEntry> first =
+  Optional<Step> step(ConnectPoint at, FlowRule matched, PacketFields packet) {
+    FlowRule rule = asWritten(matched);
+    List<FlowEntry> rejectedEarlier =
         refused.stream()
             .filter(
                 entry ->
-                    entry.rule().table() == met.table()
-                        && entry.rule().priority() >= met.priority()
+                    entry.rule().table() == matched.table()
+                        && entry.rule().priority() >= matched.priority()
                         && packet.meets(entry.rule().match()))
             .toList();
     boolean passesOn = rule.gotoTable().isPresent() && rule.actions().isEmpty();
     boolean isLeaving = packet.meets(Egress.LEAVING);
-    if (first.isEmpty()
+    if (rejectedEarlier.isEmpty()
         && rule.gotoTable().isPresent()
-        && (isLeaving || (passesOn && isPlumbing(rule)))) {
+        && (isLeaving || (passesOn && isInfrastructure(rule)))) {
       return Optional.empty();
     }
     List<FlowRule> shadowed =
-        matching(met.table(), packet)
-            .filter(other -> !isLeaving && !doesTheSame(other, met))
+        matching(matched.table(), packet)
+            .filter(other -> !isLeaving && !doesTheSame(other, matched))
             .map(this::asWritten)
-            .filter(other -> !isPlumbing(other))
+            .filter(other -> !isInfrastructure(other))
             .limit(MAX_SHADOWED)
             .toList();
-    return Optional.of(new Step(at, rule, shadowed, first));
+    return Optional.of(new Step(at, rule, shadowed, rejectedEarlier));
   }
 
-  private static boolean isPlumbing(FlowRule rule) {
+  private static boolean isInfrastructure(FlowRule rule) {
     return rule.owner().equals(CORE) || rule.owner().equals(Segments.NAME);
   }
 
@@ -113,9 +119,9 @@ final class RuleTables {
         .anyMatch(packet::meets);
   }
 
-  /** Says why a packet goes no further than a rule. */
-  String whyDropped(FlowRule met) {
-    FlowRule rule = asWritten(met);
+  /** Explains why a packet goes no further than this rule. */
+  String whyDropped(FlowRule matched) {
+    FlowRule rule = asWritten(matched);
     if (rule.table() == Stage.SERVICES.ordinal()
         && rule.actions().stream().anyMatch(Action.ToGroup.class::isInstance)) {
       return "no backend of the service answers its checks";
@@ -125,7 +131,7 @@ final class RuleTables {
     return name(rule) + " drops it";
   }
 
-  /** Names a rule in a sentence. */
+  /** Describes a rule, for use in a sentence. */
   static String name(FlowRule rule) {
     String match =
         rule.match().fields().stream().map(MatchField::toString).collect(Collectors.joining(","));

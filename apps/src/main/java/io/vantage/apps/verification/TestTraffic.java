@@ -23,11 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Packets from one host to another, or to a service.
+ * Describes the packets to trace, from one host to another host or to a service.
  *
- * @param from an endpoint that is a host stands for all its addresses
- * @param protocol IP protocol; ICMP stands for that of either family
- * @param dstPort port of TCP or UDP, else 0
+ * @param from the sender. If it is a host, all its addresses are tested
+ * @param protocol the IP protocol. ICMP also stands for ICMPv6
+ * @param dstPort the TCP or UDP port, or 0 for other protocols
  */
 public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort, int dstPort) {
   private static final int SOURCE_PORT = 49_152;
@@ -67,7 +67,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
   }
 
-  /** Returns the answers; empty unless the receiver is a known host. */
+  /** Returns the traffic of the replies, or empty if the receiver is not a known host. */
   public Optional<TestTraffic> answers(Topology topology) {
     return Optional.of(new TestTraffic(to, from, protocol, dstPort, srcPort))
         .filter(any -> !hosts(to, topology).isEmpty());
@@ -90,11 +90,11 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     }
     MacAddress mac = mayBeService ? MacAddress.ZERO : receivers.get(0).mac();
     List<Trace> traces = new ArrayList<>();
-    for (List<InetAddress> ends :
+    for (List<InetAddress> addresses :
         pairs(addresses(from, senders), addresses(to, receivers), linkLocal)) {
-      String prefix = IpPrefix.of(ends.get(0)) + " to " + IpPrefix.of(ends.get(1)) + ": ";
+      String prefix = IpPrefix.of(addresses.get(0)) + " to " + IpPrefix.of(addresses.get(1)) + ": ";
       tracer
-          .send(senders, frame(senders.get(0).mac(), mac, ends.get(0), ends.get(1)))
+          .send(senders, frame(senders.get(0).mac(), mac, addresses.get(0), addresses.get(1)))
           .forEach(
               trace ->
                   traces.add(
@@ -106,26 +106,30 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
         : traces;
   }
 
-  private static List<Host> hosts(Endpoint end, Topology topology) {
-    return end.prefix()
+  private static List<Host> hosts(Endpoint endpoint, Topology topology) {
+    return endpoint
+        .prefix()
         .map(one -> topology.hostsWith(one.address()))
-        .orElseGet(() -> end.hosts(topology));
+        .orElseGet(() -> endpoint.hosts(topology));
   }
 
-  private static Optional<Trace> unknown(Endpoint end, List<Host> hosts) {
+  private static Optional<Trace> unknown(Endpoint endpoint, List<Host> hosts) {
     long macs = hosts.stream().map(Host::mac).distinct().count();
     String reason =
         macs == 0
-            ? "host " + end + " is not known; a host is known once it has sent something"
-            : macs + " hosts have the address " + end + "; name one by its MAC address";
+            ? "host " + endpoint + " is not known; a host is known once it has sent something"
+            : macs + " hosts have the address " + endpoint + "; name one by its MAC address";
     return macs == 1 ? Optional.empty() : Optional.of(Trace.unknown(reason));
   }
 
-  /** A host has a link-local address, whether that has been seen or not. */
-  private static List<InetAddress> addresses(Endpoint end, List<Host> hosts) {
+  /**
+   * Returns the addresses to test for an endpoint. A host always gets a link-local address, even if
+   * none has been seen.
+   */
+  private static List<InetAddress> addresses(Endpoint endpoint, List<Host> hosts) {
     Set<InetAddress> all = new LinkedHashSet<>();
-    end.prefix().ifPresent(own -> all.add(own.address()));
-    if (end.isHost() && !hosts.isEmpty()) {
+    endpoint.prefix().ifPresent(own -> all.add(own.address()));
+    if (endpoint.isHost() && !hosts.isEmpty()) {
       hosts.stream()
           .flatMap(host -> host.addresses().stream())
           .sorted(Comparator.comparing(InetAddress::getHostAddress))
@@ -149,11 +153,11 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
                       && !(v4 && protocol == MatchField.ICMPV6.number()))
           .forEach(source -> pairs.add(List.of(source, target)));
     }
-    List<List<InetAddress>> usual =
+    List<List<InetAddress>> routable =
         pairs.stream()
-            .filter(ends -> ends.stream().noneMatch(InetAddress::isLinkLocalAddress))
+            .filter(addresses -> addresses.stream().noneMatch(InetAddress::isLinkLocalAddress))
             .toList();
-    return all || usual.isEmpty() ? pairs : usual;
+    return all || routable.isEmpty() ? pairs : routable;
   }
 
   /** Returns a frame of this traffic with these addresses. */

@@ -7,35 +7,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The way of a packet.
+ * The result of tracing one packet.
  *
- * @param reason where it arrives, or what keeps it from that
- * @param hops the ports by which it and its copies enter switches, in order
+ * @param reason where the packet arrives, or why it does not
+ * @param hops the ports at which the packet and its copies enter switches, in order
  */
 public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, List<Step> steps) {
-  /** What becomes of a packet. */
+  /** The outcome of a trace. */
   public enum Outcome {
-    /** It arrives. */
+    /** The packet arrives. */
     ALLOWED,
-    /** A rule keeps it from arriving. */
+    /** A rule keeps the packet from arriving. */
     DENIED,
-    /** No rule does, but a host is unknown or out of reach. */
+    /** No rule drops the packet, but a host is unknown or unreachable. */
     UNKNOWN
   }
 
   /**
-   * A rule that the packet meets.
+   * A rule that the packet matches.
    *
-   * @param at the port by which it has entered the switch
-   * @param rule as its owner wrote it; without an owner if it is not among the desired rules
-   * @param shadowed rules of no higher priority that match, too, and would do something else
-   * @param refused rules that would have come first, had the switch not refused them
+   * @param at the port at which the packet has entered the switch
+   * @param rule the rule as its owner wrote it. It has no owner if it is not among the desired
+   *     rules
+   * @param shadowed rules of the same or a lower priority that also match, and would do something
+   *     else
+   * @param refused rules that would have matched first if the switch had not rejected them
    */
   public record Step(
       ConnectPoint at, FlowRule rule, List<FlowRule> shadowed, List<FlowEntry> refused) {
     /**
-     * Returns the end of a sentence if a rule of the same priority matches too, which leaves the
-     * choice to the switch (OpenFlow 1.3, section 5.3).
+     * Returns a note for the user if a rule of the same priority also matches, because the switch
+     * may then choose either (OpenFlow 1.3, section 5.3).
      */
     Optional<String> tie() {
       return shadowed.stream()
@@ -52,7 +54,10 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
     return new Trace(Outcome.UNKNOWN, reason, List.of(), List.of());
   }
 
-  /** Returns the first trace that has not this outcome, or else the first. */
+  /**
+   * Returns the first trace whose outcome is not the expected one, or the first trace if there is
+   * none.
+   */
   public static Trace firstUnlike(Outcome expected, List<Trace> traces) {
     return traces.stream()
         .filter(trace -> trace.outcome != expected)

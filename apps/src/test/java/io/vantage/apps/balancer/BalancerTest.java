@@ -261,12 +261,12 @@ class BalancerTest {
     fabric.until("the answers' rule", () -> answering(2).size() == 1);
 
     int number = segment(one, TcpSegment.SYN).orElseThrow().sequence();
-    answer(new TcpSegment(WEB, Checks.PORT, 7, number + 1, TcpSegment.SYN | TcpSegment.ACK));
+    answer(new TcpSegment(WEB, HealthChecks.PORT, 7, number + 1, TcpSegment.SYN | TcpSegment.ACK));
     fabric.until("it to serve", () -> spreadOver(1) == 1);
     fabric.until("an end", () -> segment(one, TcpSegment.RST).isPresent());
     assertThat(segment(one, TcpSegment.RST).orElseThrow().sequence()).isEqualTo(number + 1);
 
-    answer(new TcpSegment(WEB, Checks.PORT, 0, number + 1, TcpSegment.RST | TcpSegment.ACK));
+    answer(new TcpSegment(WEB, HealthChecks.PORT, 0, number + 1, TcpSegment.RST | TcpSegment.ACK));
     fabric.until("it to serve no more", () -> spreadOver(1) == 0);
   }
 

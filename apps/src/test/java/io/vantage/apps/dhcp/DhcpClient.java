@@ -31,7 +31,7 @@ final class DhcpClient {
 
   /** Sends a message to everybody; returns its transaction. */
   int say(Kind kind, Map<Integer, Long> addresses) {
-    return say(kind, Address.of(0), MacAddress.BROADCAST, addresses);
+    return say(kind, Ipv4.of(0), MacAddress.BROADCAST, addresses);
   }
 
   /** Asks the server alone for more time with the address that this client has. */
@@ -40,28 +40,28 @@ final class DhcpClient {
   }
 
   int renewAt(MacAddress server, long address) {
-    return say(Kind.REQUEST, Address.of(address), server, Map.of());
+    return say(Kind.REQUEST, Ipv4.of(address), server, Map.of());
   }
 
   int release(long address) {
-    return say(Kind.RELEASE, Address.of(address), DhcpServer.MAC, Map.of());
+    return say(Kind.RELEASE, Ipv4.of(address), DhcpServer.MAC, Map.of());
   }
 
   private int say(Kind kind, InetAddress current, MacAddress to, Map<Integer, Long> addresses) {
     int transaction = TRANSACTIONS.incrementAndGet();
     SortedMap<Integer, byte[]> options = new TreeMap<>();
     options.put(DhcpMessage.MESSAGE_TYPE, new byte[] {(byte) kind.code()});
-    addresses.forEach((code, address) -> options.put(code, Address.bytes(address)));
+    addresses.forEach((code, address) -> options.put(code, Ipv4.bytes(address)));
     DhcpMessage message =
         new DhcpMessage(
-            false, transaction, false, current, Address.of(0), Address.of(0), host.mac(), options);
+            false, transaction, false, current, Ipv4.of(0), Ipv4.of(0), host.mac(), options);
     host.send(
         Frames.udp(
             to,
             host.mac(),
             0,
             new Endpoint(current, DhcpMessage.CLIENT_PORT),
-            new Endpoint(Address.of(0xffff_ffffL), DhcpMessage.SERVER_PORT),
+            new Endpoint(Ipv4.of(0xffff_ffffL), DhcpMessage.SERVER_PORT),
             message.toBytes()));
     return transaction;
   }

@@ -30,8 +30,8 @@ class DhcpServerTest {
   private static final DhcpSettings SETTINGS =
       new DhcpSettings(
           "10.0.9.0/24", "10.0.9.10", "10.0.9.13", "10.0.9.1", "10.0.9.2", "10.0.9.3", 600);
-  private static final long OURS = Address.parse("server", "10.0.9.1");
-  private static final long FIRST = Address.parse("first", "10.0.9.10");
+  private static final long OURS = Ipv4.parse("server", "10.0.9.1");
+  private static final long FIRST = Ipv4.parse("first", "10.0.9.10");
 
   private final DhcpServer app = new DhcpServer();
   private final Fabric fabric = new Fabric(app, new Forwarding());
@@ -74,10 +74,10 @@ class DhcpServerTest {
   }
 
   private long lease(DhcpClient client) {
-    long offered = Address.number(discover(client).yours());
+    long offered = Ipv4.number(discover(client).yours());
     DhcpMessage given = select(client, offered);
     assertThat(given.kind()).isEqualTo(Kind.ACK);
-    assertThat(Address.number(given.yours())).isEqualTo(offered);
+    assertThat(Ipv4.number(given.yours())).isEqualTo(offered);
     return offered;
   }
 
@@ -120,22 +120,22 @@ class DhcpServerTest {
     DhcpClient client = clients(1).get(0);
 
     DhcpMessage offer = discover(client);
-    DhcpMessage given = select(client, Address.number(offer.yours()));
+    DhcpMessage given = select(client, Ipv4.number(offer.yours()));
 
     assertThat(offer.kind()).isEqualTo(Kind.OFFER);
     assertThat(given.kind()).isEqualTo(Kind.ACK);
     assertThat(given.yours()).isEqualTo(offer.yours());
-    assertThat(given.address(SERVER)).map(Address::number).contains(OURS);
-    assertThat(given.address(DhcpMessage.SUBNET_MASK)).contains(Address.of(0xffff_ff00L));
-    assertThat(given.address(DhcpMessage.ROUTER)).contains(Address.of(OURS + 1));
-    assertThat(given.address(DhcpMessage.DNS)).contains(Address.of(OURS + 2));
+    assertThat(given.address(SERVER)).map(Ipv4::number).contains(OURS);
+    assertThat(given.address(DhcpMessage.SUBNET_MASK)).contains(Ipv4.of(0xffff_ff00L));
+    assertThat(given.address(DhcpMessage.ROUTER)).contains(Ipv4.of(OURS + 1));
+    assertThat(given.address(DhcpMessage.DNS)).contains(Ipv4.of(OURS + 2));
     assertThat(seconds(given, DhcpMessage.LEASE_SECONDS)).isEqualTo(600);
     assertThat(seconds(given, DhcpMessage.RENEWAL_SECONDS)).isEqualTo(300);
     assertThat(seconds(given, DhcpMessage.REBINDING_SECONDS)).isEqualTo(525);
   }
 
   private static long seconds(DhcpMessage message, int code) {
-    return message.address(code).map(Address::number).orElse(-1L);
+    return message.address(code).map(Ipv4::number).orElse(-1L);
   }
 
   @Test
@@ -194,7 +194,7 @@ class DhcpServerTest {
   @Test
   void shouldKeepSilentWhenTheClientTakesAnotherServersOffer() {
     DhcpClient client = clients(1).get(0);
-    long offered = Address.number(discover(client).yours());
+    long offered = Ipv4.number(discover(client).yours());
 
     int other = client.say(Kind.REQUEST, Map.of(REQUESTED_ADDRESS, offered, SERVER, OURS + 7));
     fabric.rest();
@@ -210,7 +210,7 @@ class DhcpServerTest {
         .network()
         .apply(
             new NetworkCommand.UpdateHost(
-                new Host(settled.mac(), 0, Set.of(Address.of(FIRST)), settled.location(), 1)));
+                new Host(settled.mac(), 0, Set.of(Ipv4.of(FIRST)), settled.location(), 1)));
 
     for (DhcpClient client : clients.subList(0, 3)) {
       assertThat(lease(client)).isNotEqualTo(FIRST);
@@ -235,12 +235,10 @@ class DhcpServerTest {
     long address = lease(client);
     fabric.until("the host to be known", () -> fabric.known(client.host()).isPresent());
 
-    client
-        .host()
-        .send(Frames.arpRequest(client.host().mac(), Address.of(address), Address.of(OURS), 0));
+    client.host().send(Frames.arpRequest(client.host().mac(), Ipv4.of(address), Ipv4.of(OURS), 0));
     fabric.until("the server's address", () -> client.host().heardArp(Arp.REPLY) == 1);
 
-    assertThat(fabric.known(client.host()).orElseThrow().addresses()).contains(Address.of(address));
+    assertThat(fabric.known(client.host()).orElseThrow().addresses()).contains(Ipv4.of(address));
   }
 
   @Test
@@ -294,6 +292,6 @@ class DhcpServerTest {
     assertThat(answer.kind()).isEqualTo(Kind.ACK);
     assertThat(answer.yours().isAnyLocalAddress()).isTrue();
     assertThat(answer.options()).doesNotContainKey(DhcpMessage.LEASE_SECONDS);
-    assertThat(answer.address(DhcpMessage.ROUTER)).isEqualTo(Optional.of(Address.of(OURS + 1)));
+    assertThat(answer.address(DhcpMessage.ROUTER)).isEqualTo(Optional.of(Ipv4.of(OURS + 1)));
   }
 }

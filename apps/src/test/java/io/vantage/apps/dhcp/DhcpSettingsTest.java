@@ -28,9 +28,9 @@ class DhcpSettingsTest {
             .orElseThrow();
 
     assertThat(pool.size()).isEqualTo(256);
-    assertThat(Address.text(pool.mask())).isEqualTo("255.255.0.0");
-    assertThat(pool.router()).map(Address::text).contains("10.0.0.2");
-    assertThat(pool.dns()).map(Address::text).containsExactly("1.1.1.1", "8.8.8.8");
+    assertThat(Ipv4.text(pool.mask())).isEqualTo("255.255.0.0");
+    assertThat(pool.router()).map(Ipv4::text).contains("10.0.0.2");
+    assertThat(pool.dns()).map(Ipv4::text).containsExactly("1.1.1.1", "8.8.8.8");
   }
 
   @ParameterizedTest

@@ -31,7 +31,7 @@ class LeasesTest {
   };
 
   private static Pool pool(int size) {
-    long first = Address.parse("first", "10.0.0.10");
+    long first = Ipv4.parse("first", "10.0.0.10");
     return new Pool(
         first, first + size - 1, 24, 1, Optional.empty(), List.of(), (int) LEASE.toSeconds());
   }
@@ -40,8 +40,8 @@ class LeasesTest {
     return replicas[replica].offer(client, Optional.empty(), pool(size), any -> false);
   }
 
-  private boolean take(int replica, String client, long address, int size) {
-    return done(replicas[replica].take(client, address, pool(size), any -> false));
+  private boolean acquire(int replica, String client, long address, int size) {
+    return done(replicas[replica].acquire(client, address, pool(size), any -> false));
   }
 
   /** False too for what is not known. */
@@ -52,7 +52,7 @@ class LeasesTest {
 
   private long lease(int replica, String client, int size) {
     long address = offer(replica, client, size).orElseThrow();
-    assertThat(take(replica, client, address, size)).isTrue();
+    assertThat(acquire(replica, client, address, size)).isTrue();
     return address;
   }
 
@@ -64,13 +64,13 @@ class LeasesTest {
 
   @Test
   void shouldOfferTheAddressThatAClientHasAlsoAfterARestart() {
-    long before = Address.parse("before", "10.0.0.11");
-    long now = Address.parse("now", "10.0.0.100"); // comes first as text
-    assertThat(take(0, "c", before, 95)).isTrue();
+    long before = Ipv4.parse("before", "10.0.0.11");
+    long now = Ipv4.parse("now", "10.0.0.100"); // comes first as text
+    assertThat(acquire(0, "c", before, 95)).isTrue();
     time.advance(LONG_AFTER);
     assertThat(replicas[0].offer("c", Optional.of(now), pool(95), used -> used == before))
         .contains(now);
-    assertThat(take(0, "c", now, 95)).isTrue();
+    assertThat(acquire(0, "c", now, 95)).isTrue();
 
     SharedMap.View view = map.view();
     view.catchUp();
@@ -98,7 +98,7 @@ class LeasesTest {
     catchUp();
 
     assertThat(offer(1, "a", 50)).contains(address);
-    assertThat(take(2, "a", address, 50)).as("a renewal").isTrue();
+    assertThat(acquire(2, "a", address, 50)).as("a renewal").isTrue();
     time.advance(LONG_AFTER);
     assertThat(offer(1, "a", 50)).as("after the lease has ended").contains(address);
   }
@@ -108,10 +108,10 @@ class LeasesTest {
     long address = offer(0, "a", 1).orElseThrow();
     assertThat(offer(1, "b", 1)).contains(address);
 
-    assertThat(take(0, "a", address, 1)).isTrue();
-    assertThat(take(1, "b", address, 1)).as("though this replica has not heard of it").isFalse();
+    assertThat(acquire(0, "a", address, 1)).isTrue();
+    assertThat(acquire(1, "b", address, 1)).as("though this replica has not heard of it").isFalse();
     catchUp();
-    assertThat(take(1, "b", address, 1)).isFalse();
+    assertThat(acquire(1, "b", address, 1)).isFalse();
   }
 
   @Test
@@ -133,11 +133,11 @@ class LeasesTest {
   void shouldNotRefuseAClientOfWhoseLeaseItHasNotHeard() {
     long address = lease(0, "a", 1);
 
-    CompletableFuture<Boolean> renewal = replicas[1].take("a", address, pool(1), any -> false);
+    CompletableFuture<Boolean> renewal = replicas[1].acquire("a", address, pool(1), any -> false);
     assertThat(renewal).as("no answer, so that the client asks again").isCompletedExceptionally();
     catchUp();
 
-    assertThat(take(1, "a", address, 1)).isTrue();
+    assertThat(acquire(1, "a", address, 1)).isTrue();
   }
 
   @Test
@@ -147,12 +147,12 @@ class LeasesTest {
 
     time.advance(LEASE.plus(Leases.GRACE).minusSeconds(1));
     assertThat(offer(1, "b", 1)).isEmpty();
-    assertThat(take(1, "b", address, 1)).isFalse();
+    assertThat(acquire(1, "b", address, 1)).isFalse();
     time.advance(Duration.ofSeconds(2));
 
     assertThat(lease(1, "b", 1)).isEqualTo(address);
     catchUp();
-    assertThat(take(0, "a", address, 1)).as("the former client").isFalse();
+    assertThat(acquire(0, "a", address, 1)).as("the former client").isFalse();
   }
 
   @Test
@@ -205,7 +205,7 @@ class LeasesTest {
 
   @Test
   void shouldOfferTheAddressInThePoolThatAClientHasAfterARestart() {
-    assertThat(take(0, "a", pool(9).last(), 9)).isTrue();
+    assertThat(acquire(0, "a", pool(9).last(), 9)).isTrue();
     long newest = lease(0, "a", 5);
 
     SharedMap.View view = map.view();
@@ -217,10 +217,12 @@ class LeasesTest {
 
   @Test
   void shouldTakeNoAddressBeyondThePool() {
-    assertThat(take(0, "a", pool(3).last() + 1, 3)).isFalse();
+    assertThat(acquire(0, "a", pool(3).last() + 1, 3)).isFalse();
     long address = lease(0, "a", 3);
 
-    assertThat(take(0, "a", address, (int) (address - pool(3).first()))).as("it shrank").isFalse();
+    assertThat(acquire(0, "a", address, (int) (address - pool(3).first())))
+        .as("it shrank")
+        .isFalse();
   }
 
   /** Replicas hear of each other's leases late or at once; clients do anything at any of them. */
@@ -245,10 +247,10 @@ class LeasesTest {
         continue;
       }
       address = offer(replica, client, 5).orElse(address);
-      if (take(random.nextInt(4) == 0 ? random.nextInt(3) : replica, client, address, 5)) {
+      if (acquire(random.nextInt(4) == 0 ? random.nextInt(3) : replica, client, address, 5)) {
         long now = time.clock().millis();
         Lease before = truth.put(address, new Lease(client, now + LEASE.toMillis()));
-        assertThat(before == null || before.isOf(client) || !before.runs(now))
+        assertThat(before == null || before.belongsTo(client) || !before.isActive(now))
             .as("step %d: %s gets the address of %s", step, client, before)
             .isTrue();
       }

@@ -173,7 +173,7 @@ class ReroutingTest {
     for (int i = 1; i <= pairs; i++) {
       MacAddress src = new MacAddress(dst.value() + i);
       hosts.add(known(src, at(1, Fabric.HOST_PORT)));
-      rules.addAll(rules(new Pair(src, dst, 0), path));
+      rules.addAll(rules(new HostPair(src, dst, 0), path));
     }
     fabric.network().apply(hosts.toArray(NetworkCommand[]::new));
     fabric.network().apply(NetworkCommands.addFlows(rules).toArray(NetworkCommand[]::new));
@@ -210,7 +210,7 @@ class ReroutingTest {
     assertThat(fabric.rules(3)).hasSize(2);
   }
 
-  private List<FlowRule> rules(Pair pair, Path path) {
+  private List<FlowRule> rules(HostPair pair, Path path) {
     Topology topology = fabric.network().view().topology();
     return pair.rules(path, topology, "forwarding", TableLayout.FORWARDING_PRIORITY);
   }

@@ -89,7 +89,7 @@ class InstallationTest {
   }
 
   private void installOverSwitch2() {
-    installation.aim(avoiding(4), context.get().nanoTime());
+    installation.setTarget(avoiding(4), context.get().nanoTime());
     advance();
     confirm(2, 3);
     advance();
@@ -108,10 +108,10 @@ class InstallationTest {
     installOverSwitch2();
     assertThat(exit()).isEqualTo(2);
 
-    installation.aim(avoiding(2), context.get().nanoTime());
+    installation.setTarget(avoiding(2), context.get().nanoTime());
     advance();
     confirm(3);
-    installation.aim(avoiding(2), context.get().nanoTime()); // as after a change elsewhere
+    installation.setTarget(avoiding(2), context.get().nanoTime()); // as after a change elsewhere
     advance();
     assertThat(exit()).as("while switch 4 is silent").isEqualTo(2);
 
@@ -128,8 +128,8 @@ class InstallationTest {
     }
     fabric.rest();
 
-    installation.reread(DesiredRules.NOTHING);
-    installation.aim(avoiding(4), context.get().nanoTime());
+    installation.resetTo(DesiredRules.NOTHING);
+    installation.setTarget(avoiding(4), context.get().nanoTime());
     advance();
     advance();
     assertThat(fabric.rules(1)).as("while switches 2 and 3 are silent").isEmpty();

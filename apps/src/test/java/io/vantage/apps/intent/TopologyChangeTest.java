@@ -132,7 +132,7 @@ class TopologyChangeTest {
     for (Compiled each : intents) {
       Intent.PointToPoint intent = (Intent.PointToPoint) each.intent();
       if (each.compilation().isComplete()) {
-        Installed installed = each.compilation().wanted();
+        Installed installed = each.compilation().desiredState();
         RuleWalk walk = new RuleWalk(whole).install(installed).cut(cut);
         boolean uses =
             installed.routes().get(0).links().anyMatch(Set.of(cut, cut.reversed())::contains);

@@ -124,9 +124,9 @@ class StatisticsTest {
 
   @Test
   void shouldCountChangesWithinTheWindowOnly() {
-    Flaps flaps = new Flaps();
+    FlapCounter flaps = new FlapCounter();
     for (int i = 0; i < 300; i++) {
-      flaps.see(TestNetwork.port(at(1, 1).dpid(), 1, i % 2 == 0), i);
+      flaps.observe(TestNetwork.port(at(1, 1).dpid(), 1, i % 2 == 0), i);
     }
 
     assertThat(flaps.since(at(1, 1), 290)).isEqualTo(10);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.forwarding.Forwarding;
-import io.vantage.apps.forwarding.Pair;
+import io.vantage.apps.forwarding.HostPair;
 import io.vantage.apps.traffic.LinkLoad.Share;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -90,13 +90,13 @@ class TrafficTest {
   }
 
   @Test
-  void shouldPutPairsThatShareACrowdedLinkOnPathsOfTheirOwn() {
+  void shouldPutPairsThatShareACongestedLinkOnPathsOfTheirOwn() {
     talk(SOON, 7, 6);
 
     for (long dpid : new long[] {1, 4, 3, 2}) {
       assertThat(moved(dpid)).as("the heavier pair, by switch %d", dpid).hasSize(1);
-      assertThat(Pair.of(moved(dpid).get(0)))
-          .contains(new Pair(senders.get(0).mac(), receivers.get(0).mac(), 0));
+      assertThat(HostPair.of(moved(dpid).get(0)))
+          .contains(new HostPair(senders.get(0).mac(), receivers.get(0).mac(), 0));
     }
     List<FlowRule> rules = moved(1);
     long misses = fabric.misses();
@@ -124,11 +124,11 @@ class TrafficTest {
     talk(SOON, 10, 1);
 
     assertThat(moved(1)).as("the light one makes room").hasSize(1);
-    assertThat(Pair.of(moved(1).get(0)).orElseThrow().src()).isEqualTo(senders.get(1).mac());
+    assertThat(HostPair.of(moved(1).get(0)).orElseThrow().src()).isEqualTo(senders.get(1).mac());
   }
 
   @Test
-  void shouldLeaveLinksAloneThatAreNotCrowded() {
+  void shouldLeaveLinksAloneThatAreNotCongested() {
     talk(SOON, 4, 3);
 
     assertThat(moved(1)).isEmpty();
@@ -166,7 +166,7 @@ class TrafficTest {
     }
   }
 
-  /** Who sends most over the crowded link of switch 1, by what was committed. */
+  /** Who sends most over the congested link of switch 1, by what was committed. */
   private MacAddress heaviest() {
     String text =
         fabric
@@ -207,7 +207,7 @@ class TrafficTest {
 
   @Test
   void shouldReadTheLoadThatItWrites() {
-    Pair pair = new Pair(new MacAddress(1), new MacAddress(2), 7);
+    HostPair pair = new HostPair(new MacAddress(1), new MacAddress(2), 7);
     LinkLoad load =
         new LinkLoad(Map.of(2, 950_000L, 3, 80_000L), List.of(new Share(2, pair, 480_000)));
 

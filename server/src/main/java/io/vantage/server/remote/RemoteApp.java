@@ -108,7 +108,7 @@ final class RemoteApp {
     // If the app claims the packet, no other one learns of its sender.
     if (context.isEdge(packet.receivedAt())) {
       EthernetFrame.parse(packet.data())
-          .ifPresent(frame -> neighbours.meet(frame, packet.receivedAt()));
+          .ifPresent(frame -> neighbours.learnSender(frame, packet.receivedAt()));
     }
     return true;
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class MadeUpAddressesTest {
+class SpoofedAddressesTest {
   private static final int BURST = 2_000;
   private static final ConnectPoint FLOODED = Fabric.at(1, 5);
 
@@ -34,7 +34,7 @@ class MadeUpAddressesTest {
 
   @ParameterizedTest
   @MethodSource("apps")
-  void shouldServeOtherPortsAndEarlierHostsWhileAPortIsOverItsBudget(App app) {
+  void shouldServeOtherPortsAndEarlierHostsWhileAPortExceedsItsRateLimit(App app) {
     try (Fabric fabric = new Fabric(app)) {
       List<FakeHost> hosts = fabric.linear(2);
       FakeHost earlier = fabric.addHost(3, FLOODED);

@@ -8,14 +8,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Counts how often ports have recently gone up or down. Thread-safe. */
-final class Flaps {
-  /** The latest states of each port; how it came into the first is not known. */
+final class FlapCounter {
+  /**
+   * The latest states of each port. The first one does not count as a change, because the state
+   * before it is unknown.
+   */
   private final Map<ConnectPoint, Deque<State>> ports = new HashMap<>();
 
   private record State(boolean up, long sinceMillis) {}
 
-  synchronized void see(Port port, long nowMillis) {
-    Deque<State> states = ports.computeIfAbsent(port.connectPoint(), place -> new ArrayDeque<>());
+  synchronized void observe(Port port, long nowMillis) {
+    Deque<State> states = ports.computeIfAbsent(port.connectPoint(), key -> new ArrayDeque<>());
     if (states.isEmpty() || states.getLast().up() != port.up()) {
       states.add(new State(port.up(), nowMillis));
       if (states.size() > StatisticsSettings.MAX_FLAPS + 1) {

@@ -15,23 +15,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The state of one maintained intent. Not thread-safe. */
-final class Work {
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LAST_PAUSE = Duration.ofSeconds(10);
+/** Holds the state of one intent while this replica maintains it. Not thread-safe. */
+final class ManagedIntent {
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   final String key;
   final Installation installation;
 
-  /** The rules that it owns. */
+  /** The keys of the rules that this intent owns. */
   final Set<FlowKey> claims = new HashSet<>();
 
   private Versioned<Intent> entry;
 
-  /** The latest; at first and in the end, nothing is wanted. */
+  /**
+   * The latest compilation. It is empty before the first compilation and after the intent is
+   * withdrawn.
+   */
   private Compilation compilation = Installed.NOTHING;
 
-  /** Paths of the latest target, which existing rules were made for; empty if unknown. */
+  /** The routes for which the existing rules were made. The list is empty if they are unknown. */
   private List<Route> lastRoutes = List.of();
 
   /** Whether any existing rules were made for the current version of the intent. */
@@ -39,12 +42,12 @@ final class Work {
 
   private State state = State.INSTALLING;
   private String reason = "";
-  private Duration pause = FIRST_PAUSE;
+  private Duration backoff = FIRST_BACKOFF;
   private long dueNanos;
   private boolean paused;
   private long settledNanos;
 
-  Work(String key, Versioned<Intent> entry, Installation installation) {
+  ManagedIntent(String key, Versioned<Intent> entry, Installation installation) {
     this.key = key;
     this.entry = entry;
     this.installation = installation;
@@ -66,16 +69,16 @@ final class Work {
     return compilation;
   }
 
-  /** Replaces the definition of the intent; its number stays the same. */
+  /** Replaces the definition of the intent. Its number stays the same. */
   void redefine(Versioned<Intent> next) {
     entry = next;
     rulesAreOfThisVersion = false;
   }
 
   /**
-   * Takes existing rules for those of the current version of the intent.
+   * Assumes that the existing rules belong to the current version of the intent.
    *
-   * @param routes their paths; empty if unknown
+   * @param routes the routes of those rules, or an empty list if they are unknown
    */
   void trustRules(List<Route> routes) {
     rulesAreOfThisVersion = true;
@@ -83,19 +86,19 @@ final class Work {
   }
 
   /**
-   * Takes the result of a compilation.
+   * Sets the result of a compilation.
    *
-   * @param topology tells whether the existing rules of an intent that has failed may still work
-   * @return whether anything must be done on switches
+   * @param topology is used to decide whether the existing rules of a failed intent may still work
+   * @return whether the switches must be updated
    */
-  boolean compiled(Compilation next, Topology topology, long nowNanos) {
+  boolean setCompilation(Compilation next, Topology topology, long nowNanos) {
     compilation = next;
     paused = false;
-    pause = FIRST_PAUSE;
+    backoff = FIRST_BACKOFF;
     if (next instanceof Failed failed) {
       state = State.FAILED;
       reason = failed.reason();
-      if (rulesAreOfThisVersion && isOpen(lastRoutes, topology) && servesMore(topology)) {
+      if (rulesAreOfThisVersion && areIntact(lastRoutes, topology) && servesMore(topology)) {
         installation.halt();
         return false;
       }
@@ -103,34 +106,35 @@ final class Work {
       state = State.INSTALLING;
       reason = "";
     }
-    rulesAreOfThisVersion &= wantsRules();
+    rulesAreOfThisVersion &= needsRules();
     lastRoutes = target().routes();
-    installation.aim(target(), nowNanos);
+    installation.setTarget(target(), nowNanos);
     return true;
   }
 
-  /** Returns whether the existing rules may still serve more receivers than wanted ones would. */
+  /** Returns whether the existing rules may still serve more receivers than the new rules would. */
   private boolean servesMore(Topology topology) {
-    List<List<ConnectPoint>> served = lastRoutes.stream().map(Route::ends).toList();
-    List<List<ConnectPoint>> wanted = target().routes().stream().map(Route::ends).toList();
-    // After a change of leader, it may not be known about the rules what they are for.
+    List<List<ConnectPoint>> served = lastRoutes.stream().map(Route::endpoints).toList();
+    List<List<ConnectPoint>> desired = target().routes().stream().map(Route::endpoints).toList();
+    // After a change of leader, the routes of the existing rules may be unknown.
     boolean isUnknown =
-        served.isEmpty() && !wanted.isEmpty() && installation.covers(target().rules());
-    boolean maySurpass =
-        wanted.isEmpty()
+        served.isEmpty() && !desired.isEmpty() && installation.covers(target().rules());
+    boolean mayServeMore =
+        desired.isEmpty()
             || isUnknown
-            || (served.size() > wanted.size() && served.containsAll(wanted));
-    // One of several receivers may be away while its rules serve the others.
+            || (served.size() > desired.size() && served.containsAll(desired));
+    // One of several receivers may be unreachable while the rules still serve the others.
     boolean hasSeveral = intent() instanceof Intent.MultiPoint tree && tree.egresses().size() > 1;
-    return maySurpass && ((hasSeveral && !isUnknown) || !installation.leadsNowhere(topology));
+    return mayServeMore
+        && ((hasSeveral && !isUnknown) || !installation.outputsToDownPort(topology));
   }
 
   /**
-   * Returns whether each way is still there, or its backup. Where a link is gone for certain, rules
-   * would only keep the packets from the paths of other apps; the links of a switch that has merely
-   * lost its connection are still listed.
+   * Returns whether each route still has all links of its path or of its backup. If a link is gone,
+   * the rules would only keep the packets from the paths of other apps. A switch that has merely
+   * lost its connection keeps its links in the topology.
    */
-  private static boolean isOpen(List<Route> routes, Topology topology) {
+  private static boolean areIntact(List<Route> routes, Topology topology) {
     return routes.stream()
         .allMatch(
             route ->
@@ -138,26 +142,28 @@ final class Work {
                     .anyMatch(path -> topology.links().containsAll(path.links())));
   }
 
-  /** Starts to delete everything that has been requested, also what is not shown yet. */
+  /**
+   * Starts to delete everything that has been requested, including what the view does not show yet.
+   */
   void withdraw(long nowNanos) {
     compilation = Installed.NOTHING;
     paused = false;
-    installation.aim(Installed.NOTHING, nowNanos);
+    installation.setTarget(Installed.NOTHING, nowNanos);
   }
 
   private Installed target() {
-    return compilation.wanted();
+    return compilation.desiredState();
   }
 
   /** Returns whether there should be rules, even if they do not fulfil the intent. */
-  boolean wantsRules() {
+  boolean needsRules() {
     return !target().layers().isEmpty();
   }
 
-  void settled(long nowNanos) {
+  void markSettled(long nowNanos) {
     settledNanos = nowNanos;
-    rulesAreOfThisVersion = wantsRules();
-    pause = FIRST_PAUSE;
+    rulesAreOfThisVersion = needsRules();
+    backoff = FIRST_BACKOFF;
     if (compilation instanceof Installed) {
       state = State.INSTALLED;
       reason = "";
@@ -165,11 +171,11 @@ final class Work {
   }
 
   /** Schedules a retry with exponential back-off. */
-  void stuck(Installation.Progress.Stuck why, long nowNanos) {
+  void scheduleRetry(Installation.Progress.Stuck why, long nowNanos) {
     paused = true;
-    dueNanos = nowNanos + pause.toNanos();
-    Duration twice = pause.multipliedBy(2);
-    pause = twice.compareTo(LAST_PAUSE) < 0 ? twice : LAST_PAUSE;
+    dueNanos = nowNanos + backoff.toNanos();
+    Duration twice = backoff.multipliedBy(2);
+    backoff = twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
     if (compilation instanceof Installed) {
       state = why.refused() ? State.FAILED : State.INSTALLING;
       reason = why.reason();
@@ -184,11 +190,11 @@ final class Work {
     return !paused || nowNanos - dueNanos >= 0;
   }
 
-  /** Starts again from what is on the switches. */
-  void resume(DesiredRules shown, long nowNanos) {
+  /** Restarts the installation from the rules that the view shows. */
+  void resume(DesiredRules stored, long nowNanos) {
     paused = false;
-    installation.reread(shown);
-    installation.aim(target(), nowNanos);
+    installation.resetTo(stored);
+    installation.setTarget(target(), nowNanos);
   }
 
   boolean isSettledSince(Duration time, long nowNanos) {
@@ -199,8 +205,8 @@ final class Work {
     return target().reservations();
   }
 
-  /** Returns whether it lacks something that another intent has. */
-  boolean waitsForOthers() {
+  /** Returns whether the intent waits for rules or bandwidth that another intent holds. */
+  boolean isBlockedByOthers() {
     return (compilation instanceof Failed failed && failed.taken())
         || (!compilation.isComplete() && intent().constraints().bandwidthMbps() > 0);
   }
@@ -208,7 +214,7 @@ final class Work {
   IntentStatus status() {
     List<Route> routes = target().routes();
     boolean fits = routes.stream().flatMap(Route::links).count() <= IntentStatus.MAX_LINKS;
-    boolean told = state != State.FAILED && fits;
-    return new IntentStatus(state, reason, version(), told ? routes : List.of());
+    boolean reported = state != State.FAILED && fits;
+    return new IntentStatus(state, reason, version(), reported ? routes : List.of());
   }
 }

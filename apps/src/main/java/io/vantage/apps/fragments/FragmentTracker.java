@@ -20,22 +20,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the {@link FragmentLabel}s of fragments. The first fragment of a packet provides it; those
- * that arrive earlier wait for that one, within limits of time and number. Thread-safe.
+ * Finds the {@link FragmentLabel} of each fragment. Only the first fragment of a packet contains
+ * the ports, so fragments that arrive before it are held back. Their number and waiting time are
+ * limited. Thread-safe.
  */
-final class Datagrams {
+final class FragmentTracker {
   static final int MAX_WAITING = 4096;
   private static final int MAX_RECENT = 65_536;
   private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Oldest first. */
+  /** The packets of which fragments have arrived recently, oldest first. */
   private final Map<Key, Datagram> recent = new LinkedHashMap<>();
 
   private final LongSupplier nanoTime;
   private int waiting;
 
-  /** Hosts in separate VLANs may have the same IP addresses, but not the same MAC address. */
-  private record Key(DatapathId at, MacAddress from, InetAddress src, InetAddress dst, int id) {}
+  /**
+   * Identifies a packet. It includes the MAC address, because hosts in different VLANs may have the
+   * same IP address.
+   */
+  private record Key(DatapathId dpid, MacAddress from, InetAddress src, InetAddress dst, int id) {}
 
   /**
    * A packet of which fragments have arrived.
@@ -44,20 +48,21 @@ final class Datagrams {
    */
   private record Datagram(long sinceNanos, Optional<MatchField> label, List<PacketIn> waiting) {}
 
-  /** A packet-in that can continue. */
+  /** A packet-in with its label, ready to be sent back to the switch. */
   record Labelled(PacketIn packet, MatchField label) {}
 
-  Datagrams(LongSupplier nanoTime) {
+  FragmentTracker(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   /**
-   * Takes a packet whose ports the switch could not see.
+   * Handles a packet whose ports the switch could not see.
    *
-   * @return packets that can continue now, in this order; a first fragment without ports never can
+   * @return the packets that can be sent back now, in order. A first fragment without ports is
+   *     dropped
    */
   synchronized List<Labelled> arrive(PacketIn packet) {
-    forget();
+    removeExpired();
     return EthernetFrame.parse(packet.data())
         .filter(frame -> frame.payload() instanceof Ip)
         .map(frame -> arrive(packet, frame, (Ip) frame.payload()))
@@ -65,31 +70,31 @@ final class Datagrams {
   }
 
   private List<Labelled> arrive(PacketIn packet, EthernetFrame frame, Ip ip) {
-    Optional<MatchField> own = label(ip);
+    Optional<MatchField> label = label(ip);
     Optional<Fragment> fragment = Fragment.of(frame, packet.data());
     if (fragment.isEmpty()) {
-      return own.map(label -> List.of(new Labelled(packet, label))).orElse(List.of());
+      return label.map(own -> List.of(new Labelled(packet, own))).orElse(List.of());
     }
     Key key = new Key(packet.dpid(), frame.src(), ip.src(), ip.dst(), fragment.get().id());
-    return fragment.get().first() ? first(key, packet, own) : later(key, packet, own);
+    return fragment.get().first() ? first(key, packet, label) : later(key, packet, label);
   }
 
-  private List<Labelled> first(Key key, PacketIn packet, Optional<MatchField> own) {
+  private List<Labelled> first(Key key, PacketIn packet, Optional<MatchField> label) {
     List<Labelled> ready = new ArrayList<>();
-    if (own.isPresent()) {
-      ready.add(new Labelled(packet, own.get()));
+    if (label.isPresent()) {
+      ready.add(new Labelled(packet, label.get()));
       Optional.ofNullable(recent.remove(key)).stream()
           .flatMap(before -> release(before).stream())
-          .forEach(each -> ready.add(new Labelled(each, own.get())));
-      recent.put(key, new Datagram(nanoTime.getAsLong(), own, List.of()));
+          .forEach(each -> ready.add(new Labelled(each, label.get())));
+      recent.put(key, new Datagram(nanoTime.getAsLong(), label, List.of()));
     }
     return ready;
   }
 
-  private List<Labelled> later(Key key, PacketIn packet, Optional<MatchField> own) {
+  private List<Labelled> later(Key key, PacketIn packet, Optional<MatchField> label) {
     Datagram datagram =
         recent.computeIfAbsent(
-            key, absent -> new Datagram(nanoTime.getAsLong(), own, new ArrayList<>()));
+            key, absent -> new Datagram(nanoTime.getAsLong(), label, new ArrayList<>()));
     if (datagram.label().isPresent()) {
       return List.of(new Labelled(packet, datagram.label().get()));
     }
@@ -109,7 +114,7 @@ final class Datagrams {
         : Optional.of(FragmentLabel.of(ip.protocol(), 0, 0));
   }
 
-  private void forget() {
+  private void removeExpired() {
     long now = nanoTime.getAsLong();
     Iterator<Datagram> eldest = recent.values().iterator();
     while (eldest.hasNext()) {

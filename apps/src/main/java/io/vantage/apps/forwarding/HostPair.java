@@ -16,20 +16,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Traffic from one host to another, for which a set of rules is made.
+ * Identifies the traffic from one host to another, and builds the flow rules for it.
  *
- * @param vlan VLAN id, or 0 for untagged frames
+ * @param vlan the VLAN ID, or 0 for untagged frames
  */
-public record Pair(MacAddress src, MacAddress dst, int vlan) {
+public record HostPair(MacAddress src, MacAddress dst, int vlan) {
   private static final int IDLE_TIMEOUT_SECONDS = 10;
 
-  Pair reversed() {
-    return new Pair(dst, src, vlan);
+  HostPair reversed() {
+    return new HostPair(dst, src, vlan);
   }
 
   /**
-   * Returns one rule per switch of the path. Each also matches its ingress port: while the rules of
-   * an old and a new path coexist, a packet can miss but never loop.
+   * Returns one rule for each switch of the path. Each rule also matches its ingress port. So while
+   * the rules of an old and a new path coexist, a packet may miss a rule but can never loop.
    */
   List<FlowRule> rules(Path path, Topology topology, String owner, int priority) {
     List<FlowRule> rules = new ArrayList<>(path.links().size() + 1);
@@ -43,12 +43,12 @@ public record Pair(MacAddress src, MacAddress dst, int vlan) {
   }
 
   /** Returns the pair for which {@link #rules} made a rule. */
-  public static Optional<Pair> of(FlowRule rule) {
+  public static Optional<HostPair> of(FlowRule rule) {
     Optional<MacAddress> src = rule.match().get(Field.ETH_SRC).map(MatchField::mac);
     Optional<MacAddress> dst = rule.match().get(Field.ETH_DST).map(MatchField::mac);
 
     int vlan = rule.match().get(Field.VLAN_VID).map(MatchField::number).orElse(0);
-    return src.flatMap(from -> dst.map(to -> new Pair(from, to, vlan)));
+    return src.flatMap(from -> dst.map(to -> new HostPair(from, to, vlan)));
   }
 
   /** Returns where a rule sends packets, if that is all it does, apart from removing a tag. */
@@ -61,8 +61,9 @@ public record Pair(MacAddress src, MacAddress dst, int vlan) {
   }
 
   /**
-   * Returns a rule that does the same for frames with a priority tag, and removes that, so that the
-   * other rules of the path match them. Only switches with stages remove such a tag by themselves.
+   * Returns the variant of a rule for frames with a priority tag. It removes the tag, so that the
+   * other rules of the path match. This is needed on switches with a single table, which do not
+   * remove such tags earlier.
    */
   public static FlowRule untagging(FlowRule rule) {
     List<MatchField> match = new ArrayList<>(rule.match().fields());

@@ -13,36 +13,39 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits the pairs of hosts that get rules, by the port of the sender: how fast they come, and how
- * many there are. Packets of other pairs still arrive, through the controller. Thread-safe.
+ * Limits the rate and the number of host pairs that get rules, for each sender's port. Packets of
+ * other pairs are still delivered, through the controller. Thread-safe.
  */
-final class RuleBudget {
+final class PairLimiter {
   private static final int BURST = 200;
   private static final int MAX_PAIRS = 4_096;
   private static final Duration INTERVAL = Duration.ofMillis(20);
 
   private final AppContext context;
   private final String owner;
-  private final PortRateLimiter newPairs;
-  private volatile Set<ConnectPoint> full = Set.of();
+  private final PortRateLimiter rateLimiter;
+  private volatile Set<ConnectPoint> fullPorts = Set.of();
 
-  RuleBudget(AppContext context, String owner) {
+  PairLimiter(AppContext context, String owner) {
     this.context = context;
     this.owner = owner;
-    this.newPairs =
+    this.rateLimiter =
         new PortRateLimiter("rules for new pairs of hosts", BURST, INTERVAL, context::nanoTime);
   }
 
   /** Returns whether one more pair that begins at this port may get rules. */
   boolean tryAcquire(ConnectPoint origin) {
-    if (full.contains(origin)) {
-      newPairs.warn(origin, "rules for " + MAX_PAIRS + " pairs of hosts");
+    if (fullPorts.contains(origin)) {
+      rateLimiter.warn(origin, "rules for " + MAX_PAIRS + " pairs of hosts");
       return false;
     }
-    return newPairs.tryAcquire(origin);
+    return rateLimiter.tryAcquire(origin);
   }
 
-  /** Counts the rules, which last as long as a sender uses them; must be called periodically. */
+  /**
+   * Counts the rules of each port, to find the ports that have reached the maximum. Must be called
+   * periodically.
+   */
   void count() {
     NetworkView view = context.network();
     Map<ConnectPoint, Integer> pairs = new HashMap<>();
@@ -54,6 +57,6 @@ final class RuleBudget {
       }
     }
     pairs.keySet().removeIf(port -> pairs.get(port) < MAX_PAIRS || !context.paths().isEdge(port));
-    full = Set.copyOf(pairs.keySet());
+    fullPorts = Set.copyOf(pairs.keySet());
   }
 }

@@ -6,11 +6,11 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
 /** Converts IPv4 addresses to and from the numbers 0 to 2^32 - 1, which a pool uses. */
-final class Address {
-  private Address() {}
+final class Ipv4 {
+  private Ipv4() {}
 
   /**
-   * Parses an address; never uses DNS.
+   * Parses an address without using DNS.
    *
    * @throws IllegalArgumentException naming {@code what}
    */
@@ -26,7 +26,10 @@ final class Address {
     return ByteBuffer.wrap(address.getAddress()).getInt() & 0xffff_ffffL;
   }
 
-  /** Returns the last four bytes of a number, as DHCP sends addresses and times. */
+  /**
+   * Returns the lowest four bytes of a number in network byte order, as DHCP encodes addresses and
+   * times.
+   */
   static byte[] bytes(long number) {
     return ByteBuffer.allocate(4).putInt((int) number).array();
   }

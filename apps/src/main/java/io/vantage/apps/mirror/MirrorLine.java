@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A line of the settings: which packets are copied, and where to.
+ * One line of the mirror app's settings. It says which packets are copied to which port.
  *
- * @param to the analyser's port
- * @param port ingress port on the same switch; empty for any
- * @param traffic empty for all frames
+ * @param to the port of the analyser that receives the copies
+ * @param port the ingress port on the same switch, or empty for any port
+ * @param traffic the traffic to copy, or empty for all frames
  */
-record Copies(
+record MirrorLine(
     ConnectPoint to, Optional<Integer> port, Optional<TrafficSelector> traffic, long cookie) {
   private static final int MAX_PORT = 0xffff;
 
@@ -33,7 +33,7 @@ record Copies(
    *
    * @throws IllegalArgumentException naming the invalid part
    */
-  static Copies parse(String text) {
+  static MirrorLine parse(String text) {
     SettingLine line =
         SettingLine.parse(text, TrafficSelector.keysAnd("switch", "port", "to")).noWords();
     Optional<Integer> port = line.number("port", 1, MAX_PORT);
@@ -48,11 +48,14 @@ record Copies(
         String.join(", ", TrafficSelector.KEYS));
     checkArgument(!port.equals(Optional.of(to)), "port and to must differ");
     String identity = List.of(dpid, to, port, traffic.map(TrafficSelector::identity)).toString();
-    return new Copies(new ConnectPoint(dpid, to), port, traffic, RuleList.cookie(identity));
+    return new MirrorLine(new ConnectPoint(dpid, to), port, traffic, RuleList.cookie(identity));
   }
 
-  /** Returns the hosts at whose switch the packets are copied; the first that is known counts. */
-  List<Endpoint> followed() {
+  /**
+   * Returns the hosts that this line follows. The packets are copied on the switch of the first of
+   * them that is known.
+   */
+  List<Endpoint> followedHosts() {
     return traffic.filter(any -> port.isEmpty()).stream()
         .flatMap(selected -> Stream.of(selected.src(), selected.dst()))
         .filter(Endpoint::isHost)
@@ -60,22 +63,22 @@ record Copies(
   }
 
   /**
-   * Returns whether a host that it follows is at the analyser's port, and would get its own
+   * Returns whether a followed host is at the analyser's port, where it would get copies of its own
    * packets.
    */
-  boolean isToItself(Topology topology) {
-    return followed().stream()
+  boolean mirrorsToItself(Topology topology) {
+    return followedHosts().stream()
         .flatMap(end -> end.hosts(topology).stream())
         .anyMatch(host -> host.location().equals(to));
   }
 
   List<Match> matches(NamedHosts hosts) {
-    MatchField[] at = port.stream().map(Field.IN_PORT::is).toArray(MatchField[]::new);
+    MatchField[] inPort = port.stream().map(Field.IN_PORT::is).toArray(MatchField[]::new);
     return traffic
         .map(selected -> selected.matches(hosts, false))
         .orElse(List.of(Match.ANY))
         .stream()
-        .map(match -> match.and(at))
+        .map(match -> match.and(inPort))
         .toList();
   }
 }
