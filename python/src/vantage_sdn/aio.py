@@ -1,4 +1,4 @@
-"""The calls that wait for Vantage, as coroutines."""
+"""Provides the blocking calls of `Client` as coroutines."""
 
 from __future__ import annotations
 

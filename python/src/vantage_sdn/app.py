@@ -1,4 +1,4 @@
-"""An app: handlers, and the loop that calls them."""
+"""Defines `App`, which holds the handlers and runs the loop that calls them."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .client import Client
 from .connection import Connection
 from .model import Actions, Host, Json, Link, Match, Port, Switch, match_json, switch_json
 from .packet import Packet, packet_out
-from .rest import Unavailable, VantageError, log, pauses
+from .rest import Unavailable, VantageError, log, backoff
 from .topology import KINDS, Topology
 from .websocket import Refused
 
@@ -31,24 +31,26 @@ OnHost = TypeVar("OnHost", bound=Callable[[Host], Any])
 Handler = TypeVar("Handler", bound=Callable[[Any], Any])
 Task = TypeVar("Task", bound=Callable[[], Any])
 
-_MEMBERS_SECONDS = 5.0
-_QUIET_SECONDS = 10.0
-_ENDS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
+_DISCOVERY_SECONDS = 5.0
+_LOG_INTERVAL_SECONDS = 10.0
+_EXIT_EXCEPTIONS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
 
 
 class App(Client):
     """A network application. Register handlers with the decorators, then call `run`.
 
-    Handlers run on one thread, one at a time. An `async def` handler lets others run while it awaits; `aio` has the
-    calls for it. An exception in a handler is logged, and the app goes on. If its replica fails, the app moves to
-    another one.
+    Handlers run on one thread, one at a time. An `async def` handler lets others run while it awaits, and should
+    make its requests with `aio`. An exception in a handler is logged, and the app continues. If its replica fails,
+    the app reconnects to another one.
 
     Args:
         name: lower-case letters, digits, `-` and `_`. An app ends when another one with its name starts.
         url: as for `Client`.
-        order: `"early"` gets packets before the built-in apps; `"late"` after those like `dhcp`, before `forwarding`.
+        order: `"early"` gets packets before the built-in apps. `"late"` gets them after apps like `dhcp`, but
+            before `forwarding`.
         deadline: seconds after which a packet goes on to the next app if this one has not answered.
-        keep_flows: keeps the app's rules, groups and meters when it ends and when it starts. By default they are removed then.
+        keep_flows: keeps the app's rules, groups and meters when it starts and stops. By default they are removed
+            at both times.
     """
 
     def __init__(
@@ -62,7 +64,7 @@ class App(Client):
     ) -> None:
         super().__init__(name, url)
         self.aio = AsyncClient(self)
-        """The calls that wait for Vantage, as coroutines."""
+        """The same requests as coroutines, for `async def` handlers."""
         self._options = {"app": name, "order": order, "deadlineMs": round(deadline * 1000)}
         self._keep_flows = keep_flows
         self._has_earlier_rules = not keep_flows
@@ -86,15 +88,15 @@ class App(Client):
     def on_packet_in(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnPacket], OnPacket]: ...
 
     def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
-        """Calls a function with each `Packet` that reaches the controller: one that no rule forwards.
+        """Calls a function with each `Packet` that reaches the controller because no rule forwards it.
 
         `@app.on_packet_in("arp", switches=[1])` gets only some. Handlers are tried in order until one claims the packet.
         """
 
         def register(handler: OnPacket) -> OnPacket:
             self._require_stopped()
-            wanted = "" if match is handler else match_json(match)
-            self._filters.append({"match": wanted, "switches": [switch_json(each) for each in switches]})
+            condition = "" if match is handler else match_json(match)
+            self._filters.append({"match": condition, "switches": [switch_json(each) for each in switches]})
             self._packet_handlers.append(handler)
             return handler
 
@@ -137,7 +139,7 @@ class App(Client):
         if self._topology:
             raise RuntimeError(f"app {self.name} is running; register handlers before you start it")
 
-    # ---- what needs the connection
+    # ---- calls that need the connection
 
     def packet_out(self, switch: int | Switch, actions: Actions, data: bytes, in_port: int | None = None) -> None:
         """Sends an Ethernet frame from a switch, and returns at once."""
@@ -149,7 +151,7 @@ class App(Client):
         self._clear_ephemeral()
 
     def _store(self, method: str, path: str, item: Json, **query: str) -> None:
-        self._clear_earlier_run()  # first, if a script adds rules before it calls run
+        self._clear_earlier_run()  # needed here if a script adds rules before it calls run
         super()._store(method, path, item, **query)
 
     def _clear_earlier_run(self) -> None:
@@ -194,9 +196,9 @@ class App(Client):
             sys.exit(f"{self.name}: {error}")
 
     async def serve(self) -> None:
-        """Runs the app in the current event loop until it is cancelled; raises `VantageError` if it is refused."""
+        """Runs the app in the current event loop until it is cancelled. Raises `VantageError` if it is refused."""
         self._require_stopped()
-        self._topology = {kind: Topology(kind, functools.partial(self._tell, kind)) for kind in KINDS}
+        self._topology = {kind: Topology(kind, functools.partial(self._notify, kind)) for kind in KINDS}
         try:
             await self._reconnect_forever()
         finally:
@@ -212,31 +214,31 @@ class App(Client):
             "filters": self._filters,
             "started": time.time_ns() // 10**6,
         }
-        attempts, waits = itertools.count(), pauses()
-        lost, complained = "", False
+        attempts, delays = itertools.count(), backoff()
+        lost, warned = "", False
         while True:
             problem = "start it with 'vantage run'"
             for url in self._replicas.urls:
                 connection = Connection(url, self._packet_in, lambda text: self._failed("Vantage", VantageError(text)))
                 try:
                     await connection.open({**subscription, "attempt": next(attempts)}, self._kinds())
-                    # Unless the app has only moved, this may be a new controller without its rules.
-                    await self._use(connection, may_be_new=complained or connection.replica == lost)
+                    # After an outage or a restart of the same replica, the cluster may be new and lack the app's rules.
+                    await self._use(connection, may_be_new=warned or connection.replica == lost)
                 except (OSError, EOFError, asyncio.TimeoutError, Unavailable) as error:
                     self._replicas.avoid(url)
                     if self._connection:
                         log.warning("lost replica %s (%s); reconnecting", connection.replica, error)
-                        waits, lost, complained = pauses(), connection.replica, False
+                        delays, lost, warned = backoff(), connection.replica, False
                         break
                     problem = f"{url}: {error}" if type(error) is ConnectionError else problem
                 finally:
                     self._connection = None
                     connection.close()
             else:
-                if not complained:
+                if not warned:
                     log.warning("waiting for Vantage at %s; %s", self._replicas.named, problem)
-                    complained = True
-            await asyncio.sleep(next(waits))
+                    warned = True
+            await asyncio.sleep(next(delays))
 
     async def _use(self, connection: Connection, may_be_new: bool) -> None:
         self._replicas.prefer(connection.url)
@@ -246,7 +248,7 @@ class App(Client):
             self._clear_earlier_run()
             self._clear_ephemeral()
         self._read_topology(again=may_be_new)
-        self._spawn(self._follow_members(connection))
+        self._spawn(self._watch_replicas(connection))
         if is_first:
             for seconds, task in self._timers:
                 self._spawn(self._repeat(seconds, task))
@@ -264,11 +266,11 @@ class App(Client):
             await connection.socket.finish()
             raise
 
-    async def _follow_members(self, connection: Connection) -> None:
+    async def _watch_replicas(self, connection: Connection) -> None:
         while self._connection is connection:
             if await asyncio.to_thread(self._replicas.leave_if_removed, connection.replica):
                 connection.socket.close()
-            await asyncio.sleep(_MEMBERS_SECONDS)
+            await asyncio.sleep(_DISCOVERY_SECONDS)
 
     def _kinds(self) -> list[str]:
         return [kind for kind in KINDS if kind == "switch" or self._handlers[kind]]
@@ -287,7 +289,7 @@ class App(Client):
 
     # ---- calling handlers
 
-    def _tell(self, kind: str, item: Any) -> None:
+    def _notify(self, kind: str, item: Any) -> None:
         if isinstance(item, Switch):
             self._tables[switch_json(item)] = item.forwarding_table
         for handler in self._handlers[kind]:
@@ -318,10 +320,10 @@ class App(Client):
                 await rest
 
     def _call(self, handler: Callable[..., Any], *arguments: Any) -> Awaitable[None] | None:
-        """Calls a handler; returns what remains to be awaited. Neither raises."""
+        """Calls a handler and logs its exceptions. For an async handler, returns what must still be awaited."""
         try:
             result = handler(*arguments)
-        except _ENDS:
+        except _EXIT_EXCEPTIONS:
             raise
         except BaseException as error:  # such as that of pytest.fail
             self._failed(getattr(handler, "__name__", "a handler"), error)
@@ -331,25 +333,25 @@ class App(Client):
     async def _finish(self, handler: Callable[..., Any], result: Awaitable[Any]) -> None:
         try:
             await result
-        except _ENDS:
+        except _EXIT_EXCEPTIONS:
             raise
         except BaseException as error:  # such as that of pytest.fail
             self._failed(getattr(handler, "__name__", "a handler"), error)
 
     def _spawn(self, work: Awaitable[Any]) -> asyncio.Future[Any]:
         task = asyncio.ensure_future(work)
-        self._tasks.add(task)  # the loop alone would not keep it alive
+        self._tasks.add(task)  # the event loop holds only a weak reference
         task.add_done_callback(self._tasks.discard)
         return task
 
     def _failed(self, who: str, error: BaseException) -> None:
-        """Logs a failure, unless one of its kind has been logged just now: packets come by the thousand."""
+        """Logs a failure. Each kind is logged at most every 10 s, because a handler may fail for every packet."""
         self._on_failure(error)
-        if error.__traceback__ and self._connection:  # a handler's; 'vantage apps' counts it
+        if error.__traceback__ and self._connection:  # raised by a handler, so 'vantage apps' should count it
             self._send({"type": "failure", "during": who[:100], "error": f"{type(error).__name__}: {error}"[:250]})
         kind, now = f"{who} {type(error)}", time.monotonic()
         if now >= self._logged.get(kind, now):
-            self._logged[kind] = now + _QUIET_SECONDS
+            self._logged[kind] = now + _LOG_INTERVAL_SECONDS
             if error.__traceback__:
                 log.error("%s has failed; the app goes on", who, exc_info=error)
             else:

@@ -24,21 +24,21 @@ from .model import (
     match_json,
     switch_json,
 )
-from .rest import NotFound, Replicas, Unavailable, VantageError, log, pauses
+from .rest import NotFound, Replicas, Unavailable, VantageError, log, backoff
 
 _UPDATE_SECONDS = 30.0
 
 
 class Client:
-    """The network as Vantage knows it. Thread-safe; calls block until a replica has answered.
+    """Reads and changes the network. Calls are thread-safe, and block until a replica has answered.
 
-    If a replica fails, calls go on at another one; after ten seconds without any, they raise `Unavailable`. What
-    Vantage refuses raises `VantageError`, or `NotFound`.
+    If a replica fails, a call is retried at another one. If none answers for ten seconds, it raises `Unavailable`.
+    A request that Vantage refuses raises `VantageError` or `NotFound`.
 
     Args:
         name: the owner of this client's rules and shared maps.
-        url: one or more replicas; by default `$VANTAGE_URL`, or else this machine. One is enough to find the others.
-            The token is `$VANTAGE_TOKEN`, or else found as commands find it.
+        url: one or more replicas. The default is `$VANTAGE_URL`, or else this machine. One replica is enough to find
+            the others. The token is `$VANTAGE_TOKEN`, or else the one that the command line would use.
     """
 
     def __init__(self, name: str = "python", url: str | Sequence[str] | None = None) -> None:
@@ -74,7 +74,7 @@ class Client:
     def path(self, src: str | int | Host | Switch, dst: str | int | Host | Switch) -> list[Hop]:
         """Returns a path with the fewest links between hosts (`"h1"`, or a MAC or IP address) or switches.
 
-        It is empty if an end is unknown or there is no path.
+        It is empty if an endpoint is unknown or there is no path.
         """
         a, b = (e.mac if isinstance(e, Host) else e if isinstance(e, str) else switch_json(e) for e in (src, dst))
         try:
@@ -83,7 +83,7 @@ class Client:
             return []
 
     def counters(self, switch: int | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
-        """Reads the port counters of all switches or one; with `seconds`, it takes that long and measures rates."""
+        """Reads the port counters of all switches or one. With `seconds`, it also measures rates for that long."""
         return [PortCounters.from_json(each) for each in self._list("counters", switch, seconds=seconds)]
 
     def flows(self, switch: int | Switch | None = None) -> list[Flow]:
@@ -109,17 +109,17 @@ class Client:
         Returns when the switch has it. Vantage stores the rule, and installs it again whenever the switch has lost it.
 
         Args:
-            priority: the rules of the built-in app `forwarding` have 10.
-            idle_timeout: seconds without a packet after which the rule ends; 0 for never, as for `hard_timeout`.
-            table: by default `Switch.forwarding_table`. Those before it belong to the policies; yours begin at 10.
+            priority: the highest matching priority wins. The rules of the built-in app `forwarding` have 10.
+            idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
+            table: by default `Switch.forwarding_table`. Lower tables belong to the policies. Number yours from 10.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
-                once. The rule is not stored: it ends when the switch reconnects or gets another master.
+                once. The rule is not stored: it is lost when the switch reconnects or gets another master.
         """
         rule = self._key(switch, match, priority, table)
         rule["actions"] = actions_json(actions)
         if priority == 0 and not match:
             if len(rule["actions"]) == 1 and "controller" in rule["actions"][0].lower():
-                return  # which it is already
+                return  # the table-miss rule already does this
             raise ValueError("the table-miss rule belongs to Vantage; give a rule for all packets priority 1")
         if goto_table is not None and goto_table <= rule["table"]:
             raise ValueError(f"goto_table must be above this rule's table, {rule['table']}; number your tables from 10")
@@ -151,7 +151,7 @@ class Client:
         self._store("PUT", f"switches/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
 
     def add_meter(self, switch: int | Switch, meter: int, kbps: int) -> None:
-        """Adds or replaces a meter for `add_flow(..., meter=ID)`; it drops what exceeds this many kbit/s."""
+        """Adds or replaces a meter for `add_flow(..., meter=ID)`. It drops traffic above this many kbit/s."""
         self._store("PUT", f"switches/{switch_json(switch)}/meters/{meter}", {"unit": "kbps", "rate": kbps})
 
     def clear_flows(self) -> None:
@@ -179,9 +179,9 @@ class Client:
 
 
 class SharedMap(MutableMapping[str, Any]):
-    """A dictionary that outlives the app and any replica. Keys are strings; values are anything that JSON can hold.
+    """A dictionary that outlives the app and any replica. Keys are strings, and values must be JSON data.
 
-    Every access is a request. Changing a value that you have read changes nothing here: assign it, or use `apply`.
+    Every access is a request. A value that you have read is a copy, so assign it after a change, or use `apply`.
     """
 
     def __init__(self, replicas: Replicas, path: str) -> None:
@@ -221,10 +221,10 @@ class SharedMap(MutableMapping[str, Any]):
     def apply(self, key: str, function: Callable[[Any], Any], default: Any = None) -> Any:
         """Atomically replaces a value, or `default` if there is none, by `function(value)`, and returns the result.
 
-        The function is called again if somebody else was faster. After `Unavailable`, it has been applied at most once.
+        The function is called again after a conflicting update. After `Unavailable`, it was applied at most once.
         """
         end = time.monotonic() + _UPDATE_SECONDS
-        waits = pauses(0.002, 0.2)
+        delays = backoff(0.002, 0.2)
         while time.monotonic() < end:
             (entry,) = self._entries(_checked(key)) or [{"value": json.dumps(default), "version": 0}]
             value = function(json.loads(entry["value"]))
@@ -235,7 +235,7 @@ class SharedMap(MutableMapping[str, Any]):
             except VantageError as error:
                 if error.status != 412:
                     raise
-            time.sleep(random.uniform(0, next(waits)))
+            time.sleep(random.uniform(0, next(delays)))
         raise Unavailable(f"others have kept changing {key!r} for {_UPDATE_SECONDS:.0f} s; it was not changed here")
 
 

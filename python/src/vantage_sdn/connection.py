@@ -1,4 +1,4 @@
-"""An app's connection to one replica."""
+"""Connects an app to one replica."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _MISSED_HEARTBEATS = 3
 
 
 class Connection:
-    """The packets and events of one replica. Belongs to the event loop."""
+    """Receives the packets and events of one replica. Use it only on the event loop."""
 
     def __init__(self, url: str, on_packet: Callable[[Json], None], on_error: Callable[[str], None]) -> None:
         self.url = url
@@ -29,14 +29,14 @@ class Connection:
         self._on_packet = on_packet
         self._on_error = on_error
         self._subscribed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._farewell = "it has closed the connection"
-        self._early: list[Json] | None = []
+        self._close_reason = "it has closed the connection"
+        self._held_packets: list[Json] | None = []
         self._events: asyncio.StreamReader | None = None
         self._closing = contextlib.ExitStack()
         self.socket = WebSocket(self._receive)
 
     async def open(self, subscription: Json, kinds: list[str]) -> None:
-        """Subscribes to packets, and to events about these kinds of things. Both wait until `run`."""
+        """Subscribes to packets, and to the events of the given kinds. Both are held back until `run` is called."""
         host, port = address(self.url)
         loop, secure = asyncio.get_running_loop(), tls(self.url)
         secret = await asyncio.wait_for(loop.run_in_executor(None, token, self.url), _CONNECT_SECONDS)
@@ -57,12 +57,12 @@ class Connection:
 
     async def run(self, on_event: Callable[[Json], None]) -> None:
         """Passes on packets and events until the connection ends, which raises ConnectionError or `Refused`."""
-        early, self._early = self._early or [], None
+        early, self._held_packets = self._held_packets or [], None
         for packet in early:
             self._on_packet(packet)
-        tasks = [asyncio.ensure_future(self._watch())]
+        tasks = [asyncio.ensure_future(self._check_heartbeats())]
         if self._events:
-            tasks.append(asyncio.ensure_future(self._follow(self._events, on_event)))
+            tasks.append(asyncio.ensure_future(self._read_events(self._events, on_event)))
         for task in tasks:
             self._closing.callback(task.cancel)
         await self._first_of(*tasks)
@@ -75,12 +75,12 @@ class Connection:
         await asyncio.wait([closed, *futures], timeout=timeout, return_when=asyncio.FIRST_COMPLETED)  # type: ignore
         errors = [each.exception() for each in futures if each.done()]
         if closed.done():
-            raise Refused(self._farewell) if closed.result() else ConnectionError(self._farewell)
+            raise Refused(self._close_reason) if closed.result() else ConnectionError(self._close_reason)
         for error in filter(None, errors):
             raise error
 
-    async def _watch(self) -> None:
-        """Counts turns of the loop, not seconds: while a handler blocks, nothing is read."""
+    async def _check_heartbeats(self) -> None:
+        """Raises if heartbeats stop. It counts loop iterations, because nothing is read while a handler blocks."""
         missed = 0
         while missed < _MISSED_HEARTBEATS:
             reads = self.socket.reads
@@ -89,7 +89,7 @@ class Connection:
         raise ConnectionError("it has fallen silent")
 
     @staticmethod
-    async def _follow(stream: asyncio.StreamReader, on_event: Callable[[Json], None]) -> None:
+    async def _read_events(stream: asyncio.StreamReader, on_event: Callable[[Json], None]) -> None:
         async for event in topology.events(stream):
             on_event(event)
         raise ConnectionError("its events have ended")
@@ -97,10 +97,10 @@ class Connection:
     def _receive(self, message: Json) -> None:
         kind = message["type"]
         if kind == "packet-in":
-            if self._early is None:
+            if self._held_packets is None:
                 self._on_packet(message)
             else:
-                self._early.append(message)
+                self._held_packets.append(message)
         elif kind == "subscribed":
             self.replica = message["replica"]
             self._subscribed.set_result(None)
@@ -109,4 +109,4 @@ class Connection:
         elif kind == "error":
             self._on_error(message["message"])
         elif kind == "end":
-            self._farewell = message["message"]
+            self._close_reason = message["message"]

@@ -1,4 +1,4 @@
-"""The token for a replica, and the authority for its HTTPS. Finds them as the command line does."""
+"""Finds the token and the CA certificate for a replica, in the same way as the command line."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ import ssl
 from pathlib import Path
 from urllib.parse import urlsplit
 
-_PATIENCE_SECONDS = 4.0
+_TIMEOUT_SECONDS = 4.0
 
 
 def address(url: str) -> tuple[str, int]:
     parts = urlsplit(url if "//" in url else "http://" + url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
         raise ValueError(f"the URL of a replica must be like http://127.0.0.1:8181; got {url!r}")
-    # One address, not two: another program may listen at the other.
+    # Use only the IPv4 address of localhost, because another program may listen on the IPv6 address.
     is_local = parts.hostname == "localhost"
     return "127.0.0.1" if is_local else parts.hostname, parts.port or 8181
 
 
 def tls(url: str) -> ssl.SSLContext | None:
-    """Returns None for plain HTTP."""
+    """Returns the TLS context for a URL, or None for plain HTTP."""
     if not url.startswith("https://"):
         return None
     known = _directory(url) / "ca.crt"
@@ -34,18 +34,19 @@ def tls(url: str) -> ssl.SSLContext | None:
 
 
 def token(url: str) -> str:
-    """Returns "" if this user has none, or others could read it on its way. Blocks; raises OSError."""
-    given = os.environ.get("VANTAGE_TOKEN")  # Even an empty one: it must not stand for the administrator's.
+    """Returns the token, or "" if there is none or it would cross the network unencrypted. May raise OSError."""
+    given = os.environ.get("VANTAGE_TOKEN")  # If it is empty, do not fall back to the administrator's token.
     if url.startswith("https://"):
         return _read(_directory(url) / "admin.token") if given is None else given.strip()
-    with contextlib.closing(http.client.HTTPConnection(*address(url), timeout=_PATIENCE_SECONDS)) as connection:
+    with contextlib.closing(http.client.HTTPConnection(*address(url), timeout=_TIMEOUT_SECONDS)) as connection:
         connection.connect()
         host, port = connection.sock.getpeername()[:2]
         if not ipaddress.ip_address(host).is_loopback:
             return ""
         if given is not None:
             return given.strip()
-        # The replica tells where its token is, and proves that it knows it: any program can take a free port.
+        # The replica names its token file and must prove that it knows the token, because any program could be
+        # listening on this port.
         challenge = secrets.token_hex(16)
         try:
             connection.request("GET", f"/api/v1/local?challenge={challenge}")

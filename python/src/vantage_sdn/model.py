@@ -1,4 +1,7 @@
-"""The values that describe a network, and their JSON forms. Switches are named by their datapath ID, an int."""
+"""Defines the values that describe a network, and their JSON forms.
+
+A switch is identified by its datapath ID, which is an int.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ Fields have the names of OpenFlow 1.3, as in Ryu. A value with a mask can also b
 """
 
 Actions = Union[int, str, Iterable[Union[int, str]]]
-"""What to do with a packet: one action or a list, in order. A number is an output port; `[]` or `"drop"` drops.
+"""What to do with a packet: one action or a list, in order. A number is an output port, and `[]` or `"drop"` drops.
 
 The others are `flood`, `in_port`, `controller`, `group:ID`, `set_field:FIELD=VALUE`, `push_vlan`, `pop_vlan`,
 `set_queue:ID` and `dec_ttl`.
@@ -36,7 +39,7 @@ def match_json(match: Match) -> str | Json:
         return match
     fields = {key: "/".join(map(str, value)) if isinstance(value, tuple) else value for key, value in match.items()}
     if isinstance(vlan := fields.get("vlan_vid"), int) and (vlan == 0 or vlan >> 12 == 1):
-        fields["vlan_vid"] = vlan & 0xFFF or "none"  # Ryu has OFPVID_PRESENT there
+        fields["vlan_vid"] = vlan & 0xFFF or "none"  # Ryu sets the bit OFPVID_PRESENT in this field
     return fields
 
 
@@ -52,7 +55,7 @@ def port_number(port: int | str) -> int:
     return port if isinstance(port, int) else _RESERVED_PORTS.get(port, 0xFFFFFFFF)
 
 
-def _place(json: Json) -> tuple[int, int]:
+def _connect_point(json: Json) -> tuple[int, int]:
     return int(json["dpid"], 16), port_number(json["port"])
 
 
@@ -85,7 +88,7 @@ class Port:
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Port:
-        return Port(*_place(json), json["name"], json["mac"], present and json["up"])
+        return Port(*_connect_point(json), json["name"], json["mac"], present and json["up"])
 
 
 @dataclass(frozen=True)
@@ -100,7 +103,7 @@ class Link:
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Link:
-        return Link(*_place(json["from"]), *_place(json["to"]), present)
+        return Link(*_connect_point(json["from"]), *_connect_point(json["to"]), present)
 
 
 @dataclass(frozen=True)
@@ -122,7 +125,7 @@ class Host:
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Host:
-        return Host(json["mac"], json["vlan"], tuple(json["addresses"]), *_place(json["location"]), present)
+        return Host(json["mac"], json["vlan"], tuple(json["addresses"]), *_connect_point(json["location"]), present)
 
 
 @dataclass(frozen=True)
@@ -141,7 +144,7 @@ class Hop:
 
 @dataclass(frozen=True)
 class PortCounters:
-    """What a port has counted since its switch started; 0 for what the switch does not count."""
+    """The counters of a port since its switch started. A counter that the switch does not support is 0."""
 
     switch: int
     port: int
@@ -154,14 +157,14 @@ class PortCounters:
     tx_errors: int
     tx_dropped: int
     rx_bits_per_second: float
-    """0 unless `counters` was given `seconds`, as is the next."""
+    """Both rates are 0 unless `counters` was called with `seconds`."""
     tx_bits_per_second: float
 
     @staticmethod
     def from_json(json: Json) -> PortCounters:
         counts = [way + what for way in ("received", "sent") for what in ("Packets", "Bytes", "Errors", "Dropped")]
         values = [json.get(key, 0) for key in [*counts, "receivedBitsPerSecond", "sentBitsPerSecond"]]
-        return PortCounters(*_place(json), *values)
+        return PortCounters(*_connect_point(json), *values)
 
 
 @dataclass(frozen=True)
@@ -174,7 +177,7 @@ class Flow:
     match: Json
     actions: list[str]
     owner: str
-    """The app that has added it; empty if that is unknown, as for the rules of other controllers."""
+    """The app that has added it. Empty if that is unknown, as for the rules of other controllers."""
     state: str
     """`ADDED`, `PENDING_ADD`, `PENDING_REMOVE` or `FAILED`."""
     packets: int

@@ -35,7 +35,7 @@ def packet_out(switch: str, in_port: int | str, actions: Actions, data: bytes) -
 
 
 class Packet:
-    """A packet-in. `output`, `flood`, `drop` and `reply` claim it; otherwise it goes on to the next app.
+    """A packet-in. `output`, `flood`, `drop` and `reply` claim it. Otherwise it goes on to the next app.
 
     Header fields have the names that they have in matches, and are None if the packet lacks them.
     """
@@ -80,7 +80,7 @@ class Packet:
 
     @property
     def vlan_vid(self) -> int | None:
-        """The VLAN ID; None if there is none."""
+        """The VLAN ID, or None if the packet is untagged."""
         vlan = self.fields["vlan_vid"]
         return vlan if isinstance(vlan, int) else None
 
@@ -94,7 +94,7 @@ class Packet:
 
     @property
     def is_multicast(self) -> bool:
-        """Whether it goes to a group address; a broadcast does."""
+        """Whether its destination is a multicast or broadcast address."""
         return bool(int(self.eth_dst[:2], 16) & 1)
 
     @property
@@ -124,7 +124,7 @@ class Packet:
         self.output("flood")
 
     def drop(self) -> None:
-        """Keeps it from all other apps."""
+        """Drops the packet, so that no other app gets it."""
         self._settle({"type": "answer", "id": self._json["id"], "actions": []})
 
     def pass_on(self) -> None:

@@ -1,4 +1,4 @@
-"""Requests to whichever replica answers."""
+"""Sends REST requests, and fails over between replicas."""
 
 from __future__ import annotations
 
@@ -20,20 +20,20 @@ from .credentials import address, tls, token
 log = logging.getLogger("vantage_sdn")
 
 PREFIX = "/api/v1/"
-_LOCAL = [f"http://127.0.0.{number}:8181" for number in (1, 2, 3)]  # as 'vantage cluster start' has them
+_LOCAL = [f"http://127.0.0.{number}:8181" for number in (1, 2, 3)]  # as in 'vantage cluster start'
 _CONNECT_SECONDS = 1.0
-_ANSWER_SECONDS = 70.0  # longer than any deadline of the replicas, whose errors say more
-_SILENT_SECONDS = 2.0
+_RESPONSE_SECONDS = 70.0  # longer than the replicas' own timeouts, whose error messages are more useful
+_HEALTH_CHECK_SECONDS = 2.0
 _RETRY_SECONDS = 10.0
 
 
 class VantageError(Exception):
-    """Vantage has refused something; the message says what and why."""
+    """Vantage has refused a request. The message says why."""
 
     def __init__(self, message: str, status: int = 0) -> None:
         super().__init__(message)
         self.status = status
-        """The HTTP status; 0 if no replica has answered."""
+        """The HTTP status, or 0 if no replica has answered."""
 
 
 class NotFound(VantageError, LookupError):
@@ -41,10 +41,10 @@ class NotFound(VantageError, LookupError):
 
 
 class Unavailable(VantageError):
-    """No replica has answered in time, or there is no majority. A change may have happened all the same."""
+    """No replica has answered in time, or there is no majority. A change may have been applied anyway."""
 
 
-def pauses(first: float = 0.02, longest: float = 1.0) -> Iterator[float]:
+def backoff(first: float = 0.02, longest: float = 1.0) -> Iterator[float]:
     """Yields the seconds to wait between attempts."""
     while True:
         yield first
@@ -57,7 +57,7 @@ class Replicas:
     def __init__(self, url: str | Sequence[str] | None) -> None:
         url = url or os.environ.get("VANTAGE_URL") or _LOCAL
         self.urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
-        """The one to ask first comes first. Never changed in place."""
+        """The URLs in the order in which they are tried. The list is replaced, never changed in place."""
         for each in self.urls:
             address(each)
         self.named = _LOCAL[0] if url is _LOCAL else ", ".join(self.urls)
@@ -71,21 +71,21 @@ class Replicas:
         self.urls = [*(each for each in self.urls if each != url), url]
 
     def discover(self) -> None:
-        """Adds the other members of the cluster."""
+        """Adds the other replicas of the cluster."""
         with contextlib.suppress(VantageError):
             members = {each["id"]: each["url"] for each in self.request("GET", "members")["members"] if each["url"]}
             here = self.urls[0]
-            members[self.request("GET", "health")["replica"]] = here  # not twice, under two names
+            members[self.request("GET", "health")["replica"]] = here  # so that this replica is not listed under two URLs
             self.urls = list(dict.fromkeys([here, *members.values(), *self.urls]))
 
     def leave_if_removed(self, replica: str) -> bool:
-        """Learns of new members. Forgets the replica in use, and returns true, if that is no member any more."""
+        """Discovers new replicas. If the current replica has been removed, forgets it and returns true."""
         try:
             if replica not in self.request("GET", "members/change")["removed"]:
                 self.discover()
                 return False
             here, (_, port) = self.urls[0], address(self.urls[0])
-            # They no longer tell it their URLs.
+            # A removed replica no longer learns the URLs of the others, so derive them from their hosts.
             hosts = [each["host"] for each in self.request("GET", "replicas")["replicas"] if each["id"] != replica]
         except VantageError:
             return False
@@ -103,11 +103,11 @@ class Replicas:
         target = PREFIX + path.lstrip("/") + ("?" + urlencode(given) if given else "")
         content = None if body is None else json.dumps(body).encode()
         end = time.monotonic() + _RETRY_SECONDS
-        waits = pauses()
+        delays = backoff()
         while True:
             for url in self.urls:
                 try:
-                    return self._ask(url, method, target, content)
+                    return self._send_to(url, method, target, content)
                 except ConnectionRefusedError:
                     failure = Unavailable(f"no Vantage at {self.named}; start it with 'vantage run'")
                     self.avoid(url)
@@ -118,18 +118,18 @@ class Replicas:
                         raise failure from None
                 except Unavailable as error:
                     failure = error
-                    if error.status != 503:  # which alone says that nothing has happened
+                    if error.status != 503:  # only 503 guarantees that nothing was changed
                         raise
             if not self._reached or time.monotonic() > end:
                 raise failure
-            time.sleep(next(waits))
+            time.sleep(next(delays))
 
-    def _ask(self, url: str, method: str, target: str, content: bytes | None) -> Any:
+    def _send_to(self, url: str, method: str, target: str, content: bytes | None) -> Any:
         connection = self._connection(url)
         try:
             headers = {"Authorization": f"Bearer {connection.token}", "Content-Type": "application/json"}
             connection.request(method, target, content, headers)
-            _await_answer(url, connection)
+            _await_response(url, connection)
             response = connection.getresponse()
             text = response.read()
         except BaseException:
@@ -150,11 +150,11 @@ class Replicas:
         return answer
 
     def _connection(self, url: str) -> _Connection:
-        """Returns this thread's connection to a replica; ConnectionRefusedError if there can be none."""
-        mine: dict[str, _Connection] = vars(self._local)
-        if url not in mine:
-            mine[url] = _Connection(url, _CONNECT_SECONDS)
-        connection = mine[url]
+        """Returns this thread's connection to a replica. Raises ConnectionRefusedError if it cannot connect."""
+        connections: dict[str, _Connection] = vars(self._local)
+        if url not in connections:
+            connections[url] = _Connection(url, _CONNECT_SECONDS)
+        connection = connections[url]
         if not connection.sock:
             try:
                 connection.token = token(url)
@@ -163,25 +163,25 @@ class Replicas:
                 raise VantageError(f"cannot trust {url}: {error.verify_message}; VANTAGE_CA must name ca.crt") from None
             except OSError as error:
                 raise ConnectionRefusedError(url) from error
-            connection.sock.settimeout(_ANSWER_SECONDS)
+            connection.sock.settimeout(_RESPONSE_SECONDS)
         return connection
 
 
-def _await_answer(url: str, connection: http.client.HTTPConnection) -> None:
-    """An answer may take long, but a replica that hangs or is cut off must not: it raises OSError."""
+def _await_response(url: str, connection: http.client.HTTPConnection) -> None:
+    """Waits for a response. Meanwhile it checks the replica's health, and raises OSError if the replica hangs."""
     with selectors.DefaultSelector() as selector:
         selector.register(connection.sock, selectors.EVENT_READ)
-        end = time.monotonic() + _ANSWER_SECONDS
-        while not selector.select(_SILENT_SECONDS):
+        end = time.monotonic() + _RESPONSE_SECONDS
+        while not selector.select(_HEALTH_CHECK_SECONDS):
             if time.monotonic() > end:
-                raise TimeoutError(f"no answer within {_ANSWER_SECONDS:.0f} s")
-            with contextlib.closing(_Connection(url, 2 * _SILENT_SECONDS)) as probe:
+                raise TimeoutError(f"no answer within {_RESPONSE_SECONDS:.0f} s")
+            with contextlib.closing(_Connection(url, 2 * _HEALTH_CHECK_SECONDS)) as probe:
                 probe.request("GET", "/health")
                 probe.getresponse().close()
 
 
 class _Connection(http.client.HTTPConnection):
-    """With or without TLS. Ends quietly with its thread."""
+    """An HTTP or HTTPS connection that closes itself when its thread ends."""
 
     def __init__(self, url: str, timeout: float) -> None:
         super().__init__(*address(url), timeout=timeout)

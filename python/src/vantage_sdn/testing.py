@@ -30,23 +30,23 @@ from .app import App
 from .client import Client
 from .rest import Replicas, VantageError
 
-_DEADLINE_SECONDS = 60
+_TIMEOUT_SECONDS = 60
 _START_SECONDS = 600  # in a checkout, the launcher may have to build first
 
 
 @functools.cache
 def _simulator() -> subprocess.Popen[str]:
-    """Starts the process that simulates all networks of this one, and ends with it."""
+    """Starts the process that simulates the networks. It ends when this Python process ends."""
     beside = Path(__file__).resolve().parents[2].with_name("vantage")
     program = os.environ.get("VANTAGE") or shutil.which(str(beside)) or shutil.which("vantage")
     if not program:
         raise VantageError("the test kit needs the command 'vantage'; put it on the PATH, or name it in $VANTAGE")
     process = subprocess.Popen([program, "simulate"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-    atexit.register(process.communicate, timeout=_DEADLINE_SECONDS)
+    atexit.register(process.communicate, timeout=_TIMEOUT_SECONDS)
     return process
 
 
-def _ask(command: str, seconds: float = 0, **arguments: Any) -> Any:
+def _call_simulator(command: str, seconds: float = 0, **arguments: Any) -> Any:
     process = _simulator()
     assert process.stdin and process.stdout
     print(json.dumps({"command": command, "seconds": seconds, **arguments}), file=process.stdin, flush=True)
@@ -63,7 +63,7 @@ def _ask(command: str, seconds: float = 0, **arguments: Any) -> Any:
 
 
 def load(file: str | Path) -> App:
-    """Runs a script anew, with fresh variables, and returns the app whose `run` it calls, without running that."""
+    """Executes a script with fresh variables, and returns the app on which it calls `run`. The app is not started."""
     found: list[App] = []
     with mock.patch.object(App, "run", lambda app: found.append(app)), mock.patch.object(sys, "argv", [str(file)]):
         with mock.patch.object(sys, "path", [str(Path(file).resolve().parent), *sys.path]):
@@ -74,7 +74,9 @@ def load(file: str | Path) -> App:
 
 
 class Network(Client):
-    """A real controller with simulated OpenFlow 1.3 switches and hosts, for a `with` block. One at a time.
+    """A real controller with simulated OpenFlow 1.3 switches and hosts, for a `with` block.
+
+    Only one network can exist at a time.
 
     Host hK has the IP address 10.0.0.K and the MAC address K, as with `mn --mac`. An exception in a handler, or a
     message that Vantage refuses, is raised by the next call here, or at the end of the block.
@@ -88,15 +90,15 @@ class Network(Client):
     def __init__(self, topology: str, *apps: App | str | Path, built_in: Iterable[str] = ()) -> None:
         super().__init__("test")
         self.url = ""
-        """The REST API and the web page."""
+        """The URL of the REST API and the web UI."""
         self._start: dict[str, Any] = {"topology": topology, "apps": list(built_in)}
         self._apps = [app if isinstance(app, App) else load(app) for app in apps]
         self._failures: list[BaseException] = []
         self._closing = contextlib.ExitStack()
 
     def __enter__(self) -> Network:
-        self.url = _ask("start", **self._start)
-        self._closing.callback(_ask, "stop")
+        self.url = _call_simulator("start", **self._start)
+        self._closing.callback(_call_simulator, "stop")
         self._replicas = Replicas(self.url)
         try:
             for app in self._apps:
@@ -134,7 +136,7 @@ class Network(Client):
         def stop() -> None:
             with contextlib.suppress(RuntimeError):  # it has ended by itself
                 task.get_loop().call_soon_threadsafe(task.cancel)
-            thread.join(_DEADLINE_SECONDS)
+            thread.join(_TIMEOUT_SECONDS)
 
         self._closing.callback(stop)
         self.until(app._ready.is_set)
@@ -147,7 +149,7 @@ class Network(Client):
             raise first
 
     def _do(self, command: str, **arguments: Any) -> Any:
-        result = _ask(command, **arguments)
+        result = _call_simulator(command, **arguments)
         self._check()
         return result
 
@@ -160,7 +162,7 @@ class Network(Client):
         return bool(self._do("ping-all"))
 
     def reaches(self, src: str, dst: str, traffic: str, timeout: float = 2) -> bool:
-        """Returns whether one packet arrives; `traffic` is like `tcp/80` or `udp/53`."""
+        """Returns whether one packet arrives. `traffic` is, for example, `tcp/80` or `udp/53`."""
         return bool(self._do("reach", src=src, dst=dst, traffic=traffic, seconds=timeout))
 
     def send(self, host: str, frame: bytes) -> None:
@@ -168,15 +170,15 @@ class Network(Client):
         self._do("send", src=host, data=base64.b64encode(frame).decode())
 
     def received(self, host: str) -> list[bytes]:
-        """Returns the last 1,000 frames that have reached a host, for whomever they were; not those of discovery."""
+        """Returns the last 1,000 frames that have reached a host, whatever their destination, except LLDP probes."""
         return [base64.b64decode(frame) for frame in self._do("received", dst=host)]
 
     def link(self, a: str, b: str, up: bool) -> None:
-        """Cuts or mends the link between two switches, such as `s1` and `s2`; returns when the controller knows."""
+        """Sets the link between two switches, such as `s1` and `s2`, up or down. Waits until the controller knows."""
         self._do("link", src=a, dst=b, up=up)
 
     def until(self, condition: Callable[[], Any], timeout: float = 30) -> None:
-        """Waits until a function returns something true; raises AssertionError after this many seconds."""
+        """Waits until a function returns something true. Raises AssertionError after this many seconds."""
         end = time.monotonic() + timeout
         while not condition():
             self._check()

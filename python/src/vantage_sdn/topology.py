@@ -1,4 +1,4 @@
-"""Tells an app of every change to switches, ports, links and hosts, also of those while it was not connected."""
+"""Notifies an app of every change to switches, ports, links and hosts, including those while it was disconnected."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ KINDS = {
     "link": _Kind("links", Link.from_json, lambda link: (link.src, link.src_port, link.dst, link.dst_port)),
     "host": _Kind("hosts", Host.from_json, lambda host: (host.mac, host.vlan)),
 }
-"""By their names in the API, in the order in which an app learns of them."""
+"""The kinds of items by their names in the API, in the order in which an app is notified of them."""
 
 
 class Topology:
-    """What an app has been told of one kind of thing."""
+    """Remembers the items of one kind that an app has been notified of."""
 
-    def __init__(self, kind: str, tell: Callable[[Any], None]) -> None:
+    def __init__(self, kind: str, notify: Callable[[Any], None]) -> None:
         self._kind = KINDS[kind]
-        self._tell = tell
+        self._notify = notify
         self._known: dict[Any, Json] = {}
 
     def change(self, item: Json, present: bool, again: bool = False) -> None:
-        """Tells of an item, unless that is no news; with `again`, as if it had been unknown."""
+        """Notifies the app if an item has changed. With `again`, an existing item is reported even if it has not."""
         now = self._kind.parse(item, present)
         key = self._kind.key(now)
         before = self._known.pop(key, None)
@@ -43,10 +43,10 @@ class Topology:
             self._known[key] = item
         absent = self._kind.parse(item, False)
         if now != (self._kind.parse(before, True) if before else absent) or (again and now != absent):
-            self._tell(now)
+            self._notify(now)
 
     def replace(self, items: list[Json], again: bool) -> None:
-        """Tells how all items differ from those that are known."""
+        """Replaces all items, and notifies the app of the differences."""
         keys = {self._kind.key(self._kind.parse(item, True)) for item in items}
         for gone in [item for key, item in self._known.items() if key not in keys]:
             self.change(gone, False)

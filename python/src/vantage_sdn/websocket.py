@@ -1,4 +1,4 @@
-"""The client's end of a WebSocket (RFC 6455) that carries JSON. Python's standard library has none."""
+"""Implements a WebSocket client (RFC 6455) for JSON messages, because Python's standard library has none."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from .model import Json
 from .rest import VantageError
 
 _TEXT, _CLOSE, _PING, _PONG = 1, 8, 9, 10
-_FOR_GOOD = 4000
-_BATCH = 20  # of the largest messages, a replica takes so many at once
+_CLOSE_PERMANENT = 4000
+_BATCH = 20  # messages per frame. A replica accepts this many even if all have the maximum size
 _MAX_UNSENT_BYTES = 16 << 20
 _MAX_UNSENT_MESSAGES = 100_000
 _MAX_HEADER_BYTES = 16 << 10
@@ -25,16 +25,16 @@ _encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 class Refused(VantageError):
-    """The replica does not want this app; no other one would."""
+    """The replica has refused this app, and reconnecting to another replica would not help."""
 
 
 class WebSocket(asyncio.BufferedProtocol):
-    """One connection. `send` is thread-safe; all else belongs to the event loop."""
+    """One WebSocket connection. `send` is thread-safe, and all other methods must run on the event loop."""
 
     def __init__(self, receive: Callable[[Json], None]) -> None:
         self._loop = asyncio.get_running_loop()
         self.closed: asyncio.Future[bool] = self._loop.create_future()
-        """Tells whether the replica has asked not to reconnect."""
+        """Completes when the connection ends, with whether the replica has asked the app not to reconnect."""
         self.reads = 0
         self._thread = threading.get_ident()
         self._receive = receive
@@ -43,13 +43,13 @@ class WebSocket(asyncio.BufferedProtocol):
         self._unread = b""
         self._fragments: list[bytes] = []
         self._outbox: collections.deque[str] = collections.deque()
-        self._flush_is_due = True  # once it is open
+        self._flush_scheduled = True  # once it is open
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
 
     def upgrade(self, path: str, headers: str) -> None:
-        """Sends the request that opens it; each line of `headers` ends with CR LF."""
+        """Sends the request that opens the WebSocket. Each line of `headers` must end with CR LF."""
         key = base64.b64encode(os.urandom(16)).decode()
         self._transport.write(
             f"GET {path} HTTP/1.1\r\n{headers}Upgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -59,9 +59,9 @@ class WebSocket(asyncio.BufferedProtocol):
     def connection_lost(self, error: Exception | None) -> None:
         self._end(False)
 
-    def _end(self, for_good: bool) -> None:
+    def _end(self, permanent: bool) -> None:
         if not self.closed.done():
-            self.closed.set_result(for_good)
+            self.closed.set_result(permanent)
         self._transport.abort()
 
     async def finish(self) -> None:
@@ -82,11 +82,11 @@ class WebSocket(asyncio.BufferedProtocol):
         self.reads += 1
         self._unread += self._buffer[:count]
         if self._open or self._upgrade():
-            self._flush_is_due = True
+            self._flush_scheduled = True
             try:
                 self._read_frames()
             finally:
-                self._flush_as_due()
+                self._scheduled_flush()
 
     def _upgrade(self) -> bool:
         header, complete, rest = self._unread.partition(b"\r\n\r\n")
@@ -116,7 +116,7 @@ class WebSocket(asyncio.BufferedProtocol):
 
     def _frame(self, is_last: bool, opcode: int, payload: bytes) -> None:
         if opcode == _CLOSE:
-            self._end(int.from_bytes(payload[:2], "big") == _FOR_GOOD)
+            self._end(int.from_bytes(payload[:2], "big") == _CLOSE_PERMANENT)
         elif opcode == _PING:
             self._write(_PONG, payload)
         elif opcode != _PONG:
@@ -127,22 +127,22 @@ class WebSocket(asyncio.BufferedProtocol):
                 self._receive(json.loads(text))
 
     def send(self, message: Json) -> None:
-        """Sends a message, unless the connection has ended. A rule may wait for the packet that follows it."""
+        """Sends a message, unless the connection has ended. A rule may be batched with the next message."""
         if len(self._outbox) > _MAX_UNSENT_MESSAGES:
             raise VantageError(f"{_MAX_UNSENT_MESSAGES} messages wait to be sent to Vantage; send more slowly")
         if not self.closed.done():
-            self._outbox.append(_encode(message))  # here, so that the sender learns what JSON cannot hold
+            self._outbox.append(_encode(message))  # encoded here, so that the caller gets any encoding error
             if self._open and message["type"] != "add-flow" and threading.get_ident() == self._thread:
-                self._flush()  # the handler may go on for long
-            elif not self._flush_is_due:
-                self._flush_is_due = True
-                self._loop.call_soon_threadsafe(self._flush_as_due)
+                self._flush()  # at once, because the handler may keep running for a long time
+            elif not self._flush_scheduled:
+                self._flush_scheduled = True
+                self._loop.call_soon_threadsafe(self._scheduled_flush)
 
     def resume_writing(self) -> None:
         self._flush()
 
-    def _flush_as_due(self) -> None:
-        self._flush_is_due = False
+    def _scheduled_flush(self) -> None:
+        self._flush_scheduled = False
         self._flush()
 
     def _flush(self) -> None:

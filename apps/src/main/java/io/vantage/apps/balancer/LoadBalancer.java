@@ -194,7 +194,7 @@ final class LoadBalancer {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     if (parsed.isPresent() && parsed.get().src().equals(Balancer.MAC)) {
       return true; // This is our own ARP request, which came back over a link that is not known
-                   // yet.
+      // yet.
     }
     if (parsed.isEmpty() || !isForService(parsed.get())) {
       return false;

@@ -124,7 +124,7 @@ final class StrayPackets {
             .filter(path -> path.to().equals(ingress))
             .isPresent();
     if (isNearest) { // The frame is addressed to its own source, so that the unmanaged switch does
-                     // not forward it.
+      // not forward it.
       context.send(ingress, learningFrame(new HostPair(frame.src(), frame.src(), frame.vlan())));
     }
     return isNearest;

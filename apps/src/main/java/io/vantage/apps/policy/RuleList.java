@@ -181,7 +181,7 @@ public final class RuleList {
   private static int[] longestDecreasing(int[] values) {
     TreeMap<Integer, Integer> ends =
         new TreeMap<>(); // the index of the last element of the best subsequence of each length, by
-                         // its value
+    // its value
     int[] previous = new int[values.length];
     for (int index = 0; index < values.length; index++) {
       if (values[index] != 0) {

@@ -48,18 +48,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Controls the apps of the whole cluster: a request to any replica applies to all. Thread-safe.
- * {@link #install} blocks while it loads the app once.
+ * Installs, starts, stops and removes apps in the whole cluster. A request to any replica applies
+ * to all replicas. Thread-safe.
  */
 public final class AppControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppControl.class);
   private static final RecordCodec CODEC = RecordCodec.forMessages(AppsOnReplica.class);
-  private static final String STATUS = "apps.status";
-  private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
-  private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final String STATUS_SUBJECT = "apps.status";
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  private static final AppsOnReplica SILENT =
+  private static final AppsOnReplica UNREACHABLE =
       new AppsOnReplica(
           Map.of(), AppOnReplica.missing(State.UNKNOWN, "the replica does not answer"));
   private static final AppOnReplica PENDING =
@@ -80,9 +80,11 @@ public final class AppControl implements AutoCloseable {
   private final AppReconciler reconciler;
 
   /**
-   * @param configured built-in apps that have been started
-   * @param directory directory for jars; created when needed
-   * @param log this replica's log file; empty for standard error
+   * Creates the control for one replica.
+   *
+   * @param configured the built-in apps that have been started from the configuration file
+   * @param directory the directory for jars, which is created when needed
+   * @param log this replica's log file, or empty for standard error
    */
   public AppControl(
       Cluster cluster,
@@ -100,30 +102,31 @@ public final class AppControl implements AutoCloseable {
   }
 
   /**
-   * Starts to run the apps that the cluster wants. Call once, after the configured apps have
-   * started.
+   * Starts to run the apps that are enabled in the cluster. Call this once, after the configured
+   * apps have started.
    *
    * @param caughtUp completes when this replica has applied everything committed earlier
    */
   public void start(CompletableFuture<?> caughtUp) {
     AppLog.attach();
-    cluster.messaging().handle(STATUS, (from, question) -> here());
+    cluster.messaging().handle(STATUS_SUBJECT, (from, message) -> encodeLocalStatus());
     apps.onSuspended(this::stopEverywhere);
     cluster.joinOnlyIf(() -> reconciler.hasAllJars);
     reconciler.start(caughtUp);
   }
 
   /**
-   * Stops an app on all replicas, because it would do the same harm to the next replica that gets
-   * its packets. Does nothing if the app was changed in the meantime, for example upgraded.
+   * Stops a suspended app on all replicas, because it would do the same harm to the next replica
+   * that gets its packets. Does nothing if the app has been changed meanwhile, for example
+   * upgraded.
    */
   private void stopEverywhere(String name, String reason) {
-    if (!reconciler.runsDesiredRelease(name)) {
-      return; // another release is about to take its place
+    if (!reconciler.runsDesiredVersion(name)) {
+      return; // another version is about to replace it
     }
     NetworkCommand stop;
     try {
-      stop = request(name, false, cluster.local() + ": " + reason);
+      stop = runStateCommand(name, false, cluster.local() + ": " + reason);
     } catch (CommandRejectedException e) {
       return; // it was removed in the meantime
     }
@@ -139,19 +142,19 @@ public final class AppControl implements AutoCloseable {
   }
 
   /**
-   * Returns a command that starts or stops an app, provided that its requested state is still the
-   * one known here.
+   * Returns a command that starts or stops an app. The command fails if the app's desired state has
+   * changed since this replica read it.
    *
-   * @param why the cluster stops the app by itself, else empty
+   * @param reason why the cluster stops the app by itself, or an empty string
    */
-  private NetworkCommand request(String name, boolean run, String why) {
+  private NetworkCommand runStateCommand(String name, boolean run, String reason) {
     String key = DesiredApp.key(name);
-    Optional<String> known = requested(name);
+    Optional<String> known = storedState(name);
     DesiredApp app = reconciler.desired().get(name);
     if (app == null) {
       throw new CommandRejectedException("there is no app " + name);
     }
-    String next = app.next(run, why).text();
+    String next = app.next(run, reason).text();
     return known.isPresent()
         ? new ReplaceConfiguration(key, known.get(), Optional.of(next))
         : new SetConfiguration(key, next);
@@ -170,13 +173,13 @@ public final class AppControl implements AutoCloseable {
   }
 
   /**
-   * Returns a strategy for SEER's thread: a built-in one, or else one that asks the installed app
-   * of this name whenever that runs.
+   * Returns the placement strategy with this name. It is either a built-in strategy, or an adapter
+   * that calls the installed app whenever that is running.
    *
    * @throws IllegalArgumentException if there is neither
    */
   public Strategy strategy(String name, VantageSettings settings) {
-    return !Strategies.isKnown(name) && requested(name).isPresent()
+    return !Strategies.isKnown(name) && storedState(name).isPresent()
         ? new InstalledStrategy(name, apps, cluster.ids())
         : Strategies.named(name, cluster.ids(), settings, new SecureRandom().nextLong());
   }
@@ -214,34 +217,36 @@ public final class AppControl implements AutoCloseable {
   private CompletableFuture<AppsOnReplica> statusAt(ReplicaId id) {
     return cluster
         .messaging()
-        .request(id, STATUS, new byte[0], STATUS_DEADLINE)
+        .request(id, STATUS_SUBJECT, new byte[0], STATUS_TIMEOUT)
         .thenApply(answer -> CODEC.decode(answer, AppsOnReplica.class))
-        .exceptionally(error -> SILENT);
+        .exceptionally(error -> UNREACHABLE);
   }
 
-  private CompletableFuture<byte[]> here() {
+  private CompletableFuture<byte[]> encodeLocalStatus() {
     return CompletableFuture.completedFuture(
         CODEC.encode(new AppsOnReplica(reconciler.status(), PENDING)));
   }
 
   /**
-   * Installs or upgrades an app from its jar, and starts it on all replicas. Completes when a
-   * majority has the jar and the change is committed; fails with {@link TooFewReplicasException} if
-   * no majority can be reached.
+   * Installs or upgrades an app from its jar, and starts it on all replicas. The call blocks while
+   * it loads the app once to check it. The future completes when a majority has the jar and the
+   * change is committed, and fails with {@link TooFewReplicasException} if no majority can be
+   * reached.
    *
    * @throws BadAppException if the jar does not contain a valid app
    */
   public CompletableFuture<Installed> install(byte[] jar) throws BadAppException {
-    AppJar release = AppJar.read(jar);
+    AppJar descriptor = AppJar.read(jar);
     jars.put(jar);
-    String name = nameOf(release);
+    String name = nameOf(descriptor);
     if (BuiltInApps.names().contains(name)) {
       throw new BadAppException(
           name + " is the name of a built-in app; return another one from name()");
     }
-    return jars.spread(release.sha256(), release.size())
-        .thenCompose(done -> network.change(() -> replacement(name, release)))
-        .thenApply(receipt -> new Installed(name, release.version(), release.sha256(), receipt));
+    return jars.replicate(descriptor.sha256(), descriptor.size())
+        .thenCompose(done -> network.change(() -> installCommand(name, descriptor)))
+        .thenApply(
+            receipt -> new Installed(name, descriptor.version(), descriptor.sha256(), receipt));
   }
 
   /** An installed app. */
@@ -249,21 +254,21 @@ public final class AppControl implements AutoCloseable {
 
   /** Loads the app once, to get its name and to check that it can be loaded. */
   private String nameOf(AppJar jar) throws BadAppException {
-    AppLoader.Loaded trial = AppLoader.load(jars.file(jar.sha256()), jar);
-    trial.loader().close();
-    return trial.name();
+    AppLoader.Loaded loaded = AppLoader.load(jars.file(jar.sha256()), jar);
+    loaded.loader().close();
+    return loaded.name();
   }
 
-  private NetworkCommand replacement(String name, AppJar jar) {
+  private NetworkCommand installCommand(String name, AppJar jar) {
     DesiredApp before = reconciler.desired().getOrDefault(name, DesiredApp.builtIn(false));
     long attempt = before.nextAttempt();
     DesiredApp next = new DesiredApp(true, attempt, "", jar.version(), jar.sha256(), jar.size());
     return new SetConfiguration(DesiredApp.key(name), next.text());
   }
 
-  /** Starts an app, even if it has failed, or stops it. */
+  /** Starts or stops an app. Starting also retries an app that has failed. */
   public CompletableFuture<Receipt> setRunning(String name, boolean run) {
-    return network.change(() -> request(name, run, ""));
+    return network.change(() -> runStateCommand(name, run, ""));
   }
 
   /**
@@ -277,25 +282,29 @@ public final class AppControl implements AutoCloseable {
 
   private Receipt removeNow(String name) {
     setRunning(name, false).join();
-    Optional<String> stopped = requested(name);
+    Optional<String> stopped = storedState(name);
     awaitStopped(name, stopped);
     NetworkView view = network.view();
-    changeAll(Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
+    commitAll(Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
     // Now this replica also knows everything that the app has changed.
-    changeAll(leftovers(name));
+    commitAll(cleanUpCommands(name));
     String key = DesiredApp.key(name);
     return network
-        .change(() -> new ReplaceConfiguration(key, unchanged(name, stopped), Optional.empty()))
+        .change(
+            () -> new ReplaceConfiguration(key, requireUnchanged(name, stopped), Optional.empty()))
         .join();
   }
 
-  private Optional<String> requested(String name) {
+  private Optional<String> storedState(String name) {
     return Optional.ofNullable(network.view().configuration().get(DesiredApp.key(name)));
   }
 
-  /** Fails if somebody has installed or started the app meanwhile: it is not the one to remove. */
-  private String unchanged(String name, Optional<String> stopped) {
-    Optional<String> now = requested(name);
+  /**
+   * Returns the stored state of the app. Fails if the app has been installed or started again since
+   * it was stopped, because it must then not be removed.
+   */
+  private String requireUnchanged(String name, Optional<String> stopped) {
+    Optional<String> now = storedState(name);
     boolean runsAgain = now.flatMap(DesiredApp::parse).filter(DesiredApp::run).isPresent();
     if (now.isEmpty() || runsAgain || !now.equals(stopped)) {
       throw new CommandRejectedException(
@@ -304,27 +313,27 @@ public final class AppControl implements AutoCloseable {
     return now.get();
   }
 
-  private void changeAll(List<? extends NetworkCommand> commands) {
+  private void commitAll(List<? extends NetworkCommand> commands) {
     Async.allOf(commands.stream().map(command -> network.change(() -> command)).toList()).join();
   }
 
   /** Waits until no replica runs the app, which could otherwise recreate what is being deleted. */
-  private void awaitStopped(String name, Optional<String> requested) {
-    long end = System.nanoTime() + STOP_DEADLINE.toNanos();
+  private void awaitStopped(String name, Optional<String> expected) {
+    long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
     while (true) {
       boolean stopped =
           status().join().values().stream()
               .map(replica -> replica.of(name).state())
               .allMatch(EnumSet.of(State.STOPPED, State.PENDING, State.UNKNOWN)::contains);
-      unchanged(name, requested);
+      requireUnchanged(name, expected);
       if (stopped || System.nanoTime() - end >= 0) {
         return;
       }
-      Uninterruptibles.sleepUninterruptibly(POLL);
+      Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
     }
   }
 
-  private List<NetworkCommand> leftovers(String name) {
+  private List<NetworkCommand> cleanUpCommands(String name) {
     NetworkView view = network.view();
     List<NetworkCommand> commands = new ArrayList<>();
     if (view.configuration().containsKey(Apps.settingsKey(name))) {
@@ -336,16 +345,16 @@ public final class AppControl implements AutoCloseable {
     }
     List<FlowKey> flows = new ArrayList<>();
     for (DatapathId dpid : view.assignments().keySet()) {
-      DesiredRules left = DesiredRules.present(view, dpid, name);
-      left.rules().forEach(rule -> flows.add(rule.key()));
-      left.groups().forEach(group -> commands.add(new RemoveGroup(dpid, group.id())));
-      left.meters().forEach(meter -> commands.add(new RemoveMeter(dpid, meter.id())));
+      DesiredRules owned = DesiredRules.present(view, dpid, name);
+      owned.rules().forEach(rule -> flows.add(rule.key()));
+      owned.groups().forEach(group -> commands.add(new RemoveGroup(dpid, group.id())));
+      owned.meters().forEach(meter -> commands.add(new RemoveMeter(dpid, meter.id())));
     }
     commands.addAll(0, NetworkCommands.removeFlows(flows));
     return commands;
   }
 
-  /** Returns the settings of an app; empty if it has none, or there is no such app. */
+  /** Returns the settings of an app, or empty if it has none or does not exist. */
   public Optional<StoredSettings> settings(String name) {
     boolean runsHere = apps.statistics().containsKey(name);
     boolean isBuiltIn = BuiltInApps.names().contains(name);

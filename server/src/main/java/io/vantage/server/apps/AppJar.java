@@ -14,11 +14,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The description of an app in its jar's manifest: {@code Vantage-App}, the class that implements
- * {@link App} and has a public constructor without parameters; {@code Vantage-Api}, the {@link
- * App#API} that it was built for; and {@code Implementation-Version}.
+ * Describes the jar of an app, as read from its manifest.
  *
- * @param sha256 SHA-256 of the jar, in hexadecimal
+ * @param mainClass the attribute {@code Vantage-App}: a class that implements {@link App} and has a
+ *     public constructor without parameters
+ * @param version the attribute {@code Implementation-Version}
+ * @param sha256 the SHA-256 of the jar, in hexadecimal
  */
 record AppJar(String mainClass, String version, String sha256, int size) {
   static final String MAIN_CLASS = "Vantage-App";
@@ -27,7 +28,7 @@ record AppJar(String mainClass, String version, String sha256, int size) {
   private static final long MAX_INFLATED_BYTES = 128L << 20;
   private static final int MAX_MANIFEST_BYTES = 1 << 20;
 
-  private static final List<String> OURS =
+  private static final List<String> RESERVED_PACKAGES =
       List.of("io/vantage/", "java/", "javax/", "jdk/", "org/slf4j/");
 
   /**
@@ -39,10 +40,10 @@ record AppJar(String mainClass, String version, String sha256, int size) {
     Optional<Attributes> manifest = Optional.empty();
     int entries = 0;
     try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(jar))) {
-      long room = MAX_INFLATED_BYTES;
+      long remainingBytes = MAX_INFLATED_BYTES;
       for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
         String name = entry.getName();
-        if (name.endsWith(".class") && OURS.stream().anyMatch(name::startsWith)) {
+        if (name.endsWith(".class") && RESERVED_PACKAGES.stream().anyMatch(name::startsWith)) {
           throw new BadAppException(
               "the jar contains " + name + ", which would hide a class of Vantage or Java");
         }
@@ -51,8 +52,8 @@ record AppJar(String mainClass, String version, String sha256, int size) {
           byte[] text = in.readNBytes(MAX_MANIFEST_BYTES);
           manifest = Optional.of(new Manifest(new ByteArrayInputStream(text)).getMainAttributes());
         }
-        room -= in.skip(room + 1);
-        if (room < 0) { // a zip bomb
+        remainingBytes -= in.skip(remainingBytes + 1);
+        if (remainingBytes < 0) { // a zip bomb
           throw new BadAppException(
               "the jar unpacks to more than " + (MAX_INFLATED_BYTES >> 20) + " MiB");
         }

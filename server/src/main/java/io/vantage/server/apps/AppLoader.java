@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * Vantage and its libraries, so that an app can bundle its own version of any library.
  */
 final class AppLoader extends URLClassLoader {
-  private static final List<String> SHOWN =
+  private static final List<String> VISIBLE_PACKAGES =
       List.of(
           "io.vantage.northbound.",
           "io.vantage.model.",
@@ -31,14 +31,15 @@ final class AppLoader extends URLClassLoader {
           "io.vantage.seer.placement.",
           "org.slf4j.");
 
-  /** What is below the cluster's ports. */
-  private static final Pattern HIDDEN = Pattern.compile("io\\.vantage\\.cluster\\.[a-z].*");
+  /** The subpackages of {@code io.vantage.cluster}, which are not part of the API. */
+  private static final Pattern CLUSTER_INTERNALS =
+      Pattern.compile("io\\.vantage\\.cluster\\.[a-z].*");
 
-  private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
 
   private AppLoader(URL jar) {
-    super(new URL[] {jar}, new Shown());
+    super(new URL[] {jar}, new ApiLoader());
   }
 
   /** An app and the loader of its classes, which must be closed when the app has stopped. */
@@ -50,11 +51,11 @@ final class AppLoader extends URLClassLoader {
    * @throws BadAppException if the app cannot be loaded
    */
   static Loaded load(Path file, AppJar jar) throws BadAppException {
-    FutureTask<Loaded> task = new FutureTask<>(() -> loadHere(file, jar));
+    FutureTask<Loaded> task = new FutureTask<>(() -> instantiate(file, jar));
     Thread thread = Async.daemon("load-app", task);
     thread.start();
     try {
-      return task.get(DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+      return task.get(LOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
       throw cause instanceof BadAppException known
@@ -65,7 +66,7 @@ final class AppLoader extends URLClassLoader {
     } catch (TimeoutException e) {
       thread.interrupt();
       throw new BadAppException(
-          "class " + jar.mainClass() + " did not load within " + DEADLINE.toSeconds() + " s");
+          "class " + jar.mainClass() + " did not load within " + LOAD_TIMEOUT.toSeconds() + " s");
     } catch (InterruptedException e) {
       thread.interrupt();
       Thread.currentThread().interrupt();
@@ -73,12 +74,12 @@ final class AppLoader extends URLClassLoader {
     }
   }
 
-  private static Loaded loadHere(Path file, AppJar jar) throws Exception {
+  private static Loaded instantiate(Path file, AppJar jar) throws Exception {
     AppLoader loader = new AppLoader(file.toUri().toURL());
     try {
-      Object made =
+      Object instance =
           Class.forName(jar.mainClass(), true, loader).getDeclaredConstructor().newInstance();
-      if (!(made instanceof App app)) {
+      if (!(instance instanceof App app)) {
         throw new BadAppException(
             "class " + jar.mainClass() + " does not implement " + App.class.getName());
       }
@@ -99,7 +100,7 @@ final class AppLoader extends URLClassLoader {
     }
   }
 
-  /** Frees the file. There is nothing to do about a failure, since it is no longer needed. */
+  /** Closes the jar. A failure is ignored, because the jar is no longer needed. */
   @Override
   public void close() {
     try {
@@ -110,18 +111,20 @@ final class AppLoader extends URLClassLoader {
   }
 
   /** The parent loader, which exposes only the classes that apps may use. */
-  private static final class Shown extends ClassLoader {
+  private static final class ApiLoader extends ClassLoader {
     private static final ClassLoader JAVA = ClassLoader.getPlatformClassLoader();
-    private static final ClassLoader OURS = AppLoader.class.getClassLoader();
+    private static final ClassLoader VANTAGE = AppLoader.class.getClassLoader();
 
-    Shown() {
+    ApiLoader() {
       super(JAVA);
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      boolean shown = !HIDDEN.matcher(name).matches() && SHOWN.stream().anyMatch(name::startsWith);
-      return (shown ? OURS : JAVA).loadClass(name);
+      boolean isVisible =
+          !CLUSTER_INTERNALS.matcher(name).matches()
+              && VISIBLE_PACKAGES.stream().anyMatch(name::startsWith);
+      return (isVisible ? VANTAGE : JAVA).loadClass(name);
     }
   }
 }

@@ -22,20 +22,20 @@ import org.slf4j.MDC;
 
 /**
  * Keeps the latest log messages of apps in memory: those logged on their threads, and those about
- * their start. There is one per process, as there is one log. Thread-safe.
+ * their start. Like the log itself, it exists once per process. Thread-safe.
  */
 public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private static final AppLog INSTANCE = new AppLog();
   private static final String APP = "app";
   private static final Pattern THREAD = Pattern.compile("(?:app|updates|stop)-(.+)");
-  private static final Pattern FOREIGN_FRAME =
+  private static final Pattern RUNTIME_FRAME =
       Pattern.compile(
           "\t(at (io\\.vantage\\.|java\\.base/|com\\.google\\.common\\.)|\\.\\.\\. ).*");
   private static final int MAX_ENTRIES = 2_000;
-  private static final int LONGEST_MESSAGE = 8_000;
+  private static final int MAX_MESSAGE_LENGTH = 8_000;
   private static final int CHARACTERS_PER_READ = 100_000;
 
-  private final Queue<Kept> kept = EvictingQueue.create(MAX_ENTRIES);
+  private final Queue<AppEntry> entries = EvictingQueue.create(MAX_ENTRIES);
   private long newest;
 
   /** A log message. */
@@ -46,7 +46,7 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
       @Description("ERROR, WARN, INFO, DEBUG or TRACE.") String level,
       @Description("The text, followed by the stack trace if there is one.") String message) {}
 
-  private record Kept(String app, LogEntry entry) {}
+  private record AppEntry(String app, LogEntry entry) {}
 
   private AppLog() {}
 
@@ -55,13 +55,16 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     INSTANCE.setContext(root.getLoggerContext());
     INSTANCE.start();
-    root.addAppender(INSTANCE); // unless it is there
+    root.addAppender(INSTANCE); // does nothing if it has been added before
   }
 
-  /** Forgets the messages of an app and runs its start, whose messages become the first ones. */
+  /**
+   * Clears the messages of an app and runs its start. Whatever the start logs is kept as the app's
+   * first messages.
+   */
   static void begin(String app, Runnable start) {
-    synchronized (INSTANCE.kept) {
-      INSTANCE.kept.removeIf(each -> each.app.equals(app));
+    synchronized (INSTANCE.entries) {
+      INSTANCE.entries.removeIf(each -> each.app.equals(app));
     }
     MDC.put(APP, app);
     try {
@@ -74,12 +77,12 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   /** Returns the next messages of an app after the one with this number, oldest first. */
   public static List<LogEntry> read(String app, long after) {
     List<LogEntry> found = new ArrayList<>();
-    int room = CHARACTERS_PER_READ;
-    synchronized (INSTANCE.kept) {
-      for (Kept each : INSTANCE.kept) {
-        if (room > 0 && each.entry.number > after && each.app.equals(app)) {
+    int remaining = CHARACTERS_PER_READ;
+    synchronized (INSTANCE.entries) {
+      for (AppEntry each : INSTANCE.entries) {
+        if (remaining > 0 && each.entry.number > after && each.app.equals(app)) {
           found.add(each.entry);
-          room -= each.entry.message.length();
+          remaining -= each.entry.message.length();
         }
       }
     }
@@ -97,23 +100,29 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
         Optional.ofNullable(event.getThrowableProxy())
             .map(thrown -> "\n" + shortened(ThrowableProxyUtil.asString(thrown)))
             .orElse("");
-    String message = Ascii.truncate(event.getFormattedMessage() + trace, LONGEST_MESSAGE, " ...");
+    String message =
+        Ascii.truncate(event.getFormattedMessage() + trace, MAX_MESSAGE_LENGTH, " ...");
     String when = event.getInstant().truncatedTo(ChronoUnit.MILLIS).toString();
-    synchronized (kept) {
+    synchronized (entries) {
       newest = Math.max(newest + 1, event.getTimeStamp() * 1_000);
-      kept.add(new Kept(app, new LogEntry(newest, when, event.getLevel().toString(), message)));
+      entries.add(
+          new AppEntry(app, new LogEntry(newest, when, event.getLevel().toString(), message)));
     }
   }
 
-  /** Leaves out the frames by which Vantage has called the app; the log file has them. */
+  /**
+   * Removes the stack frames through which Vantage has called the app. The log file has the full
+   * trace.
+   */
   private static String shortened(String trace) {
     Deque<String> lines = new ArrayDeque<>();
     boolean outermost = true;
     for (String line : Lists.reverse(trace.lines().toList())) {
-      if (!outermost || !FOREIGN_FRAME.matcher(line).matches()) {
+      if (!outermost || !RUNTIME_FRAME.matcher(line).matches()) {
         lines.addFirst(line);
         outermost =
-            !line.startsWith("\t"); // a heading, which the frames of another throwable precede
+            !line.startsWith(
+                "\t"); // this line is a heading, so the lines above it belong to another exception
       }
     }
     return String.join("\n", lines);

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the apps that run on this replica in line with those that the cluster wants. Acts on every
- * change, and checks once a second in case a jar could not be fetched. Uses a single thread. An app
- * that fails to start is retried only on request.
+ * Starts and stops the apps on this replica so that they match the desired state of the cluster. It
+ * acts on every change, and also checks once a second in case a jar could not be fetched. An app
+ * that fails to start is retried only on request. All changes run on one thread.
  */
 final class AppReconciler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppReconciler.class);
@@ -38,25 +38,25 @@ final class AppReconciler implements AutoCloseable {
   private final Jars jars;
   private final Optional<Path> log;
   private final ScheduledExecutorService worker = Async.thread("apps");
-  private final ConcurrentMap<String, Actual> actual = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, ActualState> actual = new ConcurrentHashMap<>();
 
-  /** The running releases of installed apps. */
-  private final ConcurrentMap<String, AppLoader.Loaded> releases = new ConcurrentHashMap<>();
+  /** The running version of each installed app. */
+  private final ConcurrentMap<String, AppLoader.Loaded> loadedApps = new ConcurrentHashMap<>();
 
   /** SHA-256 of jars that are being fetched, or could not be fetched a moment ago. */
   private final Set<String> fetching = ConcurrentHashMap.newKeySet();
 
-  /** Whether this replica had the jars of all installed apps at the last look. */
+  /** Whether this replica had the jars of all installed apps at the last check. */
   volatile boolean hasAllJars;
 
   /** The result of the last change to an app, and the request that it was for. */
-  private record Actual(DesiredApp desired, State state, String reason) {}
+  private record ActualState(DesiredApp desired, State state, String reason) {}
 
   /**
-   * Does nothing before {@link #start}.
+   * Creates a reconciler, which does nothing until {@link #start} is called.
    *
-   * @param configured built-in apps that run unless the cluster wants otherwise
-   * @param log this replica's log file; empty for standard error
+   * @param configured the built-in apps that run unless they have been stopped in the cluster
+   * @param log this replica's log file, or empty for standard error
    */
   AppReconciler(
       NetworkView view, Apps apps, Set<String> configured, Jars jars, Optional<Path> log) {
@@ -68,19 +68,20 @@ final class AppReconciler implements AutoCloseable {
   }
 
   /**
-   * Starts the work. Call once, after the configured apps have started.
+   * Starts to reconcile. Call this once, after the configured apps have started.
    *
-   * @param caughtUp completes when this replica knows what the cluster wants now; before that it
-   *     may know only an older state
+   * @param caughtUp completes when this replica has the current desired state. Before that, it may
+   *     have only an older one
    */
   void start(CompletableFuture<?> caughtUp) {
-    // One that has failed is tried once more, which shows the reason.
+    // A configured app that failed to start is left out here. So it is tried once more, which
+    // records the reason.
     for (String name : Sets.intersection(configured, apps.statistics().keySet())) {
-      actual.put(name, new Actual(DesiredApp.builtIn(true), State.RUNNING, ""));
+      actual.put(name, new ActualState(DesiredApp.builtIn(true), State.RUNNING, ""));
     }
     apps.setEnabledCheck(this::isEnabled);
     jars.start();
-    var unused = caughtUp.thenRun(this::begin);
+    var unused = caughtUp.thenRun(this::subscribe);
   }
 
   private boolean isEnabled(String name) {
@@ -90,16 +91,16 @@ final class AppReconciler implements AutoCloseable {
         .orElse(configured.contains(name));
   }
 
-  private void begin() {
+  private void subscribe() {
     view.subscribe(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.ConfigurationChanged changed
                   && DesiredApp.appOf(changed.key()).isPresent()
               || event instanceof NetworkEvent.PartitionRestored) {
-            after(0, this::reconcile);
+            schedule(0, this::reconcile);
           }
         });
-    after(
+    schedule(
         0,
         () -> worker.scheduleWithFixedDelay(this::reconcile, 0, CHECK_SECONDS, TimeUnit.SECONDS));
   }
@@ -110,7 +111,7 @@ final class AppReconciler implements AutoCloseable {
         || view.configuration().containsKey(DesiredApp.key(name));
   }
 
-  /** Returns all apps that the cluster wants or could run. */
+  /** Returns the desired state of all built-in and installed apps. */
   Map<String, DesiredApp> desired() {
     Map<String, DesiredApp> all = new TreeMap<>();
     BuiltInApps.names()
@@ -124,9 +125,9 @@ final class AppReconciler implements AutoCloseable {
     return all;
   }
 
-  /** Returns whether the release that runs here is the one that the cluster wants. */
-  boolean runsDesiredRelease(String name) {
-    Actual now = actual.get(name);
+  /** Returns whether this replica runs the desired version of an app. */
+  boolean runsDesiredVersion(String name) {
+    ActualState now = actual.get(name);
     return now != null && now.state() == State.RUNNING && now.desired().equals(desired().get(name));
   }
 
@@ -134,13 +135,13 @@ final class AppReconciler implements AutoCloseable {
   Map<String, AppOnReplica> status() {
     Map<String, AppStatistics> statistics = apps.statistics();
     Map<String, AppOnReplica> all = new TreeMap<>();
-    // Those that run without being desired are remote apps.
+    // Apps that run without a desired state are remote apps.
     statistics.forEach(
-        (name, counted) ->
+        (name, counters) ->
             all.put(
                 name,
                 AppOnReplica.of(
-                    State.RUNNING, 0, Optional.empty(), "", Optional.of(counted), log)));
+                    State.RUNNING, 0, Optional.empty(), "", Optional.of(counters), log)));
     desired()
         .forEach(
             (name, app) ->
@@ -148,28 +149,28 @@ final class AppReconciler implements AutoCloseable {
     return all;
   }
 
-  private AppOnReplica status(String name, DesiredApp desired, Optional<AppStatistics> counted) {
+  private AppOnReplica status(String name, DesiredApp desired, Optional<AppStatistics> statistics) {
     State before = desired.run() ? State.FETCHING : State.STOPPED;
-    Actual now = actual.getOrDefault(name, new Actual(desired, before, desired.reason()));
-    Optional<String> suspended = counted.flatMap(AppStatistics::suspended);
+    ActualState now = actual.getOrDefault(name, new ActualState(desired, before, desired.reason()));
+    Optional<String> suspended = statistics.flatMap(AppStatistics::suspended);
     boolean isSuspended = now.state() == State.RUNNING && suspended.isPresent();
     return AppOnReplica.of(
         isSuspended ? State.SUSPENDED : now.state(),
         now.desired().attempt(),
-        Optional.ofNullable(releases.get(name)).map(AppLoader.Loaded::jar),
-        suspended.or(() -> counted.flatMap(AppReconciler::stuck)).orElse(now.reason()),
-        counted,
+        Optional.ofNullable(loadedApps.get(name)).map(AppLoader.Loaded::jar),
+        suspended.or(() -> statistics.flatMap(AppReconciler::stuckReason)).orElse(now.reason()),
+        statistics,
         log);
   }
 
-  private static Optional<String> stuck(AppStatistics statistics) {
+  private static Optional<String> stuckReason(AppStatistics statistics) {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(statistics.currentNanos());
     return seconds == 0
         ? Optional.empty()
         : Optional.of("a call has not returned for " + seconds + " s");
   }
 
-  private void after(long seconds, Runnable task) {
+  private void schedule(long seconds, Runnable task) {
     Async.tryExecute(later -> worker.schedule(later, seconds, TimeUnit.SECONDS), task);
   }
 
@@ -177,13 +178,14 @@ final class AppReconciler implements AutoCloseable {
   private void reconcile() {
     Map<String, DesiredApp> desired = desired();
     Sets.difference(actual.keySet(), desired.keySet())
-        .forEach(name -> guarded(name, () -> end(name)));
-    desired.forEach((name, app) -> guarded(name, () -> reconcile(name, app)));
+        .forEach(name -> tryStep(name, () -> stopApp(name)));
+    desired.forEach((name, app) -> tryStep(name, () -> reconcile(name, app)));
     Set<String> needed = new HashSet<>();
     desired.values().forEach(app -> needed.add(app.sha256()));
-    releases.values().forEach(app -> needed.add(app.jar().sha256()));
-    guarded("jars", () -> jars.retain(needed));
-    // Those of stopped apps too: the replicas that have them may leave the cluster.
+    loadedApps.values().forEach(app -> needed.add(app.jar().sha256()));
+    tryStep("jars", () -> jars.retain(needed));
+    // The jars of stopped apps are fetched too, because the replicas that have them may leave the
+    // cluster.
     Map<String, DesiredApp> missing =
         Map.copyOf(
             Maps.filterValues(desired, app -> !app.sha256().isEmpty() && !jars.has(app.sha256())));
@@ -192,7 +194,7 @@ final class AppReconciler implements AutoCloseable {
   }
 
   /** Runs a step so that its failure does not affect other apps. */
-  private static void guarded(String name, Runnable step) {
+  private static void tryStep(String name, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException | Error e) {
@@ -201,12 +203,12 @@ final class AppReconciler implements AutoCloseable {
   }
 
   private void reconcile(String name, DesiredApp desired) {
-    Actual now = actual.get(name);
+    ActualState now = actual.get(name);
     if (now == null ? !desired.run() : now.desired().equals(desired)) {
-      return; // it is as it should be
+      return; // already in the desired state
     } else if (!desired.run()) {
-      end(name);
-      actual.put(name, new Actual(desired, State.STOPPED, desired.reason()));
+      stopApp(name);
+      actual.put(name, new ActualState(desired, State.STOPPED, desired.reason()));
     } else if (desired.isBuiltIn()) {
       run(name, desired, Optional.empty());
     } else {
@@ -219,20 +221,20 @@ final class AppReconciler implements AutoCloseable {
     }
   }
 
-  /** Fetches a jar; the running release continues until it has arrived. */
-  private void fetch(String name, DesiredApp release) {
-    if (!fetching.add(release.sha256())) {
+  /** Fetches a jar. The running version continues until the jar has arrived. */
+  private void fetch(String name, DesiredApp desired) {
+    if (!fetching.add(desired.sha256())) {
       return;
     }
-    jars.fetch(release.sha256(), release.size())
+    jars.fetch(desired.sha256(), desired.size())
         .whenComplete(
             (done, error) -> {
               if (error == null) {
-                fetching.remove(release.sha256());
-                after(0, this::reconcile);
+                fetching.remove(desired.sha256());
+                schedule(0, this::reconcile);
               } else {
                 LOG.warn("could not fetch the jar of app {}: {}", name, error.getMessage());
-                after(RETRY_SECONDS, () -> fetching.remove(release.sha256()));
+                schedule(RETRY_SECONDS, () -> fetching.remove(desired.sha256()));
               }
             });
   }
@@ -244,15 +246,15 @@ final class AppReconciler implements AutoCloseable {
       } else {
         apps.start(BuiltInApps.create(name), Apps.Isolation.NONE);
       }
-      actual.put(name, new Actual(desired, State.RUNNING, ""));
+      actual.put(name, new ActualState(desired, State.RUNNING, ""));
       LOG.info("started app {} {}", name, desired.version());
     } catch (BadAppException | RuntimeException | Error e) {
       LOG.warn("could not start app {}", name, e);
-      actual.put(name, new Actual(desired, State.FAILED, String.valueOf(e.getMessage())));
+      actual.put(name, new ActualState(desired, State.FAILED, String.valueOf(e.getMessage())));
     }
   }
 
-  /** Starts a release in place of the one that runs, if there is one. */
+  /** Loads and starts a version of an app. It replaces the running version, if there is one. */
   private void load(String name, AppJar jar) throws BadAppException {
     AppLoader.Loaded loaded = AppLoader.load(jars.file(jar.sha256()), jar);
     try {
@@ -264,16 +266,16 @@ final class AppReconciler implements AutoCloseable {
       loaded.loader().close();
       throw e;
     }
-    Optional.ofNullable(releases.put(name, loaded)).ifPresent(old -> old.loader().close());
+    Optional.ofNullable(loadedApps.put(name, loaded)).ifPresent(old -> old.loader().close());
   }
 
-  private void end(String name) {
+  private void stopApp(String name) {
     apps.stop(name);
     actual.remove(name);
-    Optional.ofNullable(releases.remove(name)).ifPresent(old -> old.loader().close());
+    Optional.ofNullable(loadedApps.remove(name)).ifPresent(old -> old.loader().close());
   }
 
-  /** Stops the work, but not the running apps. */
+  /** Stops reconciling. The apps keep running. */
   @Override
   public void close() {
     worker.shutdownNow();

@@ -1,6 +1,6 @@
 package io.vantage.server.apps;
 
-/** A jar does not contain a valid app; the message says why. */
+/** Thrown if a jar does not contain a valid app. The message says why. */
 public final class BadAppException extends Exception {
   BadAppException(String reason) {
     super(reason);

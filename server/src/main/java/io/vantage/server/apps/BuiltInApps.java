@@ -13,7 +13,7 @@ import java.util.ServiceLoader;
 import java.util.ServiceLoader.Provider;
 import java.util.Set;
 
-/** The apps that are part of Vantage and that a configuration can list. */
+/** Lists the apps that are part of Vantage. */
 public final class BuiltInApps {
   private static final Map<String, App> BY_NAME =
       ServiceLoader.load(App.class).stream()
@@ -26,7 +26,10 @@ public final class BuiltInApps {
     return BY_NAME.keySet();
   }
 
-  /** Returns the apps that run unless stopped: the configured ones, and the one policies need. */
+  /**
+   * Returns the apps that run unless they are stopped: the configured ones, and {@code fragments},
+   * which the policy apps need.
+   */
   public static Set<String> running(List<String> configured) {
     Set<String> names = new LinkedHashSet<>(List.of(Fragments.NAME));
     names.addAll(configured);

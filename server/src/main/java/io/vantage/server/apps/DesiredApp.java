@@ -8,20 +8,20 @@ import io.vantage.runtime.Apps;
 import java.util.Optional;
 
 /**
- * The requested state of an app, stored as JSON in the replicated configuration.
+ * The desired state of an app, which is stored as JSON in the replicated configuration.
  *
  * @param run whether the app should run
- * @param attempt number of the request; a new one retries an app that has failed
- * @param reason why the cluster stopped the app by itself, else empty
- * @param version version of its jar; empty for a built-in app
- * @param sha256 SHA-256 of its jar; empty for a built-in app
- * @param size bytes of its jar
+ * @param attempt the number of the request. A new number retries an app that has failed
+ * @param reason why the cluster stopped the app by itself, or an empty string
+ * @param version the version of its jar, which is empty for a built-in app
+ * @param sha256 the SHA-256 of its jar, which is empty for a built-in app
+ * @param size the size of its jar in bytes
  */
 public record DesiredApp(
     boolean run, long attempt, String reason, String version, String sha256, int size) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** How an app in another process is listed. */
+  /** The state that is listed for a remote app, which has no stored state. */
   public static final DesiredApp REMOTE = new DesiredApp(true, 0, "", "remote", "", 0);
 
   /** Returns the state of a built-in app that nobody has started or stopped. */
@@ -37,20 +37,20 @@ public record DesiredApp(
     return Apps.KEY_PREFIX + app;
   }
 
-  /** Returns the app that a configuration key belongs to; empty for other keys. */
+  /** Returns the app that a configuration key belongs to, or empty for other keys. */
   public static Optional<String> appOf(String key) {
-    boolean ours =
+    boolean isAppKey =
         key.startsWith(Apps.KEY_PREFIX) && key.indexOf('.', Apps.KEY_PREFIX.length()) < 0;
-    return ours ? Optional.of(key.substring(Apps.KEY_PREFIX.length())) : Optional.empty();
+    return isAppKey ? Optional.of(key.substring(Apps.KEY_PREFIX.length())) : Optional.empty();
   }
 
   /**
-   * Returns the next request for the same app.
+   * Returns the next desired state of the same app.
    *
-   * @param why the cluster stops the app by itself, else empty
+   * @param stopReason why the cluster stops the app by itself, or an empty string
    */
-  public DesiredApp next(boolean nowRun, String why) {
-    return new DesiredApp(nowRun, nextAttempt(), why, version, sha256, size);
+  public DesiredApp next(boolean shouldRun, String stopReason) {
+    return new DesiredApp(shouldRun, nextAttempt(), stopReason, version, sha256, size);
   }
 
   /** Returns an unused request number, even if the app was removed in the meantime. */
@@ -67,7 +67,7 @@ public record DesiredApp(
     return node.toString();
   }
 
-  /** Parses the result of {@link #text}; returns nothing for another text. */
+  /** Parses the result of {@link #text}. Returns empty if the text is not JSON. */
   public static Optional<DesiredApp> parse(String text) {
     try {
       JsonNode node = JSON.readTree(text);

@@ -30,14 +30,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Stands between SEER and a {@link StrategyApp}, whose code never runs on SEER's thread. Collects
- * the input, hands it to the app's thread with each decision, and waits briefly for checked copies
- * of all answers. Without them, leaders stay. Not thread-safe.
+ * Adapts a {@link StrategyApp} for SEER, so that the app's code never runs on SEER's thread. It
+ * collects SEER's input, and passes it to the app's thread with each request for a decision. It
+ * then waits up to 100 ms for validated copies of the app's answers. If they do not arrive, the
+ * leaders stay where they are. Not thread-safe.
  */
 final class InstalledStrategy implements Strategy {
-  private static final long PATIENCE_MILLIS = 100;
+  private static final long TIMEOUT_MILLIS = 100;
   private static final int MAX_INPUTS = 10_000;
-  private static final int LONGEST_TEXT = 500;
+  private static final int MAX_TEXT_LENGTH = 500;
   private static final Round NOTHING = new Round(List.of(), Map.of(), Map.of(), false);
 
   private final String name;
@@ -48,14 +49,14 @@ final class InstalledStrategy implements Strategy {
   private final Set<Commit> commits = new HashSet<>();
   private Optional<AppCaller<StrategyApp>> instance = Optional.empty();
   private CompletableFuture<Optional<Boolean>> learns = new CompletableFuture<>();
-  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> pendingRound = CompletableFuture.completedFuture(null);
   private Round latest = NOTHING;
 
-  private record Ranking(PartitionId partition, Optional<ReplicaId> gone) {}
+  private record Ranking(PartitionId partition, Optional<ReplicaId> excluded) {}
 
   private record Commit(PartitionId partition, ReplicaId source, ReplicaId leader) {}
 
-  /** The app's answers to all that SEER asks until the next decision. */
+  /** The app's answers to everything that SEER may ask until the next decision. */
   private record Round(
       List<Decision> decisions,
       Map<Ranking, List<Candidate>> candidates,
@@ -68,12 +69,15 @@ final class InstalledStrategy implements Strategy {
     this.members = members;
   }
 
-  /** Turns to the instance that runs now: the app may have been stopped, started or upgraded. */
-  private void follow() {
+  /**
+   * Switches to the instance that is running now, because the app may have been stopped, started or
+   * upgraded.
+   */
+  private void refreshInstance() {
     Optional<AppCaller<StrategyApp>> now = apps.caller(name, StrategyApp.class);
     if (!now.equals(instance)) {
       instance = now;
-      underWay = CompletableFuture.completedFuture(null);
+      pendingRound = CompletableFuture.completedFuture(null);
       inputs.clear();
       List.copyOf(newest.values()).forEach(this::observe);
       now.ifPresent(app -> learns = app.call("a decision", Strategy::learns));
@@ -82,23 +86,23 @@ final class InstalledStrategy implements Strategy {
 
   @Override
   public List<Decision> decide(Situation situation) {
-    follow();
+    refreshInstance();
     latest = NOTHING;
     if (instance.isEmpty()) {
       return stay(situation, "is not running");
-    } else if (!underWay.isDone()) {
+    } else if (!pendingRound.isDone()) {
       return stay(situation, "is late");
     }
-    List<Consumer<Strategy>> news = List.copyOf(inputs);
+    List<Consumer<Strategy>> newInputs = List.copyOf(inputs);
     inputs.clear();
-    Set<Commit> asked = Set.copyOf(commits);
+    Set<Commit> requestedDelays = Set.copyOf(commits);
     CompletableFuture<Optional<Round>> round =
-        instance.get().call("a decision", app -> round(app, news, asked, situation));
-    underWay = round;
+        instance.get().call("a decision", app -> round(app, newInputs, requestedDelays, situation));
+    pendingRound = round;
     Optional<Round> answers =
         round
             .thenApply(done -> done)
-            .completeOnTimeout(Optional.empty(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+            .completeOnTimeout(Optional.empty(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
             .join();
     if (answers.isEmpty()) {
       return stay(situation, round.isDone() ? "has failed" : "is late");
@@ -107,15 +111,21 @@ final class InstalledStrategy implements Strategy {
     return latest.decisions;
   }
 
-  private List<Decision> stay(Situation situation, String trouble) {
-    String reason = "strategy %s %s; see 'vantage apps'".formatted(name, trouble);
-    return situation.decideEach((partition, led) -> new Decision.Stay(partition, reason));
+  private List<Decision> stay(Situation situation, String problem) {
+    String reason = "strategy %s %s; see 'vantage apps'".formatted(name, problem);
+    return situation.decideEach((partition, state) -> new Decision.Stay(partition, reason));
   }
 
-  /** Runs on the app's thread, where a wrong answer counts as a failure of the app. */
+  /**
+   * Calls the app and validates its answers. It runs on the app's thread, so an invalid answer
+   * counts as a failure of the app.
+   */
   private Round round(
-      Strategy app, List<Consumer<Strategy>> news, Set<Commit> asked, Situation situation) {
-    news.forEach(input -> input.accept(app));
+      Strategy app,
+      List<Consumer<Strategy>> newInputs,
+      Set<Commit> requestedDelays,
+      Situation situation) {
+    newInputs.forEach(input -> input.accept(app));
     Map<PartitionId, Decision> decisions = new LinkedHashMap<>();
     for (Decision each : requireNonNull(app.decide(situation), "decide returned null")) {
       check(requireNonNull(each, "a decision is null"), situation);
@@ -126,18 +136,19 @@ final class InstalledStrategy implements Strategy {
     situation
         .partitions()
         .forEach(
-            (id, led) -> {
-              for (Optional<ReplicaId> gone : List.of(Optional.<ReplicaId>empty(), led.leader())) {
+            (id, state) -> {
+              for (Optional<ReplicaId> excluded :
+                  List.of(Optional.<ReplicaId>empty(), state.leader())) {
                 candidates.put(
-                    new Ranking(id, gone),
-                    app.candidates(id, gone).stream()
+                    new Ranking(id, excluded),
+                    app.candidates(id, excluded).stream()
                         .limit(members.size())
                         .map(this::checked)
                         .toList());
               }
             });
     Map<Commit, Double> delays = new HashMap<>();
-    for (Commit each : asked) {
+    for (Commit each : requestedDelays) {
       delays.put(each, millis(app.commitDelay(each.partition, each.source, each.leader)));
     }
     return new Round(List.copyOf(decisions.values()), candidates, delays, app.maySuspend());
@@ -151,9 +162,9 @@ final class InstalledStrategy implements Strategy {
         decision.partition(),
         partitions);
     checkArgument(
-        decision.reason() != null && decision.reason().length() <= LONGEST_TEXT,
+        decision.reason() != null && decision.reason().length() <= MAX_TEXT_LENGTH,
         "a decision needs a reason of at most %s characters",
-        LONGEST_TEXT);
+        MAX_TEXT_LENGTH);
     if (decision instanceof Decision.Move move) {
       requireMember(move.from());
       requireMember(move.to());
@@ -177,10 +188,13 @@ final class InstalledStrategy implements Strategy {
         candidate.replica(),
         millis(candidate.score()),
         ImmutableMap.copyOf(candidate.parts()),
-        Ascii.truncate(candidate.note(), LONGEST_TEXT, " ..."));
+        Ascii.truncate(candidate.note(), MAX_TEXT_LENGTH, " ..."));
   }
 
-  /** An impossible time would spoil SEER's track record for good. */
+  /**
+   * Replaces an impossible time with NaN, because it would permanently distort SEER's error
+   * statistics.
+   */
   private static double millis(double time) {
     return time >= 0 && time <= Observation.MAX_MILLIS ? time : Double.NaN;
   }
@@ -202,8 +216,8 @@ final class InstalledStrategy implements Strategy {
   }
 
   @Override
-  public List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> gone) {
-    return latest.candidates.getOrDefault(new Ranking(partition, gone), List.of());
+  public List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> excluded) {
+    return latest.candidates.getOrDefault(new Ranking(partition, excluded), List.of());
   }
 
   @Override
@@ -217,7 +231,7 @@ final class InstalledStrategy implements Strategy {
 
   @Override
   public boolean learns() {
-    follow();
+    refreshInstance();
     return learns.getNow(Optional.empty()).orElse(false);
   }
 

@@ -28,21 +28,22 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
 /**
- * Jars in a directory of this replica, named by their SHA-256, and their transfer between replicas
- * in chunks. Disk failures are thrown as {@link UncheckedIOException}. Thread-safe.
+ * Stores the jars of apps in a directory of this replica, named by their SHA-256, and copies them
+ * between replicas in chunks. Disk failures are thrown as {@link UncheckedIOException}.
+ * Thread-safe.
  */
 public final class Jars implements AutoCloseable {
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
-  /** Minimum age of deleted jars: a jar without references may be about to be installed. */
-  private static final Duration GRACE = Duration.ofMinutes(10);
+  /** Younger jars are never deleted, because an unused jar may be about to be installed. */
+  private static final Duration MIN_AGE = Duration.ofMinutes(10);
 
-  private static final String KEEP = "apps.keep";
-  private static final String CHUNK = "apps.chunk";
+  private static final String STORE_SUBJECT = "apps.keep";
+  private static final String CHUNK_SUBJECT = "apps.chunk";
   private static final int CHUNK_BYTES = 256 << 10;
-  private static final Duration CHUNK_DEADLINE = Duration.ofSeconds(5);
-  private static final Duration SPREAD_DEADLINE = Duration.ofSeconds(20);
-  private static final byte[] KEPT = {1};
+  private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration REPLICATE_TIMEOUT = Duration.ofSeconds(20);
+  private static final byte[] ACK = {1};
 
   private static final RecordCodec CODEC = RecordCodec.forMessages(Position.class);
 
@@ -57,7 +58,9 @@ public final class Jars implements AutoCloseable {
       Executors.newFixedThreadPool(4, task -> Async.daemon("jars", task));
 
   /**
-   * @param directory created when needed
+   * Creates the store.
+   *
+   * @param directory is created when needed
    */
   Jars(Cluster cluster, Path directory) {
     this.cluster = cluster;
@@ -68,10 +71,12 @@ public final class Jars implements AutoCloseable {
   void start() {
     cluster
         .messaging()
-        .handle(CHUNK, (from, message) -> chunk(CODEC.decode(message, Position.class)));
+        .handle(CHUNK_SUBJECT, (from, message) -> chunk(CODEC.decode(message, Position.class)));
     cluster
         .messaging()
-        .handle(KEEP, (from, message) -> keep(from, CODEC.decode(message, Position.class)));
+        .handle(
+            STORE_SUBJECT,
+            (from, message) -> storeFrom(from, CODEC.decode(message, Position.class)));
   }
 
   /** Returns the file of a jar, whether or not it exists. */
@@ -93,14 +98,16 @@ public final class Jars implements AutoCloseable {
         out.getFD().sync();
         Files.move(part, file(AppJar.sha256(jar)), StandardCopyOption.ATOMIC_MOVE);
       } finally {
-        Files.deleteIfExists(part); // a full disk needs the space
+        Files.deleteIfExists(part); // frees the space if the disk is full
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Returns a jar; empty if it does not exist. Deletes a damaged one and treats it as missing. */
+  /**
+   * Returns a jar, or empty if it does not exist. A damaged jar is deleted and treated as missing.
+   */
   Optional<byte[]> read(String sha256) {
     try {
       byte[] jar = Files.readAllBytes(file(sha256));
@@ -118,23 +125,24 @@ public final class Jars implements AutoCloseable {
 
   /** Deletes jars that are not needed, except recent ones. */
   void retain(Set<String> needed) {
-    long limit = System.currentTimeMillis() - GRACE.toMillis();
+    long limit = System.currentTimeMillis() - MIN_AGE.toMillis();
     File[] old = directory.toFile().listFiles(file -> file.lastModified() < limit);
     for (File file : old == null ? new File[0] : old) { // there may be no directory
       if (!needed.contains(file.getName().replace(".jar", ""))) {
-        var unused = file.delete(); // or the next time
+        var unused = file.delete(); // if this fails, the next call tries again
       }
     }
   }
 
-  /** Responds with a part of a jar; an empty one if the jar is shorter or cannot be read. */
-  private CompletableFuture<byte[]> chunk(Position begin) {
-    // Not with the downloads: two replicas that download from each other would wait forever.
+  /** Returns a chunk of a jar. It is empty if the jar is shorter or cannot be read. */
+  private CompletableFuture<byte[]> chunk(Position position) {
+    // This must not use the download threads, or two replicas that download from each other could
+    // deadlock.
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return MoreFiles.asByteSource(file(begin.sha256))
-                .slice(begin.offset, CHUNK_BYTES)
+            return MoreFiles.asByteSource(file(position.sha256))
+                .slice(position.offset, CHUNK_BYTES)
                 .read();
           } catch (IOException e) {
             return new byte[0];
@@ -142,35 +150,36 @@ public final class Jars implements AutoCloseable {
         });
   }
 
-  private CompletableFuture<byte[]> keep(ReplicaId from, Position end) {
-    return fetch(end.sha256, end.offset, List.of(from)).thenApply(done -> KEPT);
+  private CompletableFuture<byte[]> storeFrom(ReplicaId from, Position end) {
+    return fetch(end.sha256, end.offset, List.of(from)).thenApply(done -> ACK);
   }
 
   /**
    * Copies a jar to a majority of the replicas, including this one. Fails if no majority has it by
    * the deadline.
    */
-  CompletableFuture<Void> spread(String sha256, int size) {
+  CompletableFuture<Void> replicate(String sha256, int size) {
     byte[] request = CODEC.encode(new Position(sha256, size));
     int members = cluster.members().size();
     int needed = members / 2 + 1;
     return cluster
-        .askMajority(KEEP, request, SPREAD_DEADLINE)
+        .askMajority(STORE_SUBJECT, request, REPLICATE_TIMEOUT)
         .thenAccept(
             answers -> {
-              int kept = 1 + Collections.frequency(answers.values(), true); // one is here
-              if (kept < needed) {
+              int copies =
+                  1 + Collections.frequency(answers.values(), true); // including this replica
+              if (copies < needed) {
                 throw new TooFewReplicasException(
                     "%d of %d replicas have the jar, %d are needed"
-                        .formatted(kept, members, needed));
+                        .formatted(copies, members, needed));
               }
             });
   }
 
-  /** Stores a jar here and on a majority of the replicas; fails like {@link #spread}. */
+  /** Stores a jar on this replica and on a majority. Fails like {@link #replicate}. */
   public CompletableFuture<Void> share(byte[] jar) {
     put(jar);
-    return spread(AppJar.sha256(jar), jar.length);
+    return replicate(AppJar.sha256(jar), jar.length);
   }
 
   /** Returns the jar of an installed app, from another replica if it is missing or damaged here. */
@@ -199,7 +208,7 @@ public final class Jars implements AutoCloseable {
         downloads);
   }
 
-  /** Asks the replicas one after the other. */
+  /** Downloads a jar from the first of the given replicas that can provide it. */
   private byte[] download(String sha256, int size, List<ReplicaId> from) {
     Throwable last = new IllegalStateException("there are no other replicas");
     for (ReplicaId replica : from) {
@@ -216,7 +225,7 @@ public final class Jars implements AutoCloseable {
     ByteArrayOutputStream jar = new ByteArrayOutputStream(size);
     while (jar.size() < size) {
       byte[] request = CODEC.encode(new Position(sha256, jar.size()));
-      byte[] part = cluster.messaging().request(from, CHUNK, request, CHUNK_DEADLINE).join();
+      byte[] part = cluster.messaging().request(from, CHUNK_SUBJECT, request, CHUNK_TIMEOUT).join();
       checkState(
           part.length > 0 && jar.size() + part.length <= size, "%s does not have the jar", from);
       jar.writeBytes(part);

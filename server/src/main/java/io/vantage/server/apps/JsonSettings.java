@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 
 /** Converts settings of apps to and from JSON objects. */
 public final class JsonSettings implements AppSettingsReader {
-  private static final int LONGEST_VALUE = 60;
+  private static final int MAX_QUOTED_LENGTH = 60;
 
   /** Creates a new mapper each time, because mappers cache classes and would leak those of apps. */
   private static JsonMapper mapper() {
@@ -41,7 +41,7 @@ public final class JsonSettings implements AppSettingsReader {
         .build();
   }
 
-  /** Returns the values in a stored text, valid or not, that settings with these defaults have. */
+  /** Returns the stored values, valid or not, of the keys that the default settings have. */
   static ObjectNode stored(String text, Record defaults) {
     return object(text).retain(Lists.newArrayList(mapper().valueToTree(defaults).fieldNames()));
   }
@@ -56,7 +56,7 @@ public final class JsonSettings implements AppSettingsReader {
     }
   }
 
-  /** Returns the same with the defaults for missing values. */
+  /** Returns the stored values, with the defaults for missing keys. */
   static ObjectNode complete(String text, Record defaults) {
     ObjectNode whole = mapper().valueToTree(defaults);
     return whole.setAll(stored(text, defaults));
@@ -87,7 +87,9 @@ public final class JsonSettings implements AppSettingsReader {
     }
   }
 
-  /** An app would fail on it with an error that names no setting. */
+  /**
+   * Rejects null values, on which the app would fail with an error that does not name the setting.
+   */
   private static void refuseNull(Supplier<String> where, JsonNode value, JsonNode byDefault) {
     if (value.isNull() && !byDefault.isNull()) {
       throw new IllegalArgumentException(where.get() + ": must not be null");
@@ -98,7 +100,9 @@ public final class JsonSettings implements AppSettingsReader {
     }
   }
 
-  /** Says what is wrong in terms of settings; Jackson's own messages speak of Java classes. */
+  /**
+   * Explains an error in terms of settings, because Jackson's own messages refer to Java classes.
+   */
   private static String reason(JsonMappingException problem, JsonNode settings) {
     StringBuilder where = new StringBuilder();
     JsonNode value = settings;
@@ -117,7 +121,7 @@ public final class JsonSettings implements AppSettingsReader {
           unknown.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
       return "unknown setting" + Spelling.hint(unknown.getPropertyName(), known);
     }
-    String given = Ascii.truncate(value.toString(), LONGEST_VALUE, "...");
+    String given = Ascii.truncate(value.toString(), MAX_QUOTED_LENGTH, "...");
     if (problem instanceof MismatchedInputException wrong && wrong.getTargetType() != null) {
       return "must be " + expected(Primitives.wrap(wrong.getTargetType())) + ", not " + given;
     }

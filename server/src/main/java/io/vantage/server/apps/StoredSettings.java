@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * The settings of one app as the cluster stores them, whether the app runs or not. Thread-safe.
- * Calls the app's code to check them.
+ * Reads and changes the settings of one app in the cluster's configuration, whether or not the app
+ * is running. It calls the app's code to validate them. Thread-safe.
  *
- * @param defaults empty for an installed app that does not run here: its settings are taken as they
- *     come, since only the app knows what they may be
+ * @param defaults the default settings. They are empty for an installed app that is not running
+ *     here, whose settings are then stored without validation
  */
 public record StoredSettings(Network network, String app, Optional<Record> defaults) {
   private static final JsonSettings READER = new JsonSettings();
@@ -43,7 +43,10 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
         .orElseGet(() -> JsonSettings.object(text()));
   }
 
-  /** Returns what keeps the settings from doing what they say, in the network as it is now. */
+  /**
+   * Returns the problems that keep the settings from having their intended effect in the current
+   * network.
+   */
   public List<String> warnings() {
     try {
       return findings(text()).stream().map(Finding::text).toList();
@@ -53,6 +56,8 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
   }
 
   /**
+   * Checks settings against the network.
+   *
    * @throws IllegalArgumentException if a setting is invalid
    */
   private List<Finding> findings(String text) {
@@ -68,21 +73,21 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
   }
 
   /**
-   * Replaces the settings. Fails with {@link IllegalArgumentException} if one is invalid, or new
-   * and harmful; the message names key and rule.
+   * Replaces the settings. Fails with an {@link IllegalArgumentException} that names the key and
+   * the rule if a setting is invalid, or if the change introduces a harmful finding.
    */
   public CompletableFuture<Receipt> replace(ObjectNode all) {
     return change(before -> all.toString());
   }
 
-  /** Throws what {@link #replace} would fail with, and changes nothing. */
+  /** Validates settings as {@link #replace} does, but changes nothing. */
   public void check(ObjectNode all) {
     var unused = checked(before -> all.toString());
   }
 
   /** Changes some settings, and keeps concurrent changes to others. Fails like {@link #replace}. */
   public CompletableFuture<Receipt> adjust(ObjectNode some) {
-    // What nobody has set follows the defaults of the release that runs.
+    // Defaults are not stored, so that unset values follow the defaults of the running version.
     return change(
         before ->
             defaults
@@ -95,14 +100,20 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
   private CompletableFuture<Receipt> change(UnaryOperator<String> change) {
     return network
         .change(() -> new InitializeConfiguration(key(), "{}"))
-        .thenComposeAsync(done -> network.change(() -> checked(change))); // it runs code of the app
+        .thenComposeAsync(
+            done ->
+                network.change(
+                    () -> checked(change))); // on another thread, because it runs code of the app
   }
 
-  /** What is harmful already must not stand in the way of other changes. */
+  /**
+   * Validates a change and returns its command. A harmful finding that already exists does not
+   * block other changes.
+   */
   private NetworkCommand checked(UnaryOperator<String> change) {
     String before = text();
     String after = change.apply(before);
-    // Before the app sees them: its checks may compare every line with every other one.
+    // Check the size first, because the app's checks may compare every line with every other line.
     int bytes = after.getBytes(UTF_8).length;
     checkArgument(bytes <= MAX_BYTES, "settings have %s bytes; at most %s fit", bytes, MAX_BYTES);
     List<String> harmful =

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The jar of a {@link StrategyApp}, outside a cluster. */
+/** Checks the jar of a {@link StrategyApp} without a running cluster. */
 public final class StrategyJar {
   private StrategyJar() {}
 
@@ -19,14 +19,14 @@ public final class StrategyJar {
       if (Files.size(file) > AppControl.MAX_JAR_BYTES) {
         throw new BadAppException("has more than " + (AppControl.MAX_JAR_BYTES >> 20) + " MiB");
       }
-      AppLoader.Loaded trial = AppLoader.load(file, AppJar.read(Files.readAllBytes(file)));
-      trial.loader().close();
-      if (!(trial.app() instanceof StrategyApp)) {
+      AppLoader.Loaded loaded = AppLoader.load(file, AppJar.read(Files.readAllBytes(file)));
+      loaded.loader().close();
+      if (!(loaded.app() instanceof StrategyApp)) {
         throw new BadAppException(
             "class %s does not implement %s"
-                .formatted(trial.jar().mainClass(), StrategyApp.class.getName()));
+                .formatted(loaded.jar().mainClass(), StrategyApp.class.getName()));
       }
-      return trial.name();
+      return loaded.name();
     } catch (IOException e) {
       throw new IllegalArgumentException(file + " cannot be read", e);
     } catch (BadAppException e) {

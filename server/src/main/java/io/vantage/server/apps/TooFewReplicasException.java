@@ -1,6 +1,6 @@
 package io.vantage.server.apps;
 
-/** Too few replicas could be reached to store a jar. */
+/** Thrown if a jar cannot be stored on a majority of the replicas. */
 public final class TooFewReplicasException extends RuntimeException {
   TooFewReplicasException(String message) {
     super(message);

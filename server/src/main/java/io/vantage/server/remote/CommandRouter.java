@@ -5,7 +5,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
-import io.vantage.server.remote.RemoteMessage.Order;
+import io.vantage.server.remote.RemoteMessage.Command;
 import io.vantage.server.remote.SwitchCommand.ClearRules;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,100 +14,118 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Takes the commands of remote apps to the masters of their switches, each at most once. While a
- * switch has no master, they wait for about three seconds. Thread-safe; never blocks.
+ * Delivers the commands of remote apps to the masters of their switches, each at most once. While a
+ * switch has no master, its commands are retried for about three seconds. Thread-safe and
+ * non-blocking.
  */
 final class CommandRouter {
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(25);
-  private static final Duration LAST_PAUSE = Duration.ofMillis(1600);
-  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(25);
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(1600);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Bytes of commands that wait or are under way; each counts at least a 4,096th of that. */
-  private static final int ROOM_BYTES = 8 << 20;
+  /**
+   * Maximum size of all pending commands. Each counts as at least 2 KiB, so at most 4,096 are
+   * pending.
+   */
+  private static final int MAX_PENDING_BYTES = 8 << 20;
 
-  private static final byte SENT = 0;
-  private static final byte LOST = 1;
-  private static final byte TRY_AGAIN = 2;
+  /** The outcome of a command. Replicas exchange it as its ordinal. */
+  enum Outcome {
+    SENT,
+    LOST,
+    TRY_AGAIN
+  }
 
-  private final RemoteApps all;
+  private final RemoteApps remoteApps;
   private final Cluster cluster;
   private final NetworkView view;
-  private final Semaphore room = new Semaphore(ROOM_BYTES);
+  private final Semaphore capacity = new Semaphore(MAX_PENDING_BYTES);
 
-  CommandRouter(RemoteApps all, Cluster cluster, NetworkView view) {
-    this.all = all;
+  CommandRouter(RemoteApps remoteApps, Cluster cluster, NetworkView view) {
+    this.remoteApps = remoteApps;
     this.cluster = cluster;
     this.view = view;
   }
 
-  /** Sends a command; the app is told if it may not have reached the switch. */
+  /** Sends a command. The app gets a warning if the command may not have reached the switch. */
   void send(String app, SwitchCommand command) {
-    route(new Order(app, command), FIRST_PAUSE);
+    route(new Command(app, command), FIRST_BACKOFF);
   }
 
-  /** Sends a command if this replica is the master; returns the outcome. */
-  byte execute(Order order) {
-    Optional<Switch> to = all.switchOf(order.app(), order.command().dpid());
+  /** Sends a command to its switch if this replica is the master. */
+  Outcome execute(Command request) {
+    Optional<Switch> to = remoteApps.switchOf(request.app(), request.command().dpid());
     if (to.isEmpty()) {
-      return TRY_AGAIN;
+      return Outcome.TRY_AGAIN;
     }
     try {
-      boolean sent = order.command().sendTo(to.get(), order.app());
-      // An OpenFlow 1.0 switch is cleared for one app at a time.
-      return sent ? SENT : order.command() instanceof ClearRules ? TRY_AGAIN : LOST;
-    } catch (UnsupportedOperationException | IllegalArgumentException inexpressible) {
-      return LOST;
+      boolean sent = request.command().sendTo(to.get(), request.app());
+      // An OpenFlow 1.0 switch can clear the rules of only one app at a time, so that is retried.
+      return sent
+          ? Outcome.SENT
+          : request.command() instanceof ClearRules ? Outcome.TRY_AGAIN : Outcome.LOST;
+    } catch (UnsupportedOperationException | IllegalArgumentException unsupported) {
+      return Outcome.LOST;
     }
   }
 
-  private void route(Order order, Duration pause) {
-    byte outcome = execute(order);
-    int cost = cost(order.command());
-    if (outcome != TRY_AGAIN || pause.compareTo(LAST_PAUSE) > 0 || !room.tryAcquire(cost)) {
-      end(order, outcome);
+  private void route(Command request, Duration backoff) {
+    Outcome outcome = execute(request);
+    int cost = cost(request.command());
+    if (outcome != Outcome.TRY_AGAIN
+        || backoff.compareTo(MAX_BACKOFF) > 0
+        || !capacity.tryAcquire(cost)) {
+      finish(request, outcome);
       return;
     }
-    Runnable again =
+    Runnable retry =
         () -> {
-          room.release(cost);
-          route(order, pause.multipliedBy(2));
+          capacity.release(cost);
+          route(request, backoff.multipliedBy(2));
         };
     var unused =
-        forward(order)
+        forward(request)
             .thenAccept(
-                there -> {
-                  if (there == TRY_AGAIN) {
-                    all.after(pause, again);
+                remoteOutcome -> {
+                  if (remoteOutcome == Outcome.TRY_AGAIN) {
+                    remoteApps.schedule(backoff, retry);
                   } else {
-                    room.release(cost);
-                    end(order, there);
+                    capacity.release(cost);
+                    finish(request, remoteOutcome);
                   }
                 });
   }
 
-  /** A switch that cannot be reached loses its ephemeral rules anyway. */
-  private void end(Order order, byte outcome) {
-    if (outcome != SENT && !(order.command() instanceof ClearRules)) {
-      all.lost(order.app());
+  /**
+   * Counts a lost command. A lost {@link ClearRules} does not count, because an unreachable switch
+   * loses its ephemeral rules anyway.
+   */
+  private void finish(Command request, Outcome outcome) {
+    if (outcome != Outcome.SENT && !(request.command() instanceof ClearRules)) {
+      remoteApps.lost(request.app());
     }
   }
 
   private static int cost(SwitchCommand command) {
     int frame = command instanceof SwitchCommand.SendPacket out ? out.packet().data().length : 0;
-    return Math.max(ROOM_BYTES / 4096, frame);
+    return Math.max(MAX_PENDING_BYTES / 4096, frame);
   }
 
-  private CompletableFuture<Byte> forward(Order order) {
+  private CompletableFuture<Outcome> forward(Command request) {
     Optional<ReplicaId> leader =
-        view.partitionOf(order.command().dpid())
+        view.partitionOf(request.command().dpid())
             .flatMap(id -> cluster.partition(id).leadership().leader())
             .filter(id -> !id.equals(cluster.local()));
     if (leader.isEmpty()) {
-      return CompletableFuture.completedFuture(TRY_AGAIN);
+      return CompletableFuture.completedFuture(Outcome.TRY_AGAIN);
     }
-    return all.request(leader.get(), order, DEADLINE)
-        .thenApply(answer -> answer[0])
+    return remoteApps
+        .request(leader.get(), request, TIMEOUT)
+        .thenApply(answer -> Outcome.values()[answer[0]])
         .exceptionally(
-            error -> Throwables.getRootCause(error) instanceof TimeoutException ? LOST : TRY_AGAIN);
+            error ->
+                Throwables.getRootCause(error) instanceof TimeoutException
+                    ? Outcome.LOST
+                    : Outcome.TRY_AGAIN);
   }
 }

@@ -18,23 +18,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stands in for a remote app among the apps of a replica: takes the packets that the app wants to
- * its home, and does with them what it answers. If the home is gone, they wait until their deadline
- * for the app to subscribe elsewhere. Thread-safe; never blocks.
+ * Acts as the proxy of a remote app on one replica. It sends the matching packets to the app's home
+ * replica, and applies the app's verdict. If the home is gone, packets wait until their deadline
+ * for the app to reconnect to another replica. Thread-safe and non-blocking.
  */
 final class RemoteApp {
-  /** Bytes of packets that may wait for the app; further ones skip it. */
-  private static final int ROOM_BYTES = 4 << 20;
+  /** Maximum size of all packets that wait for the app. Further packets skip it. */
+  private static final int MAX_PENDING_BYTES = 4 << 20;
 
-  /** What a packet counts at least, so that no more than 1,024 wait. */
-  private static final int LEAST_BYTES = 4 << 10;
+  /** The minimum size that a packet counts as, so that at most 1,024 packets wait. */
+  private static final int MIN_PACKET_COST = 4 << 10;
 
-  private static final Duration RETRY = Duration.ofMillis(25);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
-  private final RemoteApps all;
-  private final Semaphore room = new Semaphore(ROOM_BYTES);
+  private final RemoteApps remoteApps;
+  private final Semaphore capacity = new Semaphore(MAX_PENDING_BYTES);
 
-  /** Commands that have not reached their switches, and of which the app has not been told. */
+  /** The number of lost commands that have not been reported to the app yet. */
   final AtomicLong lost = new AtomicLong();
 
   private final Set<CompletableFuture<Verdict>> unanswered = ConcurrentHashMap.newKeySet();
@@ -45,7 +45,7 @@ final class RemoteApp {
   private final Neighbours neighbours;
 
   /** Describes the remote app to the runtime, which starts a {@link RemoteApp} for it. */
-  record Descriptor(RemoteApps all, Lease lease) implements App {
+  record Descriptor(RemoteApps remoteApps, Lease lease) implements App {
     @Override
     public String name() {
       return lease.app();
@@ -61,13 +61,13 @@ final class RemoteApp {
       RemoteApp app = new RemoteApp(this, context);
       context.onPacketIn(app::handle);
       context.onStop(app::stop);
-      all.register(app);
+      remoteApps.register(app);
     }
   }
 
   private RemoteApp(Descriptor descriptor, AppContext context) {
     this.descriptor = descriptor;
-    this.all = descriptor.all();
+    this.remoteApps = descriptor.remoteApps();
     this.lease = descriptor.lease();
     this.context = context;
     this.neighbours = new Neighbours(context);
@@ -79,33 +79,36 @@ final class RemoteApp {
 
   private void stop() {
     stopped = true;
-    recall();
+    cancelOffers();
   }
 
-  /** Follows the app to a new subscription. */
+  /** Switches to the app's new subscription. */
   void renew(Lease next) {
     if (!next.equals(lease)) {
       lease = next;
-      recall();
+      cancelOffers();
     }
   }
 
-  /** A home that hangs would keep packets until their deadline. */
-  private void recall() {
+  /**
+   * Cancels the unanswered offers, so that they are retried. A home that hangs would otherwise keep
+   * them until their deadline.
+   */
+  private void cancelOffers() {
     unanswered.forEach(each -> each.cancel(false));
   }
 
   private boolean handle(PacketIn packet, Switch from) {
-    Subscription wanted = lease.subscription();
-    if (!wanted.takes(packet.dpid(), new PacketFields(packet.inPort(), 0, packet.data()))) {
+    Subscription subscription = lease.subscription();
+    if (!subscription.takes(packet.dpid(), new PacketFields(packet.inPort(), 0, packet.data()))) {
       return false;
     }
-    if (!room.tryAcquire(cost(packet))) {
-      all.apps.passOn(name(), packet, true);
+    if (!capacity.tryAcquire(cost(packet))) {
+      remoteApps.apps.passOn(name(), packet, true);
       return true;
     }
-    offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(wanted.deadlineMillis()));
-    // If the app claims the packet, no other one learns of its sender.
+    offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(subscription.deadlineMillis()));
+    // Learn the sender here, because no other app sees the packet if this app claims it.
     if (context.isEdge(packet.receivedAt())) {
       EthernetFrame.parse(packet.data())
           .ifPresent(frame -> neighbours.learnSender(frame, packet.receivedAt()));
@@ -114,32 +117,32 @@ final class RemoteApp {
   }
 
   private static int cost(PacketIn packet) {
-    return Math.max(LEAST_BYTES, packet.data().length);
+    return Math.max(MIN_PACKET_COST, packet.data().length);
   }
 
   private void offer(PacketIn packet, long deadlineNanos) {
     Offer offer = new Offer(name(), packet, Math.max(1, deadlineNanos - System.nanoTime()));
-    CompletableFuture<Verdict> answer = all.offer(lease.home(), offer);
+    CompletableFuture<Verdict> answer = remoteApps.offer(lease.home(), offer);
     unanswered.add(answer);
     answer.whenComplete(
         (verdict, error) -> {
           unanswered.remove(answer);
           if (error == null) {
-            settle(packet, verdict);
-          } else if (stopped || deadlineNanos - System.nanoTime() < RETRY.toNanos()) {
-            settle(packet, Verdict.LATE);
+            applyVerdict(packet, verdict);
+          } else if (stopped || deadlineNanos - System.nanoTime() < RETRY_DELAY.toNanos()) {
+            applyVerdict(packet, Verdict.LATE);
           } else {
-            all.after(RETRY, () -> offer(packet, deadlineNanos));
+            remoteApps.schedule(RETRY_DELAY, () -> offer(packet, deadlineNanos));
           }
         });
   }
 
-  private void settle(PacketIn packet, Verdict verdict) {
-    room.release(cost(packet));
+  private void applyVerdict(PacketIn packet, Verdict verdict) {
+    capacity.release(cost(packet));
     if (verdict.outcome() == Verdict.Outcome.CLAIMED) {
-      all.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()));
+      remoteApps.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()));
     } else {
-      all.apps.passOn(name(), packet, verdict.outcome() == Verdict.Outcome.LATE);
+      remoteApps.apps.passOn(name(), packet, verdict.outcome() == Verdict.Outcome.LATE);
     }
   }
 }

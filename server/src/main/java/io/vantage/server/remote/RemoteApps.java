@@ -10,10 +10,10 @@ import io.vantage.northbound.Switch;
 import io.vantage.runtime.AppFailedException;
 import io.vantage.runtime.Apps;
 import io.vantage.server.remote.RemoteMessage.Announcement;
+import io.vantage.server.remote.RemoteMessage.Command;
 import io.vantage.server.remote.RemoteMessage.Lease;
 import io.vantage.server.remote.RemoteMessage.Loss;
 import io.vantage.server.remote.RemoteMessage.Offer;
-import io.vantage.server.remote.RemoteMessage.Order;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,30 +31,34 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The remote apps of the cluster, as this replica knows them.
+ * Tracks the remote apps of the cluster, and runs a {@link RemoteApp} proxy for each on this
+ * replica.
  *
- * <p>Subscriptions are not replicated: they end with a connection, and must move while partitions
- * have no leader. Each home announces its own twice a second, and the others forget what they have
- * not heard for four seconds. Of two subscriptions with one name, the newer one ends the older.
+ * <p>Subscriptions are not replicated through Raft, because they end with their connection and must
+ * be able to move while a partition has no leader. Instead, each home replica announces its
+ * subscriptions twice a second, and the others drop a subscription after four seconds without an
+ * announcement. If two subscriptions have the same name, the newer one ends the older one.
  *
- * <p>Thread-safe; never blocks. One thread changes the subscriptions; it rests while there are
- * none.
+ * <p>Thread-safe and non-blocking. One thread makes all changes, and it is idle while there are no
+ * subscriptions.
  */
 public final class RemoteApps implements AutoCloseable {
   private static final String SUBJECT = "remote-apps";
   private static final int MAX_APPS = 16;
   private static final Duration TICK = Duration.ofMillis(20);
-  private static final Duration BEAT = Duration.ofMillis(500);
-  private static final Duration LEASE = Duration.ofSeconds(4);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
+  private static final Duration LEASE_TIME = Duration.ofSeconds(4);
 
-  /** After so long without a majority, the apps are sent to other replicas. */
-  private static final Duration ISOLATION = Duration.ofMillis(1500);
+  /**
+   * After this time without contact to a majority, the apps are told to connect to another replica.
+   */
+  private static final Duration ISOLATION_TIMEOUT = Duration.ofMillis(1500);
 
   private static final String ISOLATED = "this replica cannot reach a majority of the cluster";
   private static final String REPLACED = "another app with the name %s has started";
   private static final byte[] DONE = {};
 
-  private record Heard(List<Lease> leases, long nanos) {}
+  private record Announced(List<Lease> leases, long nanos) {}
 
   final Apps apps;
   final CommandRouter commands;
@@ -63,13 +67,13 @@ public final class RemoteApps implements AutoCloseable {
   private final ScheduledExecutorService worker = Async.thread("remote-apps");
   private final Map<String, Subscriber> subscribers = new ConcurrentHashMap<>();
   private final Map<String, RemoteApp> running = new ConcurrentHashMap<>();
-  private final Map<ReplicaId, Heard> heard = new HashMap<>();
+  private final Map<ReplicaId, Announced> announcements = new HashMap<>();
   private boolean ticking;
-  private long lastBeatNanos;
+  private long lastHeartbeatNanos;
   private volatile long lastMajorityNanos;
 
   /**
-   * Immediately starts to serve other replicas.
+   * Creates the registry, which starts to serve other replicas at once.
    *
    * @param isTaken whether a built-in or installed app has this name
    */
@@ -78,7 +82,7 @@ public final class RemoteApps implements AutoCloseable {
     this.apps = apps;
     this.isTaken = isTaken;
     this.commands = new CommandRouter(this, cluster, view);
-    cluster.messaging().handle(SUBJECT, this::received);
+    cluster.messaging().handle(SUBJECT, this::onMessage);
   }
 
   /** Returns the names of the remote apps. */
@@ -86,7 +90,7 @@ public final class RemoteApps implements AutoCloseable {
     return Set.copyOf(running.keySet());
   }
 
-  /** Returns the names of those that subscribe to any packets, sorted. */
+  /** Returns the sorted names of the remote apps that subscribe to any packets. */
   public List<String> takingPackets() {
     return running.values().stream()
         .filter(app -> !app.lease.subscription().filters().isEmpty())
@@ -95,7 +99,10 @@ public final class RemoteApps implements AutoCloseable {
         .toList();
   }
 
-  /** Returns a rule from a switch, with its owner if it is an ephemeral one of a remote app. */
+  /**
+   * Adds the owner to a rule that was read from a switch, if it is an ephemeral rule of a remote
+   * app.
+   */
   public FlowRule withOwner(FlowRule found) {
     return running.keySet().stream()
         .filter(app -> SwitchCommand.cookie(app) == Cookies.ownerCookie(found.cookie()))
@@ -105,12 +112,13 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   /**
-   * Adds a subscription with this replica as its home. The outlet is told when a majority of the
-   * replicas knows it, or else why not; packets may arrive before that.
+   * Adds a subscription with this replica as its home. The outlet is notified when a majority of
+   * the replicas knows the subscription, or when it is refused. Packets may arrive before that.
    */
-  public Subscriber subscribe(Subscription wanted, Subscriber.Outlet outlet) {
-    Subscriber added = new Subscriber(this, new Lease(wanted, cluster.local()), outlet);
-    after(Duration.ZERO, () -> refusal(added.lease).ifPresentOrElse(outlet::end, () -> add(added)));
+  public Subscriber subscribe(Subscription subscription, Subscriber.Outlet outlet) {
+    Subscriber added = new Subscriber(this, new Lease(subscription, cluster.local()), outlet);
+    schedule(
+        Duration.ZERO, () -> refusal(added.lease).ifPresentOrElse(outlet::end, () -> add(added)));
     return added;
   }
 
@@ -128,7 +136,8 @@ public final class RemoteApps implements AutoCloseable {
 
   private void add(Subscriber added) {
     lastMajorityNanos = subscribers.isEmpty() ? System.nanoTime() : lastMajorityNanos;
-    Optional.ofNullable(subscribers.put(added.lease.app(), added)).ifPresent(RemoteApps::replaced);
+    Optional.ofNullable(subscribers.put(added.lease.app(), added))
+        .ifPresent(RemoteApps::endReplaced);
     reconcile();
     var unused =
         announce()
@@ -142,13 +151,13 @@ public final class RemoteApps implements AutoCloseable {
                 });
   }
 
-  private static void replaced(Subscriber old) {
+  private static void endReplaced(Subscriber old) {
     old.outlet.end(REPLACED.formatted(old.lease.app()));
     old.close();
   }
 
   void unsubscribe(Subscriber gone) {
-    after(
+    schedule(
         Duration.ZERO,
         () -> {
           if (subscribers.remove(gone.lease.app(), gone)) {
@@ -158,32 +167,39 @@ public final class RemoteApps implements AutoCloseable {
         });
   }
 
-  private List<Lease> own() {
+  private List<Lease> localLeases() {
     return subscribers.values().stream().map(each -> each.lease).toList();
   }
 
-  /** Tells the others of the subscriptions here; completes with whether a majority knows them. */
+  /**
+   * Announces the local subscriptions, and completes with whether a majority has acknowledged them.
+   */
   private CompletableFuture<Boolean> announce() {
     return cluster
-        .askMajority(SUBJECT, RemoteMessage.CODEC.encode(new Announcement(own())), BEAT)
+        .askMajority(
+            SUBJECT,
+            RemoteMessage.CODEC.encode(new Announcement(localLeases())),
+            HEARTBEAT_INTERVAL)
         .thenApply(
             answered -> {
-              int knowing = 1 + Collections.frequency(answered.values(), true);
-              boolean isMajority = 2 * knowing > cluster.members().size();
+              int acknowledged = 1 + Collections.frequency(answered.values(), true);
+              boolean isMajority = 2 * acknowledged > cluster.members().size();
               lastMajorityNanos = isMajority ? System.nanoTime() : lastMajorityNanos;
               return isMajority;
             });
   }
 
-  /** Runs a stand-in for the newest subscription of each name, and ends older ones of this home. */
+  /** Runs a proxy for the newest subscription of each name, and ends older local subscriptions. */
   private void reconcile() {
     Map<String, Lease> newest = new HashMap<>();
-    Stream.concat(own().stream(), heard.values().stream().flatMap(each -> each.leases.stream()))
+    Stream.concat(
+            localLeases().stream(),
+            announcements.values().stream().flatMap(each -> each.leases.stream()))
         .forEach(lease -> newest.merge(lease.app(), lease, BinaryOperator.maxBy(Lease.AGE)));
     newest.keySet().removeIf(isTaken);
     subscribers.values().stream()
         .filter(each -> !each.lease.equals(newest.get(each.lease.app())))
-        .forEach(RemoteApps::replaced);
+        .forEach(RemoteApps::endReplaced);
     for (RemoteApp app : running.values()) {
       if (!newest.containsKey(app.name())) {
         running.remove(app.name());
@@ -191,10 +207,10 @@ public final class RemoteApps implements AutoCloseable {
       }
     }
     newest.values().forEach(this::run);
-    if (!ticking && !(running.isEmpty() && heard.isEmpty())) {
+    if (!ticking && !(running.isEmpty() && announcements.isEmpty())) {
       ticking = true;
-      lastBeatNanos = System.nanoTime();
-      after(TICK, this::tick);
+      lastHeartbeatNanos = System.nanoTime();
+      schedule(TICK, this::tick);
     }
   }
 
@@ -210,7 +226,7 @@ public final class RemoteApps implements AutoCloseable {
     try {
       apps.start(new RemoteApp.Descriptor(this, lease), Apps.Isolation.OTHER_PROCESS);
     } catch (AppFailedException stopping) {
-      // So does this replica.
+      // This replica is stopping, so the proxy is no longer needed.
     }
   }
 
@@ -222,33 +238,33 @@ public final class RemoteApps implements AutoCloseable {
   private void tick() {
     long now = System.nanoTime();
     subscribers.values().forEach(each -> each.expire(now));
-    if (now - lastBeatNanos >= BEAT.toNanos()) {
-      lastBeatNanos = now;
-      beat(now);
+    if (now - lastHeartbeatNanos >= HEARTBEAT_INTERVAL.toNanos()) {
+      lastHeartbeatNanos = now;
+      heartbeat(now);
     }
-    ticking = !(running.isEmpty() && heard.isEmpty());
+    ticking = !(running.isEmpty() && announcements.isEmpty());
     if (ticking) {
-      after(TICK, this::tick);
+      schedule(TICK, this::tick);
     }
   }
 
-  private void beat(long nowNanos) {
-    heard.values().removeIf(each -> nowNanos - each.nanos > LEASE.toNanos());
+  private void heartbeat(long nowNanos) {
+    announcements.values().removeIf(each -> nowNanos - each.nanos > LEASE_TIME.toNanos());
     reconcile();
     for (RemoteApp app : running.values()) {
       long lost = app.lost.getAndSet(0);
       if (lost > 0) {
-        var unused = request(app.lease.home(), new Loss(app.name(), lost), BEAT);
+        var unused = request(app.lease.home(), new Loss(app.name(), lost), HEARTBEAT_INTERVAL);
       }
     }
     if (!subscribers.isEmpty()) {
-      subscribers.values().forEach(Subscriber::beat);
+      subscribers.values().forEach(Subscriber::heartbeat);
       var unused = announce().thenAccept(isKnown -> leaveIfIsolated());
     }
   }
 
   private void leaveIfIsolated() {
-    if (System.nanoTime() - lastMajorityNanos > ISOLATION.toNanos()) {
+    if (System.nanoTime() - lastMajorityNanos > ISOLATION_TIMEOUT.toNanos()) {
       subscribers.values().forEach(each -> each.outlet.leave(ISOLATED));
     }
   }
@@ -258,8 +274,8 @@ public final class RemoteApps implements AutoCloseable {
     Optional.ofNullable(running.get(app)).ifPresent(each -> each.lost.incrementAndGet());
   }
 
-  /** Runs a task on the one thread, unless this is closed first. */
-  void after(Duration delay, Runnable task) {
+  /** Runs a task on the worker thread after a delay, unless this object is closed first. */
+  void schedule(Duration delay, Runnable task) {
     Async.tryExecute(later -> worker.schedule(later, delay.toNanos(), TimeUnit.NANOSECONDS), task);
   }
 
@@ -268,42 +284,50 @@ public final class RemoteApps implements AutoCloseable {
     return Optional.ofNullable(running.get(app)).flatMap(each -> each.context.switchOf(dpid));
   }
 
-  /** Offers a packet to an app; fails if the app is not at this home, or that does not answer. */
+  /**
+   * Offers a packet to an app. Fails if the app is not at this home, or if the home does not
+   * answer.
+   */
   CompletableFuture<Verdict> offer(ReplicaId home, Offer offer) {
     if (!home.equals(cluster.local())) {
-      return request(home, offer, Duration.ofNanos(offer.patienceNanos()))
+      return request(home, offer, Duration.ofNanos(offer.timeoutNanos()))
           .thenApply(answer -> RemoteMessage.CODEC.decode(answer, Verdict.class));
     }
     Subscriber subscriber = subscribers.get(offer.app());
     return subscriber == null
         ? CompletableFuture.failedFuture(new IllegalStateException(offer.app() + " is not here"))
-        : subscriber.offer(offer.packet(), offer.patienceNanos());
+        : subscriber.offer(offer.packet(), offer.timeoutNanos());
   }
 
   CompletableFuture<byte[]> request(ReplicaId to, RemoteMessage message, Duration deadline) {
     return cluster.messaging().request(to, SUBJECT, RemoteMessage.CODEC.encode(message), deadline);
   }
 
-  private CompletableFuture<byte[]> received(ReplicaId from, byte[] bytes) {
+  private CompletableFuture<byte[]> onMessage(ReplicaId from, byte[] bytes) {
     RemoteMessage message = RemoteMessage.CODEC.decode(bytes, RemoteMessage.class);
     if (message instanceof Offer offer) {
       return offer(cluster.local(), offer).thenApply(RemoteMessage.CODEC::encode);
-    } else if (message instanceof Order order) {
-      return CompletableFuture.completedFuture(new byte[] {commands.execute(order)});
+    } else if (message instanceof Command request) {
+      return CompletableFuture.completedFuture(
+          new byte[] {(byte) commands.execute(request).ordinal()});
     } else if (message instanceof Loss loss) {
       Optional.ofNullable(subscribers.get(loss.app())).ifPresent(app -> app.lost(loss.commands()));
       return CompletableFuture.completedFuture(DONE);
     }
     return CompletableFuture.supplyAsync(
         () -> {
-          heard.put(from, new Heard(((Announcement) message).leases(), System.nanoTime()));
+          announcements.put(
+              from, new Announced(((Announcement) message).leases(), System.nanoTime()));
           reconcile();
           return DONE;
         },
         worker);
   }
 
-  /** Stops without a word to the others, whose packets then wait for the apps to move. */
+  /**
+   * Stops without notifying the other replicas. Their packets then wait for the apps to reconnect
+   * elsewhere.
+   */
   @Override
   public void close() {
     worker.shutdownNow();

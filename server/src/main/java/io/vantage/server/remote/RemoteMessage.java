@@ -7,13 +7,13 @@ import io.vantage.model.PacketIn;
 import java.util.Comparator;
 import java.util.List;
 
-/** What replicas tell each other about remote apps. */
+/** A message between replicas about remote apps. */
 sealed interface RemoteMessage {
   RecordCodec CODEC =
       RecordCodec.forMessages(
           RemoteMessage.class, SwitchCommand.class, Verdict.class, Action.class);
 
-  /** A subscription at its home. Of two with the same name, the newer one counts. */
+  /** A subscription and its home replica. If two have the same name, the newer one wins. */
   record Lease(Subscription subscription, ReplicaId home) {
     static final Comparator<Lease> AGE =
         Comparator.comparingLong((Lease lease) -> lease.subscription.started())
@@ -25,15 +25,18 @@ sealed interface RemoteMessage {
     }
   }
 
-  /** All subscriptions at the sender. */
+  /** Lists all subscriptions whose home is the sender. */
   record Announcement(List<Lease> leases) implements RemoteMessage {}
 
-  /** From a switch's master to the app's home; the response is a {@link Verdict}. */
-  record Offer(String app, PacketIn packet, long patienceNanos) implements RemoteMessage {}
+  /**
+   * Offers a packet. It goes from the switch's master to the app's home, and the response is a
+   * {@link Verdict}.
+   */
+  record Offer(String app, PacketIn packet, long timeoutNanos) implements RemoteMessage {}
 
-  /** To the app's home: so many of its commands have not reached their switches. */
+  /** Reports to the app's home how many of its commands have not reached their switches. */
   record Loss(String app, long commands) implements RemoteMessage {}
 
-  /** From the app's home to a switch's master; fails if the receiver is not the master. */
-  record Order(String app, SwitchCommand command) implements RemoteMessage {}
+  /** Carries a command from the app's home to the master of the switch. */
+  record Command(String app, SwitchCommand command) implements RemoteMessage {}
 }

@@ -8,23 +8,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A remote app at its home, for as long as its connection lasts: the packets that it has not
- * answered yet. The masters bound their number. Thread-safe; never blocks.
+ * Represents the connection of a remote app at its home replica, and tracks the packets that the
+ * app has not answered yet. The masters of the switches limit their number. Thread-safe and
+ * non-blocking.
  */
 public final class Subscriber {
-  /** The way to the app. Its methods are called on any thread, and must not block. */
+  /** Sends messages to the app. Its methods may be called on any thread, and must not block. */
   public interface Outlet {
     void subscribed();
 
-    /** Sends a packet to the app; returns false if there is no room for it. */
+    /** Sends a packet to the app. Returns false if the send buffer is full. */
     boolean packet(long id, PacketIn packet);
 
-    /** Shows that this replica is alive; called twice a second. */
+    /** Shows the app that this replica is alive. It is called twice a second. */
     void heartbeat();
 
     void warn(String message);
 
-    /** Closes the connection for a reason that reconnecting would not cure. */
+    /** Closes the connection, and tells the app not to reconnect. */
     void end(String reason);
 
     /** Closes the connection so that the app tries another replica. */
@@ -35,41 +36,44 @@ public final class Subscriber {
 
   final Lease lease;
   final Outlet outlet;
-  private final RemoteApps all;
+  private final RemoteApps remoteApps;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicLong missed = new AtomicLong();
 
-  /** Whether a deadline has passed since the last answer. Then it gets one packet at a time. */
+  /**
+   * Whether a packet has timed out since the last answer. The app then gets only one packet at a
+   * time.
+   */
   private volatile boolean stalled;
 
   private volatile boolean closed;
 
-  Subscriber(RemoteApps all, Lease lease, Outlet outlet) {
-    this.all = all;
+  Subscriber(RemoteApps remoteApps, Lease lease, Outlet outlet) {
+    this.remoteApps = remoteApps;
     this.lease = lease;
     this.outlet = outlet;
   }
 
-  /** Offers a packet; fails if the connection ends first. */
-  CompletableFuture<Verdict> offer(PacketIn packet, long patienceNanos) {
+  /** Offers a packet to the app. The future fails if the connection ends first. */
+  CompletableFuture<Verdict> offer(PacketIn packet, long timeoutNanos) {
     if (stalled && !pending.isEmpty()) {
       missed.incrementAndGet();
       return CompletableFuture.completedFuture(Verdict.LATE);
     }
     long id = lastId.incrementAndGet();
     CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-    pending.put(id, new Pending(verdict, System.nanoTime() + patienceNanos));
+    pending.put(id, new Pending(verdict, System.nanoTime() + timeoutNanos));
     boolean sent = outlet.packet(id, packet);
-    if (closed) { // asked last, so that either this or close() ends it
+    if (closed) { // checked last, so that either this method or close() fails the future
       failAll();
     } else if (!sent) {
-      giveUp(id);
+      timeOut(id);
     }
     return verdict;
   }
 
-  /** Settles a packet, unless it has gone on without the app. */
+  /** Applies the app's verdict for a packet, unless the packet has already timed out. */
   public void answer(long id, Verdict verdict) {
     stalled = false;
     Pending answered = pending.remove(id);
@@ -78,27 +82,29 @@ public final class Subscriber {
     }
   }
 
-  /** Sends a command to a switch, through its master; the app is warned if it is lost. */
+  /**
+   * Sends a command to a switch through its master. The app gets a warning if the command is lost.
+   */
   public void send(SwitchCommand command) {
-    all.commands.send(lease.app(), command);
+    remoteApps.commands.send(lease.app(), command);
   }
 
   /** Records an exception of the app, for its users to see. */
   public void failed(String during, String error) {
-    all.apps.failed(lease.app(), during, error);
+    remoteApps.apps.failed(lease.app(), during, error);
   }
 
-  /** Lets the packets go on whose deadline has passed. */
+  /** Passes the packets whose deadline has expired to the next app. */
   void expire(long nowNanos) {
     pending.forEach(
         (id, each) -> {
           if (nowNanos - each.deadlineNanos >= 0) {
-            giveUp(id);
+            timeOut(id);
           }
         });
   }
 
-  private void giveUp(long id) {
+  private void timeOut(long id) {
     Pending late = pending.remove(id);
     if (late != null) {
       stalled = true;
@@ -107,8 +113,8 @@ public final class Subscriber {
     }
   }
 
-  /** Sends a heartbeat, and tells what has gone wrong since the last one. */
-  void beat() {
+  /** Sends a heartbeat, and a warning if packets have timed out since the last one. */
+  void heartbeat() {
     outlet.heartbeat();
     long packets = missed.getAndSet(0);
     if (packets > 0) {
@@ -128,7 +134,7 @@ public final class Subscriber {
   /** Ends the subscription. */
   public void close() {
     closed = true;
-    all.unsubscribe(this);
+    remoteApps.unsubscribe(this);
     failAll();
   }
 

@@ -6,13 +6,13 @@ import io.vantage.model.packet.PacketFields;
 import java.util.List;
 
 /**
- * The packet-ins that a remote app wants.
+ * Describes the packet-ins that a remote app subscribes to.
  *
- * @param filters it gets a packet that meets any of them
- * @param late whether it comes after the built-in apps that answer only some packets, instead of
- *     before all built-in apps
- * @param deadlineMillis after this time without an answer, a packet goes on to the next app
- * @param started when the app's process has started, in milliseconds since 1970
+ * @param filters the app gets the packets that match any of these
+ * @param late whether the app comes after the built-in apps that handle only some packets, instead
+ *     of before all built-in apps
+ * @param deadlineMillis the time without an answer after which a packet goes to the next app
+ * @param started when the app's process started, in milliseconds since 1970
  * @param attempt how often that process has tried to subscribe before
  */
 public record Subscription(

@@ -10,18 +10,21 @@ import io.vantage.northbound.Switch;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** What a remote app sends straight to a switch, without a commit. */
+/** A command that a remote app sends directly to a switch, without a commit. */
 public sealed interface SwitchCommand {
   DatapathId dpid();
 
   /**
-   * Sends it; only the switch's master can.
+   * Sends the command. Only the switch's master can do that.
    *
-   * @return false if it is lost, as in {@link Switch}
+   * @return false if the command is lost, as for the methods of {@link Switch}
    */
   boolean sendTo(Switch to, String app);
 
-  /** Returns the cookie of all ephemeral rules of an app; built-in apps never set its top bit. */
+  /**
+   * Returns the cookie of all ephemeral rules of an app. Its top bit distinguishes it from the
+   * cookies of built-in apps.
+   */
   static long cookie(String app) {
     int hash = Hashing.murmur3_32_fixed().hashString(app, StandardCharsets.UTF_8).asInt();
     return 1L << 47 | Integer.toUnsignedLong(hash);

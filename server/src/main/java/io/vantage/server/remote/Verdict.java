@@ -4,9 +4,9 @@ import io.vantage.model.Action;
 import java.util.List;
 
 /**
- * What becomes of a packet-in that was offered to a remote app.
+ * The decision about a packet-in that was offered to a remote app.
  *
- * @param actions for a claimed packet; none drops it
+ * @param actions the actions for a claimed packet. An empty list drops it
  */
 public record Verdict(Outcome outcome, List<Action> actions) {
   /** The packet goes on to the next app. */
