@@ -5,7 +5,7 @@ public record DatapathId(long value) implements Comparable<DatapathId> {
   /**
    * Parses {@code 16}, {@code s16} (Mininet's name), {@code 0x10}, {@code of:0000000000000010},
    * {@code 0000000000000010} or {@code 00:00:00:00:00:00:00:10}. Full-length (16 digits) and
-   * prefixed values are hexadecimal; shorter unprefixed ones are decimal.
+   * prefixed values are hexadecimal, and shorter unprefixed ones are decimal.
    *
    * @throws IllegalArgumentException if the text is none of these
    */

@@ -25,9 +25,9 @@ public record Match(List<MatchField> fields) {
         throw new IllegalArgumentException(
             "two conditions on one field: " + sorted.get(i - 1) + " and " + field);
       }
-      Optional<MatchField> lacking = field.lacking(sorted);
-      if (lacking.isPresent()) {
-        throw new IllegalArgumentException(field + " needs " + lacking.get());
+      Optional<MatchField> missing = field.missingPrerequisite(sorted);
+      if (missing.isPresent()) {
+        throw new IllegalArgumentException(field + " needs " + missing.get());
       }
       redundant |= field.matchesAnything();
     }

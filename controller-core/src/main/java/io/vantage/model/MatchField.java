@@ -122,7 +122,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
    * Returns the prerequisite of this field (OpenFlow 1.3, table 12), if it is missing from {@code
    * present}.
    */
-  public Optional<MatchField> lacking(List<MatchField> present) {
+  public Optional<MatchField> missingPrerequisite(List<MatchField> present) {
     Protocol protocol = field.protocol();
     if (protocol.number() == 0) {
       return Optional.empty();

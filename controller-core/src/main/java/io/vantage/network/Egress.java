@@ -59,7 +59,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
     }
     SortedSet<Integer> ports = new TreeSet<>();
     for (GroupEntry entry : view.groups(id)) {
-      if (entry.state() == FlowState.ADDED && isOurs(entry.group())) {
+      if (entry.state() == FlowState.ADDED && isEgressGroup(entry.group())) {
         int port = entry.group().id() - TableLayout.EGRESS_GROUPS;
         ports.add(port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port);
       }
@@ -71,7 +71,8 @@ public record Egress(int table, SortedSet<Integer> ports) {
    * Returns the switch whose egress an event may have changed. Restored snapshots are not covered.
    */
   public static Optional<DatapathId> changedBy(NetworkEvent event) {
-    if (event instanceof NetworkEvent.GroupChanged changed && isOurs(changed.entry().group())) {
+    if (event instanceof NetworkEvent.GroupChanged changed
+        && isEgressGroup(changed.entry().group())) {
       return Optional.of(changed.entry().group().dpid());
     }
     return event instanceof NetworkEvent.FlowChanged changed
@@ -86,10 +87,11 @@ public record Egress(int table, SortedSet<Integer> ports) {
    */
   public static boolean isShrinking(NetworkView view, DatapathId dpid) {
     return view.groups(dpid).stream()
-        .anyMatch(entry -> entry.state() == FlowState.PENDING_REMOVE && isOurs(entry.group()));
+        .anyMatch(
+            entry -> entry.state() == FlowState.PENDING_REMOVE && isEgressGroup(entry.group()));
   }
 
-  private static boolean isOurs(Group group) {
+  private static boolean isEgressGroup(Group group) {
     return (group.id() & ~0xffff) == TableLayout.EGRESS_GROUPS;
   }
 

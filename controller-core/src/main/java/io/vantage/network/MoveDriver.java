@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *       |                    |--- StageSwitch 0 ---->|  shows that it can commit
  *       |<-- FreezeSwitch ---|                       |  from now on, senders hold commands
  *       |                    |--- StageSwitch 1.. -->|  copies the state in parts
- *       |                DecideMove                  |  commits, or aborts after LIMIT
+ *       |                DecideMove                  |  commits, or aborts after PREPARE_TIMEOUT
  *       |                    |--- ActivateSwitch --->|  if aborted: UnstageSwitch
  *       |<-- ReleaseSwitch --|                       |  if aborted: UnfreezeSwitch
  *       |                 EndMove                    |  forgets the move

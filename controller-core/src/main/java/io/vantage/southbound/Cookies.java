@@ -9,7 +9,7 @@ import io.vantage.southbound.SwitchMessage.ClearCookies;
  * owner's.
  */
 public final class Cookies {
-  private static final long OWNERS_BITS = 0xffff_ffff_ffffL;
+  private static final long OWNER_BITS = 0xffff_ffff_ffffL;
   private static final long REPLICATED = 0x5641L << 48;
   private static final long EPHEMERAL = 0x5645L << 48;
 
@@ -21,13 +21,13 @@ public final class Cookies {
   }
 
   /** Returns the cookie that a replicated rule has on the switch. */
-  public static long replicated(long owners) {
-    return REPLICATED | (owners & OWNERS_BITS);
+  public static long replicated(long ownerCookie) {
+    return REPLICATED | (ownerCookie & OWNER_BITS);
   }
 
   /** Returns an ephemeral rule with the cookie that it has on the switch. */
   public static FlowRule ephemeral(FlowRule rule) {
-    return rule.withCookie(EPHEMERAL | (rule.cookie() & OWNERS_BITS));
+    return rule.withCookie(EPHEMERAL | (rule.cookie() & OWNER_BITS));
   }
 
   /**
@@ -37,23 +37,23 @@ public final class Cookies {
    * @param mask the bits to compare, or 0 to delete all ephemeral rules
    */
   public static ClearCookies clearEphemeral(long cookie, long mask) {
-    return new ClearCookies(EPHEMERAL | (cookie & mask & OWNERS_BITS), ~OWNERS_BITS | mask);
+    return new ClearCookies(EPHEMERAL | (cookie & mask & OWNER_BITS), ~OWNER_BITS | mask);
   }
 
   /** Returns whether a cookie from a switch belongs to a replicated rule. */
   public static boolean isReplicated(long onSwitch) {
-    return (onSwitch & ~OWNERS_BITS) == REPLICATED;
+    return (onSwitch & ~OWNER_BITS) == REPLICATED;
   }
 
   /**
    * Returns the cookie as its owner chose it. The cookie of a foreign rule is returned unchanged.
    */
   public static long ownerCookie(long onSwitch) {
-    return isForeign(onSwitch) ? onSwitch : onSwitch & OWNERS_BITS;
+    return isForeign(onSwitch) ? onSwitch : onSwitch & OWNER_BITS;
   }
 
   /** Returns whether a cookie from a switch belongs to a rule that Vantage has not written. */
   public static boolean isForeign(long onSwitch) {
-    return !isReplicated(onSwitch) && (onSwitch & ~OWNERS_BITS) != EPHEMERAL;
+    return !isReplicated(onSwitch) && (onSwitch & ~OWNER_BITS) != EPHEMERAL;
   }
 }

@@ -14,7 +14,7 @@ public final class SampleMatch {
     Optional<MatchField> next = Optional.of(field.is(1));
     while (next.isPresent()) {
       conditions.add(next.get());
-      next = next.get().lacking(conditions);
+      next = next.get().missingPrerequisite(conditions);
     }
     return new Match(conditions);
   }

@@ -95,12 +95,12 @@ public record DhcpMessage(
     }
     ByteBuffer message = datagram.slice(Frames.UDP_LENGTH, length - Frames.UDP_LENGTH);
     int operation = message.get(0);
-    boolean ours =
+    boolean isValid =
         (operation == 1 || operation == 2)
             && message.get(1) == 1
             && message.get(2) == 6
             && message.getInt(FIXED) == COOKIE;
-    if (!ours) {
+    if (!isValid) {
       return Optional.empty();
     }
     byte[] bytes = message.array();

@@ -209,7 +209,7 @@ public final class PacketFields {
       if (has(field) && field != Field.METADATA) {
         MatchField exact =
             new MatchField(field, high(field), low(field), width(field) > 64 ? -1 : 0, -1);
-        if (exact.lacking(all).isEmpty()) {
+        if (exact.missingPrerequisite(all).isEmpty()) {
           // Skip a header that belongs to the other IP version, such as ICMPv6 in IPv4.
           all.add(exact);
         }

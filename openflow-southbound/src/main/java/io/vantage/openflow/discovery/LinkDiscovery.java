@@ -168,8 +168,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   Duration heartbeat() {
     Topology topology = network.view().topology();
     long count = Math.max(topology.links().size(), topology.switches().size());
-    Duration affordable = Duration.ofMillis(interval.toMillis() * count / HEARTBEATS_PER_INTERVAL);
-    return Comparators.min(Comparators.max(HEARTBEAT, affordable), interval);
+    Duration rateLimited = Duration.ofMillis(interval.toMillis() * count / HEARTBEATS_PER_INTERVAL);
+    return Comparators.min(Comparators.max(HEARTBEAT, rateLimited), interval);
   }
 
   /** Returns how many intervals a probe round takes. It is one, except in very large networks. */

@@ -125,7 +125,7 @@ final class Match10 {
         continue;
       }
       MatchField read = readValue(field, ignored, all.readerIndex(place.offset()));
-      if (read.lacking(fields).isEmpty() && !isOfNoTag(field, fields)) {
+      if (read.missingPrerequisite(fields).isEmpty() && !isOfNoTag(field, fields)) {
         fields.add(read);
       }
     }

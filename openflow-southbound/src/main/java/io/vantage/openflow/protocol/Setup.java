@@ -48,13 +48,13 @@ public final class Setup {
    * have to wait.
    */
   public static void load() {
-    DatapathId nobody = new DatapathId(0);
-    Port port = new Port(nobody, 1, "", new MacAddress(0), true, 0);
+    DatapathId dummy = new DatapathId(0);
+    Port port = new Port(dummy, 1, "", new MacAddress(0), true, 0);
     for (OpenFlowVersion version : OpenFlowVersion.values()) {
       ByteBuf scratch = Unpooled.buffer();
       writeChanged(version, port, scratch);
-      portStatus(scratch, nobody);
-      write(version, new Features(nobody, 1, 0, List.of()), 0, scratch.clear());
+      portStatus(scratch, dummy);
+      write(version, new Features(dummy, 1, 0, List.of()), 0, scratch.clear());
       features(scratch);
     }
   }

@@ -86,7 +86,7 @@ final class SwitchAssigner {
   private void measure() {
     if (!measuring) {
       measuring = true;
-      context.after(MAX_WAIT, () -> await(nobody -> false));
+      context.after(MAX_WAIT, () -> await(any -> false));
       echo(ECHOES, Duration.ofDays(1));
     }
   }

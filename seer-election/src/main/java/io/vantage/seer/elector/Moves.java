@@ -41,7 +41,7 @@ final class Moves {
   private final Executor elector;
   private final Map<PartitionId, Leadership> leaders = new HashMap<>();
   private final Map<PartitionId, List<MoveReview>> changes = new HashMap<>();
-  private final Map<PartitionId, Order> inFlight = new HashMap<>();
+  private final Map<PartitionId, Transfer> inFlight = new HashMap<>();
 
   /**
    * A requested leadership transfer.
@@ -49,7 +49,7 @@ final class Moves {
    * @param from the leadership that it ends
    * @param review the history entry to record if it succeeds
    */
-  private record Order(Leadership from, ReplicaId to, MoveReview review) {
+  private record Transfer(Leadership from, ReplicaId to, MoveReview review) {
     boolean explains(Leadership before, Leadership now) {
       return before.leader().equals(from.leader()) && now.isLedBy(to);
     }
@@ -78,8 +78,8 @@ final class Moves {
     if (partition.isSystem() || now.leader().isEmpty()) {
       return;
     }
-    Optional<Order> order = Optional.ofNullable(inFlight.get(partition));
-    if (recordLeader(now, order, informed ? BY_OTHERS : UNKNOWN) && order.isEmpty()) {
+    Optional<Transfer> transfer = Optional.ofNullable(inFlight.get(partition));
+    if (recordLeader(now, transfer, informed ? BY_OTHERS : UNKNOWN) && transfer.isEmpty()) {
       placement.moved(partition, now.leader().get(), Seer.nowMillis(), Double.NaN);
     }
   }
@@ -89,7 +89,7 @@ final class Moves {
    *
    * @param otherwise the reason to record if the order does not explain the change
    */
-  private boolean recordLeader(Leadership now, Optional<Order> order, String otherwise) {
+  private boolean recordLeader(Leadership now, Optional<Transfer> transfer, String otherwise) {
     PartitionId partition = now.partition();
     Leadership before = leaders.getOrDefault(partition, now);
     if (now.term() < before.term()) {
@@ -104,9 +104,9 @@ final class Moves {
     List<MoveReview> all = changes.computeIfAbsent(partition, id -> new ArrayList<>());
     all.add(
         0,
-        order
+        transfer
             .filter(each -> each.explains(before, now))
-            .map(Order::review)
+            .map(Transfer::review)
             .orElseGet(() -> review(new Move(partition, from, to, Double.NaN, otherwise))));
     if (all.size() > MAX_HISTORY) {
       all.remove(MAX_HISTORY);
@@ -136,8 +136,8 @@ final class Moves {
       return;
     }
     ReplicaId leader = now.leader().get();
-    Order order = new Order(now, to, review(decision));
-    inFlight.put(partition, order);
+    Transfer transfer = new Transfer(now, to, review(decision));
+    inFlight.put(partition, transfer);
     LOG.info("SEER: {} from {} to {}: {}", partition, leader, to, decision.reason());
     long limit = settings.transferTimeout().toMillis();
     CompletableFuture<TransferOutcome> result;
@@ -147,32 +147,32 @@ final class Moves {
       result = CompletableFuture.failedFuture(e);
     }
     result.whenComplete(
-        (end, failure) -> elector.execute(() -> ended(order, Optional.ofNullable(end))));
+        (end, failure) -> elector.execute(() -> ended(transfer, Optional.ofNullable(end))));
   }
 
-  private void ended(Order order, Optional<TransferOutcome> result) {
-    PartitionId partition = order.from.partition();
+  private void ended(Transfer transfer, Optional<TransferOutcome> result) {
+    PartitionId partition = transfer.from.partition();
     inFlight.remove(partition);
-    Leadership expected = order.from;
+    Leadership expected = transfer.from;
     if (result.orElse(null) instanceof TransferOutcome.Moved moved) {
       double pause = moved.pauseNanos() / 1e6;
       // The response may arrive before this replica learns of the new leader, or even after the
       // next change of leader.
-      expected = new Leadership(partition, order.from.term() + 1, Optional.of(order.to));
-      recordLeader(expected, Optional.of(order), BY_OTHERS);
-      MoveReview review = order.review;
+      expected = new Leadership(partition, transfer.from.term() + 1, Optional.of(transfer.to));
+      recordLeader(expected, Optional.of(transfer), BY_OTHERS);
+      MoveReview review = transfer.review;
       Collections.replaceAll(
           changes.getOrDefault(partition, List.of()),
           review,
           new MoveReview(review.atMillis(), review.decision(), pause));
-      placement.moved(partition, order.to, Seer.nowMillis(), pause);
+      placement.moved(partition, transfer.to, Seer.nowMillis(), pause);
     } else {
       LOG.info(
           "SEER: {} was not moved to {}: {}",
           partition,
-          order.to,
+          transfer.to,
           result.map(Moves::why).orElse("its leader did not answer"));
-      placement.failed(partition, order.to);
+      placement.failed(partition, transfer.to);
     }
     ReplicaId leader = leaders.getOrDefault(partition, expected).leader().orElseThrow();
     if (!expected.isLedBy(leader)) {

@@ -100,7 +100,7 @@ public final class Strategies {
   /**
    * Creates a strategy.
    *
-   * @param replicas all members
+   * @param replicas all replicas of the cluster
    * @param settings settings of {@code vantage}
    * @param seed seed of the strategy's random numbers
    * @throws IllegalArgumentException if no strategy has that name

@@ -29,9 +29,9 @@ final class Scaling {
   /**
    * Computes the scaling of some rows.
    *
-   * @param leastShare the minimum of each deviation, as a share of the column's mean
+   * @param minShare the minimum of each deviation, as a share of the column's mean
    */
-  static Scaling of(double[][] rows, double leastShare) {
+  static Scaling of(double[][] rows, double minShare) {
     int columns = rows[0].length;
     double[] mean = new double[columns];
     double[] deviation = new double[columns];
@@ -47,7 +47,7 @@ final class Scaling {
       }
     }
     for (int j = 0; j < columns; j++) {
-      double found = Math.max(Math.sqrt(deviation[j]), leastShare * Math.abs(mean[j]));
+      double found = Math.max(Math.sqrt(deviation[j]), minShare * Math.abs(mean[j]));
       deviation[j] = found <= CONSTANT * Math.abs(mean[j]) || found < 1e-100 ? 0 : found;
     }
     return new Scaling(mean, deviation);

@@ -67,7 +67,7 @@ final class Savings {
     failedMoves = before.failedMoves();
     stayedMillis = before.stayedMillis();
     savedMillis = before.savedMillis();
-    suspendedUntil = atMillis + before.restMillis();
+    suspendedUntil = atMillis + before.suspendedMillis();
     minutes = before.minutes();
     beginMinuteAndHour(countedAt);
     stayed.putAll(

@@ -40,7 +40,7 @@ final class SiteSpread {
   }
 
   /** Returns the value of moving leadership to another replica, in milliseconds per request. */
-  double worth(ReplicaId leader, ReplicaId other) {
+  double valueOfMove(ReplicaId leader, ReplicaId other) {
     if (settings.sites().isEmpty() || site(leader).equals(site(other))) {
       return 0;
     }

@@ -8,8 +8,8 @@ import io.vantage.northbound.AppContext;
  * {@link #name}. It is called on the app's thread, one call at a time, while it is selected and its
  * replica is the elector, or on every replica if it {@link #learns}.
  *
- * <p>Leaders stay where they are if it throws, names a replica that is not a member, or needs more
- * than 100 ms for a round of calls. Its moves obey the same limits as those of every strategy.
+ * <p>Leaders stay where they are if it throws, names a replica that is not in the cluster, or needs
+ * more than 100 ms for a round of calls. Its moves obey the same limits as those of every strategy.
  */
 public interface StrategyApp extends App, Strategy {
   /** Does nothing by default. Override it to use settings or shared state. */

@@ -59,7 +59,7 @@ final class TailBound {
    * Returns how much lower another leader's penalty is. If both exceed the bound, a small
    * difference counts as noise.
    */
-  double relief(double excess, double other) {
+  double penaltyReduction(double excess, double other) {
     double less = excess - other;
     boolean noise = Math.abs(less) < WEIGHT * NOISE_SHARE * settings.tailMillis();
     return excess > 0 && other > 0 && noise ? 0 : less;

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param stayedMillis the total time that all requests would have taken if no leader had been moved
  * @param savedMillis how much less they took, minus the pauses of the moves. It is negative if they
  *     took longer.
- * @param restMillis how much longer SEER is suspended, or 0 if it is not
+ * @param suspendedMillis how much longer SEER is suspended, or 0 if it is not
  * @param minutes the variation between minutes
  * @param stayed the replica that would lead each partition if no leader had been moved
  */
@@ -24,7 +24,7 @@ public record TrackRecord(
     long failedMoves,
     double stayedMillis,
     double savedMillis,
-    double restMillis,
+    double suspendedMillis,
     Minutes minutes,
     Map<PartitionId, ReplicaId> stayed) {
   private static final double NORMAL_95 = 1.96;

@@ -121,7 +121,8 @@ public final class VantageStrategy implements Strategy {
       int index = metrics.indexOf(id);
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
       if (index != leader && other.isKnown()) {
-        double less = tail.relief(excess, tail.excess(partition, demand, index, strict, now));
+        double less =
+            tail.penaltyReduction(excess, tail.excess(partition, demand, index, strict, now));
         // A stalled follower slows its leader down, but would not be a faster leader itself.
         double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
         double gain = present.gain(other);
@@ -135,7 +136,7 @@ public final class VantageStrategy implements Strategy {
             id,
             new MoveOptions.Other(
                 Math.min(maxGain, gain),
-                Math.min(maxGain, spread.worth(from, id)),
+                Math.min(maxGain, spread.valueOfMove(from, id)),
                 Math.min(maxGain, less)));
       }
     }

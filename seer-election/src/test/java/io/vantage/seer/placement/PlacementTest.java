@@ -305,7 +305,7 @@ class PlacementTest {
 
     observeAll(2_000);
     assertThat(reasonAt(2_000, 1)).contains("is suspended");
-    assertThat(placement.trackRecord(31_000).restMillis()).isEqualTo(30_000);
+    assertThat(placement.trackRecord(31_000).suspendedMillis()).isEqualTo(30_000);
 
     observeAll(61_000);
     assertThat(placement.decide(cluster.ledBy(1, 61_000))).containsExactly(move(1, 2));

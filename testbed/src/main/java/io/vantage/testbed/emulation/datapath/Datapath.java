@@ -228,7 +228,7 @@ public final class Datapath {
    */
   private static void checkField(Action action, Match match) {
     if (action instanceof Action.SetField set) {
-      boolean guaranteed = set.field().lacking(match.fields()).isEmpty();
+      boolean guaranteed = set.field().missingPrerequisite(match.fields()).isEmpty();
       check(guaranteed, "OFPBAC_MATCH_INCONSISTENT");
     }
   }
