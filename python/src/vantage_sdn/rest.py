@@ -75,7 +75,7 @@ class Replicas:
         with contextlib.suppress(VantageError):
             members = {each["id"]: each["url"] for each in self.request("GET", "members")["members"] if each["url"]}
             here = self.urls[0]
-            members[self.request("GET", "health")["replica"]] = here  # so that this replica is not listed under two URLs
+            members[self.request("GET", "health")["replica"]] = here  # avoids a second URL for this replica
             self.urls = list(dict.fromkeys([here, *members.values(), *self.urls]))
 
     def leave_if_removed(self, replica: str) -> bool:

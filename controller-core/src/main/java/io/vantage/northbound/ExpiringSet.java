@@ -32,7 +32,7 @@ public final class ExpiringSet<K> {
   /**
    * Adds an element.
    *
-   * @return false if it is already present, or if there is no room for it
+   * @return false if it is already present, or if the set is full
    */
   public boolean add(K element) {
     long now = nanoTime.getAsLong();

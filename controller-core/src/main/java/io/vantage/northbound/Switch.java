@@ -63,8 +63,8 @@ public interface Switch {
    * Installs a rule immediately, on this switch only. It is <em>ephemeral</em>: not replicated, not
    * repaired, and gone with the next reconnection or change of leader unless it expires sooner.
    *
-   * @return false if the switch is gone, its bounded queue is full, or too many rules are on their
-   *     way to it
+   * @return false if the switch is gone, its bounded queue is full, or it has too many unconfirmed
+   *     rules
    */
   boolean installEphemeral(FlowRule rule);
 

@@ -37,7 +37,7 @@ import java.util.function.LongSupplier;
  * PartitionRestored} event, which tells it to read the view again. Thread-safe.
  */
 final class AppThread {
-  /** A call that takes longer is late. */
+  /** A call that takes longer than this is late. */
   static final long LATE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final int MAX_TASKS = 1024;

@@ -35,7 +35,10 @@ public final class Apps implements AutoCloseable {
       Comparator.comparingInt(Apps::rank)
           .thenComparing(app -> app.isolation == Isolation.NONE ? "" : app.name);
 
-  /** Decay of past allocations per tenth of a second: half remains after seven seconds. */
+  /**
+   * The factor by which past allocations decay every 100 ms. It halves their weight in seven
+   * seconds.
+   */
   private static final double ALLOCATION_DECAY = 0.99;
 
   private final MasteredSwitches switches;
@@ -94,7 +97,7 @@ public final class Apps implements AutoCloseable {
    * Starts an app. If an app with the same name is running, it gets packets until the new one has
    * started, and is then stopped.
    *
-   * @throws AppFailedException if it does not start; the apps that were running continue
+   * @throws AppFailedException if it does not start. The apps that were running then continue
    */
   public synchronized void start(App app, Isolation isolation) {
     AppRuntime next = new AppRuntime(app, isolation, this, time, contexts);

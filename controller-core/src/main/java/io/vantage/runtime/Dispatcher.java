@@ -228,8 +228,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   /**
    * Records that this replica leads the switch's partition and is its master on this connection.
    *
-   * @param confirmed the leadership for which the switch has confirmed this replica as its master;
-   *     apps act on the switch only while it lasts
+   * @param confirmed the leadership for which the switch has confirmed this replica as its master.
+   *     Apps act on the switch only while it lasts
    */
   @Override
   public void mastered(SwitchChannel channel, Leadership confirmed) {

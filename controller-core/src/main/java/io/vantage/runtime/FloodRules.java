@@ -43,7 +43,9 @@ final class FloodRules {
   private final ExpiringSet<FlowKey> installing;
   private final PortRateLimiter rateLimiter;
 
-  /** The switches that have such rules, with the flood ports for which these were made. */
+  /**
+   * The switches that have flood rules, each with the flood ports for which its rules were made.
+   */
   private final Map<SwitchHandle, List<Action>> floodPorts = new LinkedHashMap<>();
 
   FloodRules(NetworkView view, LongSupplier nanoTime) {

@@ -7,7 +7,10 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.PacketIn;
 import java.util.Optional;
 
-/** A packet on its way to the replica that leads its switch, and its wire format. */
+/**
+ * A packet that is forwarded to the replica that leads its switch. This type also defines its wire
+ * format.
+ */
 sealed interface ForwardedPacket {
   RecordCodec CODEC = RecordCodec.forMessages(ForwardedPacket.class);
 
@@ -38,7 +41,7 @@ sealed interface ForwardedPacket {
   /** A frame from an app to a port. */
   record Departure(ConnectPoint port, byte[] frame) implements ForwardedPacket {}
 
-  /** A frame for all edge ports except this one. */
+  /** A frame for all edge ports except the given one. */
   record Broadcast(ConnectPoint port, byte[] frame) implements ForwardedPacket {}
 
   /** Decodes the result of {@link #encode}. Returns empty for anything else. */

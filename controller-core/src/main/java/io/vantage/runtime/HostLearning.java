@@ -204,12 +204,12 @@ final class HostLearning {
     int excess = all.stream().mapToInt(HostLearning::weight).sum() - MAX_PER_PORT;
     List<Host> surplus = new ArrayList<>();
     if (excess > 0) {
-      int older = 0;
+      int olderAddresses = 0;
       for (Host host : all.stream().sorted(Comparator.comparingLong(Host::sinceMillis)).toList()) {
-        if (older >= MAX_PER_PORT / 2 && older < MAX_PER_PORT / 2 + excess) {
+        if (olderAddresses >= MAX_PER_PORT / 2 && olderAddresses < MAX_PER_PORT / 2 + excess) {
           surplus.add(host);
         }
-        older += weight(host);
+        olderAddresses += weight(host);
       }
     }
     return surplus;

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 final class MemoryGuard {
   private static final double NEARLY_FULL = 0.75;
   private static final double CRITICAL = 0.85;
-  private static final int CHECKS = 3;
+  private static final int CHECKS_BEFORE_GC = 3;
   private static final long GC_INTERVAL_NANOS = 10_000_000_000L;
   private static final long GRACE_NANOS = 2_000_000_000L;
 
@@ -67,7 +67,7 @@ final class MemoryGuard {
   boolean isMemoryLow() {
     double now = usedFraction.getAsDouble();
     fullChecks = now > NEARLY_FULL ? fullChecks + 1 : 0;
-    boolean isSuspicious = fullChecks >= CHECKS || now > CRITICAL;
+    boolean isSuspicious = fullChecks >= CHECKS_BEFORE_GC || now > CRITICAL;
     if (!isSuspicious || nanoTime.getAsLong() - nextNanos < 0) {
       return false;
     }

@@ -27,8 +27,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Delivers packets to the replica that leads their switch: directly if it is this one, with one
- * message if it is another, or after waiting up to {@link #MAX_WAIT} for a leader. Thread-safe;
- * never blocks.
+ * message if it is another, or after waiting up to {@link #MAX_WAIT} for a leader. Thread-safe and
+ * non-blocking.
  */
 final class PacketRouter {
   static final Duration MAX_WAIT = Duration.ofSeconds(3);
@@ -70,10 +70,10 @@ final class PacketRouter {
    */
   private final Backlog undecidedArrivals;
 
-  /** Broadcasts that are to leave by such a port. */
+  /** Broadcasts for a port on which discovery has not decided yet. */
   private final Backlog undecidedBroadcasts;
 
-  /** Flooded frames that are to leave by such a port. */
+  /** Flooded frames for a port on which discovery has not decided yet. */
   private final Backlog undecidedFloods;
 
   /** Limits the number of concurrent requests to other replicas. */

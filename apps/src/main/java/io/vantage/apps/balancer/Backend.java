@@ -44,8 +44,8 @@ record Backend(InetAddress address, int weight) {
 
   private static int weight(String text) {
     String rule =
-        "to: a weight must be from 1 to " + BucketAssignment.NUMBER + ", not '" + text + "'";
-    return SettingLine.number(text, 1, BucketAssignment.NUMBER, rule);
+        "to: a weight must be from 1 to " + BucketAssignment.BUCKETS + ", not '" + text + "'";
+    return SettingLine.number(text, 1, BucketAssignment.BUCKETS, rule);
   }
 
   private static InetAddress address(String text) {

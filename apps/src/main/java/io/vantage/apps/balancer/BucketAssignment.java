@@ -22,7 +22,7 @@ final class BucketAssignment {
    * The number of buckets. It is a power of two, and small enough for Open vSwitch 2.10 and later
    * to hash in its datapath.
    */
-  static final int NUMBER = 64;
+  static final int BUCKETS = 64;
 
   private BucketAssignment() {}
 
@@ -30,13 +30,13 @@ final class BucketAssignment {
    * Returns the backend of each bucket, or an empty list if no backend is healthy. The result
    * depends only on the arguments, so all replicas and switches agree.
    *
-   * @param all backends whose weights add up to at most {@link #NUMBER}
+   * @param all backends whose weights add up to at most {@link #BUCKETS}
    */
   static List<Backend> of(List<Backend> all, Predicate<Backend> isHealthy) {
     List<Backend> healthy = all.stream().filter(isHealthy).toList();
     List<Backend> slots = new ArrayList<>();
     Map<Backend, Integer> remaining = shares(all);
-    for (int slot = 0; slot < NUMBER && !healthy.isEmpty(); slot++) {
+    for (int slot = 0; slot < BUCKETS && !healthy.isEmpty(); slot++) {
       Backend owner = best(slot, all.stream().filter(each -> remaining.get(each) > 0).toList());
       remaining.merge(owner, -1, Integer::sum);
       slots.add(isHealthy.test(owner) ? owner : best(slot, healthy));
@@ -51,7 +51,7 @@ final class BucketAssignment {
     int before = 0;
     for (Backend backend : all) {
       int after = before + backend.weight();
-      shares.put(backend, NUMBER * after / total - NUMBER * before / total);
+      shares.put(backend, BUCKETS * after / total - BUCKETS * before / total);
       before = after;
     }
     return shares;

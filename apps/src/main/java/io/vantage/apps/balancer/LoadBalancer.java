@@ -165,7 +165,9 @@ final class LoadBalancer {
               actions.add(new Action.SetField(Field.ETH_DST.is(host.mac())));
               actions.add(new Action.SetField(Field.IP_DST.is(IpPrefix.of(backend.address()))));
               actions.addAll(
-                  from.canResubmit() ? SecondPass.BEGIN : List.of(new Action.Output(out.port())));
+                  from.canResubmit()
+                      ? SecondPass.START_ACTIONS
+                      : List.of(new Action.Output(out.port())));
               return new Group.Bucket(1, PortNumbers.ANY, actions);
             });
   }

@@ -70,9 +70,9 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
     if (backends.stream().map(Backend::address).distinct().count() < backends.size()) {
       throw new IllegalArgumentException("to names a host twice");
     }
-    if (backends.stream().mapToInt(Backend::weight).sum() > BucketAssignment.NUMBER) {
+    if (backends.stream().mapToInt(Backend::weight).sum() > BucketAssignment.BUCKETS) {
       throw new IllegalArgumentException(
-          "to: the weights must add up to at most " + BucketAssignment.NUMBER);
+          "to: the weights must add up to at most " + BucketAssignment.BUCKETS);
     }
     return backends;
   }

@@ -41,7 +41,7 @@ final class DhcpResponder {
   private final Leases leases;
   private final PortRateLimiter rateLimiter;
 
-  /** A client's message and the port by which it came in. */
+  /** A client's message, with its frame, its ingress port and the current pool. */
   private record Request(DhcpMessage message, EthernetFrame frame, ConnectPoint port, Pool pool) {
     String client() {
       return message.clientId();

@@ -18,17 +18,17 @@ import java.util.function.LongPredicate;
 /**
  * Manages the leases of all addresses. Each change is a compare-and-set on the entry of its
  * address, so if two clients ask two replicas for the same address, only one gets it. Offers are
- * not replicated, and last for {@link #OFFERED}. The size of the pool bounds the memory.
+ * not replicated, and last for {@link #OFFER_LIFETIME}. The size of the pool bounds the memory.
  * Thread-safe.
  */
 final class Leases {
-  static final Duration OFFERED = Duration.ofSeconds(10);
+  static final Duration OFFER_LIFETIME = Duration.ofSeconds(10);
 
   /** How long an address stays reserved after its lease, because the clocks of replicas differ. */
   static final Duration GRACE = Duration.ofSeconds(60);
 
   /** How long the topology may still show a host with an address that it has released. */
-  private static final Duration RELEASE_MEMORY = Duration.ofSeconds(60);
+  private static final Duration RELEASE_GRACE = Duration.ofSeconds(60);
 
   /**
    * A port may hold up to this many times the number of free addresses, which is four fifths of the
@@ -97,7 +97,7 @@ final class Leases {
       return false;
     }
     long now = clock.millis();
-    Lease offer = new Lease(client, now + OFFERED.toMillis());
+    Lease offer = new Lease(client, now + OFFER_LIFETIME.toMillis());
     return offers
         .merge(
             address, offer, (old, next) -> old.isActive(now) && !old.belongsTo(client) ? old : next)
@@ -148,7 +148,7 @@ final class Leases {
   }
 
   private boolean isJustReleased(Lease lease) {
-    return lease.wasReleasedAfter(clock.millis() - RELEASE_MEMORY.toMillis());
+    return lease.wasReleasedAfter(clock.millis() - RELEASE_GRACE.toMillis());
   }
 
   private boolean isReserved(Lease lease) {
@@ -179,7 +179,7 @@ final class Leases {
     return replace(client, address, Lease.released(client, clock.millis()));
   }
 
-  /** Reserves an address for a while, because the client has found it in use. */
+  /** Blocks an address for one lease time, because the client has found it in use. */
   CompletableFuture<Boolean> decline(String client, long address, Pool pool) {
     long until = clock.millis() + pool.leaseSeconds() * 1000L;
     return replace(client, address, new Lease(Lease.NOBODY, until));

@@ -221,7 +221,7 @@ final class Forwarder {
         : locate(pair.src(), pair.vlan(), ingress);
   }
 
-  /** Forwards a packet from a switch that is not on the pair's path but received it anyway. */
+  /** Forwards a packet that has arrived at a switch that is not on the pair's path. */
   private void forwardStray(HostPair pair, PacketIn packet, Path remaining) {
     if (turnsBack(packet.receivedAt(), remaining)) {
       strays

@@ -57,7 +57,8 @@ public final class Fragments implements App {
   }
 
   /**
-   * A rule that the switch has refused gets no fragment rule, because that would be refused too.
+   * Returns whether a rule is installed or pending. A rule that the switch has rejected gets no
+   * fragment rule, because that would be rejected too.
    */
   private static boolean isInForce(FlowEntry entry) {
     return entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD;

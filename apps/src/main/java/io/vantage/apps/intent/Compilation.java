@@ -62,15 +62,15 @@ public sealed interface Compilation {
    * The intent cannot be satisfied. Rules that it already has may still work, for example when only
    * the connection to a switch is lost.
    *
-   * @param taken whether the reason is that another intent has rules for the same packets
+   * @param isConflict whether the reason is that another intent has rules for the same packets
    * @param desiredState for a multi-point intent, the rules for the ports that can still be reached
    */
-  record Failed(String reason, boolean taken, Installed desiredState) implements Compilation {
+  record Failed(String reason, boolean isConflict, Installed desiredState) implements Compilation {
     Failed(String reason) {
       this(reason, false, Installed.NOTHING);
     }
 
-    static Failed takenBy(IntentId other) {
+    static Failed conflictWith(IntentId other) {
       String reason = " already has a rule for the same packets at one of these ports";
       return new Failed("intent " + other + reason, true, Installed.NOTHING);
     }

@@ -238,7 +238,7 @@ public final class IntentCompiler {
           List<FlowRule> layer = layers.computeIfAbsent(hop.linksLeft, n -> new ArrayList<>());
           FlowRule rule = rule(selector, in, hop);
           layer.add(rule);
-          if (rule.table() == 0 // else the switch has stages, and removes priority tags itself
+          if (rule.table() == 0 // a switch with several tables removes priority tags earlier
               && selector.fields().contains(MatchField.UNTAGGED)
               && added.stream().anyMatch(route -> route.path().from().equals(in))) {
             layer.add(HostPair.untagging(rule));

@@ -226,7 +226,8 @@ final class IntentReconciler {
    */
   private void improve(ManagedIntent managed, long nowNanos) {
     Compilation result = computeCompilation(managed);
-    // The rules that a failed intent has kept may be of no use any more.
+    // A failed intent is always updated, because the rules that it has kept may have become
+    // useless.
     boolean mayKeepRules = result instanceof Failed && !busy.contains(managed);
     if (mayKeepRules || !result.equals(managed.compilation())) {
       applyCompilation(managed, result, nowNanos);
@@ -243,14 +244,14 @@ final class IntentReconciler {
     for (FlowRule rule : result.desiredState().rules()) {
       ManagedIntent owner = owners.getOrDefault(rule.key(), managed);
       if (owner != managed) {
-        return Failed.takenBy(owner.id());
+        return Failed.conflictWith(owner.id());
       }
     }
     return result;
   }
 
   private void applyCompilation(ManagedIntent managed, Compilation result, long nowNanos) {
-    if (managed.isPaused()) { // what was requested last may never have been committed
+    if (managed.isPaused()) { // the last request may have failed, so start from the view
       managed.installation.resetTo(storedRules(managed));
     }
     claim(managed, result.desiredState().rules());

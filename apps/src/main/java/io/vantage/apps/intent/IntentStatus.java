@@ -28,7 +28,7 @@ public record IntentStatus(State state, String reason, long version, List<Route>
 
   /** The state of an intent. */
   public enum State {
-    /** Its rules are on their way to the switches, or will be. */
+    /** The switches have not confirmed all of its rules yet. */
     INSTALLING,
     /** The switches have confirmed all of its rules. */
     INSTALLED,

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class IntentWorker {
 
-  /** A new leader of the cluster notices its role within this time. */
+  /** How often this replica checks whether it has become the leader of the cluster. */
   private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofMillis(50);
 
   /** The delay after an exception, so that a bug cannot keep the processor busy. */

@@ -207,7 +207,7 @@ final class ManagedIntent {
 
   /** Returns whether the intent waits for rules or bandwidth that another intent holds. */
   boolean isBlockedByOthers() {
-    return (compilation instanceof Failed failed && failed.taken())
+    return (compilation instanceof Failed failed && failed.isConflict())
         || (!compilation.isComplete() && intent().constraints().bandwidthMbps() > 0);
   }
 

@@ -91,8 +91,8 @@ public final class RuleList {
   }
 
   /**
-   * Drops frames with two VLAN tags. A switch does not look behind the second one, but hosts do, so
-   * such frames would evade the list.
+   * Drops frames with two VLAN tags. A switch does not parse the headers after the second tag, but
+   * hosts do, so such frames would evade the list.
    */
   public void dropDoubleTags() {
     for (int type : List.of(0x8100, 0x88a8)) {

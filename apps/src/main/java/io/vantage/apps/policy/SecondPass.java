@@ -31,7 +31,7 @@ public final class SecondPass {
    * The actions that start the second pass, on a switch that {@linkplain SwitchInfo#canResubmit can
    * resubmit}.
    */
-  public static final List<Action> BEGIN =
+  public static final List<Action> START_ACTIONS =
       List.of(
           new Action.SetField(Field.METADATA.is(TableLayout.SECOND_PASS_BIT, -1)),
           new Action.Output(PortNumbers.TABLE));

@@ -35,7 +35,7 @@ import java.util.TreeSet;
  * all frames of members, and all frames with the VLAN of a segment.
  */
 final class SegmentRules {
-  // Priorities in the segments stage, above a base.
+  // Priorities in the segments table, as offsets from the base in TableLayout.
   private static final int UNCLAIMED = 0;
   private static final int FOREIGN_TAG = 1;
   private static final int CLOSED_PORT = 2;

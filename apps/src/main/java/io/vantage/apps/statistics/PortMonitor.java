@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class PortMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
-  private static final long LONG_AGO = 0;
+  private static final long BEFORE_ANY_WINDOW = 0;
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
   private final FlapCounter flaps = new FlapCounter();
@@ -47,7 +47,8 @@ final class PortMonitor {
   private void onEvent(NetworkEvent event) {
     if (event instanceof NetworkEvent.PortChanged changed) {
       if (changed.change() == Change.PUT) {
-        flaps.observe(changed.port(), context.isUpToDate() ? context.clock().millis() : LONG_AGO);
+        flaps.observe(
+            changed.port(), context.isUpToDate() ? context.clock().millis() : BEFORE_ANY_WINDOW);
       } else {
         flaps.forget(changed.port().connectPoint());
       }

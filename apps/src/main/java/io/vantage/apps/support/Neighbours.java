@@ -89,7 +89,8 @@ public final class Neighbours {
    */
   public boolean answer(EthernetFrame frame, PacketIn packet, Switch from) {
     ConnectPoint requester = packet.receivedAt();
-    // A request from an unmanaged switch is flooded by the other ports on that switch anyway.
+    // A request from behind an unmanaged switch is not answered, because our other ports on that
+    // switch flood it anyway.
     Optional<InetAddress> requestedAddress =
         requestedAddress(frame).filter(any -> context.paths().isEdge(requester));
     Optional<Host> owner =

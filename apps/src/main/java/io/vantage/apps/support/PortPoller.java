@@ -47,7 +47,7 @@ public final class PortPoller {
      * @param rates the rates by port. They are empty for a switch's first reply, and after it has
      *     reset its counters
      */
-    void onAnswer(DatapathId dpid, Map<Port, Optional<PortRates>> rates);
+    void onRates(DatapathId dpid, Map<Port, Optional<PortRates>> rates);
   }
 
   private PortPoller(AppContext context, IntSupplier pollSeconds, Listener listener) {
@@ -113,6 +113,6 @@ public final class PortPoller {
           .ifPresent(
               port -> rates.put(port, before.flatMap(old -> now.ratesSince(old, each.port()))));
     }
-    listener.onAnswer(dpid, rates);
+    listener.onRates(dpid, rates);
   }
 }

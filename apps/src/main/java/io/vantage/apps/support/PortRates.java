@@ -6,7 +6,7 @@ import java.util.Optional;
 /** The traffic and error rates of a port between two samples of its counters. */
 public record PortRates(
     double receivedBitsPerSecond, double sentBitsPerSecond, double errorsPerMinute) {
-  private static final double NANOS = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   /**
    * Computes the rates. Returns empty if the switch has reset its counters or no time has passed.
@@ -18,19 +18,19 @@ public record PortRates(
     if (nanos <= 0 || received < 0 || sent < 0 || errors < 0) {
       return Optional.empty();
     }
-    double seconds = nanos / NANOS;
+    double seconds = nanos / NANOS_PER_SECOND;
     return Optional.of(
         new PortRates(8 * received / seconds, 8 * sent / seconds, 60 * errors / seconds));
   }
 
   private static long errors(PortCounters counters) {
-    return known(counters.receivedErrors())
-        + known(counters.sentErrors())
-        + known(counters.receivedDropped())
-        + known(counters.sentDropped());
+    return zeroIfUnknown(counters.receivedErrors())
+        + zeroIfUnknown(counters.sentErrors())
+        + zeroIfUnknown(counters.receivedDropped())
+        + zeroIfUnknown(counters.sentDropped());
   }
 
-  private static long known(long counter) {
+  private static long zeroIfUnknown(long counter) {
     return Math.max(0, counter);
   }
 

@@ -64,7 +64,7 @@ final class CongestionRelief {
   /** The number of polls between the last decision and the next. */
   private volatile int pollsToWait = 1;
 
-  /** Number of bytes matched by rules, at a moment of {@link AppContext#nanoTime}. */
+  /** The byte counters of a switch's rules at one time of {@link AppContext#nanoTime}. */
   private record Sample(Map<FlowKey, Long> bytes, long nanos) {}
 
   CongestionRelief(AppContext context) {
@@ -111,7 +111,7 @@ final class CongestionRelief {
     Sample now = new Sample(bytes, context.nanoTime());
     Sample before = samples.put(dpid, now);
     if (before == null) {
-      return; // Momentary congestion is ignored.
+      return; // rates need two samples, so a brief congestion is ignored
     }
     List<Share> shares = new ArrayList<>();
     long millis = Math.max(1, (now.nanos() - before.nanos()) / 1_000_000);

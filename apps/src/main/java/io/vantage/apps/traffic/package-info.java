@@ -1,2 +1,2 @@
-/** Moves pairs of hosts from congested links to paths that have room. */
+/** Moves pairs of hosts from congested links to paths with spare capacity. */
 package io.vantage.apps.traffic;

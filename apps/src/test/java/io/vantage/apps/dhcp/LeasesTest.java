@@ -88,7 +88,7 @@ class LeasesTest {
 
     assertThat(offered).hasSize(5).allMatch(pool(5)::contains);
     assertThat(offer(0, "late", 5)).isEmpty();
-    time.advance(Leases.OFFERED);
+    time.advance(Leases.OFFER_LIFETIME);
     assertThat(offer(0, "late", 5)).as("nobody has taken it").isPresent();
   }
 

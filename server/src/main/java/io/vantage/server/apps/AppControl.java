@@ -286,7 +286,7 @@ public final class AppControl implements AutoCloseable {
     awaitStopped(name, stopped);
     NetworkView view = network.view();
     commitAll(Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
-    // Now this replica also knows everything that the app has changed.
+    // After those commits, this replica's view shows everything that the app has changed.
     commitAll(cleanUpCommands(name));
     String key = DesiredApp.key(name);
     return network

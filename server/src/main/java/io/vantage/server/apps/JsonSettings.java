@@ -65,7 +65,7 @@ public final class JsonSettings implements AppSettingsReader {
   @Override
   public <C extends Record> C read(String text, C defaults) {
     if (text.equals("{}")) {
-      return defaults; // a replica starts sooner without a mapper
+      return defaults; // avoids creating a mapper, which would slow down the start of a replica
     }
     JsonMapper json = mapper();
     ObjectNode whole = json.valueToTree(defaults);

@@ -14,7 +14,7 @@ public record Verdict(Outcome outcome, List<Action> actions) {
 
   static final Verdict LATE = new Verdict(Outcome.LATE, List.of());
 
-  /** How an offer has ended. */
+  /** Whether the app has claimed the packet, passed it on, or not answered in time. */
   public enum Outcome {
     CLAIMED,
     PASSED,
