@@ -19,7 +19,7 @@ from .client import Client
 from .connection import Connection
 from .model import Actions, Host, Json, Link, Match, Port, Switch, match_json, switch_json
 from .packet import Packet, packet_out
-from .rest import Unavailable, VantageError, log, backoff
+from .rest import Unavailable, VantageError, backoff, log
 from .topology import KINDS, Topology
 from .websocket import Refused
 

@@ -24,7 +24,7 @@ from .model import (
     match_json,
     switch_json,
 )
-from .rest import NotFound, Replicas, Unavailable, VantageError, log, backoff
+from .rest import NotFound, Replicas, Unavailable, VantageError, backoff, log
 
 _UPDATE_SECONDS = 30.0
 
