@@ -92,7 +92,8 @@ class ArchitectureTest {
               "io.vantage.network..",
               "io.vantage.path..",
               "com.google.auto.service",
-              "com.google.common.base",
+              "com.google.common..",
+              "com.fasterxml.jackson..",
               "org.slf4j..",
               "java..");
 

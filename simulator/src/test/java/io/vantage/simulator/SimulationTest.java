@@ -298,10 +298,10 @@ class SimulationTest {
   }
 
   @Test
-  void shouldSayThatAllWaitForEver() throws Exception {
+  void shouldReportADeadlock() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       assertThatThrownBy(() -> simulation.run(() -> new CompletableFuture<>().get()))
-          .hasRootCauseMessage("all threads wait");
+          .hasRootCauseMessage("deadlock: all threads wait, and no event is scheduled");
     }
   }
 

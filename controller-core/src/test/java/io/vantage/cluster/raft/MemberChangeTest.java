@@ -70,7 +70,7 @@ class MemberChangeTest {
     assertThat(load.quantileMillis(1)).isLessThan(100);
   }
 
-  /** Found by the fault-injection tests. Only the leader that is cut off has heard of the first request. */
+  /** Found by fault injection. Only the leader that is cut off has heard of the first request. */
   @Test
   void shouldNotTakeUpAnUnconfirmedChangeOnceALaterLeaderHasRefusedOne() {
     start(3);

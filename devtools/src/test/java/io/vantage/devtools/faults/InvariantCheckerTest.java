@@ -81,6 +81,6 @@ class InvariantCheckerTest {
   void shouldFindAnUpdateThatNobodyHasAskedFor() {
     apply(one, 1, 1);
 
-    assertThat(checker.violations()).singleElement().asString().contains("nobody has asked");
+    assertThat(checker.violations()).singleElement().asString().contains("no client has requested");
   }
 }

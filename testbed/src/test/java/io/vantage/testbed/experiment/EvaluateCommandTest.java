@@ -180,7 +180,7 @@ class EvaluateCommandTest {
 
     parse(page);
     assertThat(Files.readString(page).replace("xmlns=\"http://www.w3.org/2000/svg\"", ""))
-        .contains("vantage evaluate --topology", "<svg", "vantage", "share: of the gain")
+        .contains("vantage evaluate --topology", "<svg", "vantage", "the gain as a share of")
         .doesNotContain("http://", "https://", "<script", "<img", "NaN", "Infinity");
   }
 

@@ -109,11 +109,11 @@ class PacketInLoadTest {
   void shouldSayWhatIsWrongWithTheArguments() {
     assertThat(run("--target", "nonsense")).contains("2:").contains("must be HOST:PORT");
     assertThat(run("--openflow", "1.4")).contains("2:").contains("1.0 or 1.3");
-    assertThat(run("--window", "5000")).contains("2:").contains("number of hosts (1000)");
+    assertThat(run("--window", "5000")).contains("2:").contains("1 to --hosts (1000)");
     assertThat(run("--switches", "0")).contains("2:").contains("1 to 4096");
     assertThat(run("--switches", "3", "--stalled", "3"))
         .contains("2:")
-        .contains("one switch must read");
+        .contains("less than --switches");
   }
 
   @Test
