@@ -2,7 +2,6 @@ package io.vantage.apps.segments;
 
 import com.google.common.base.Splitter;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.concurrent.Async;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.northbound.AppContext;
@@ -131,7 +130,8 @@ final class RolloutStore {
         .filter(key -> Stream.of(PROGRESS, name, before).noneMatch(key::startsWith))
         .forEach(map::remove);
     Progress first = new Progress(name, puts.size(), rollout, rollout.phases(), 0, version);
-    return Async.allOf(puts).thenCompose(done -> write(first, 0));
+    return CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new))
+        .thenCompose(done -> write(first, 0));
   }
 
   /** Advances to the next phase, unless that has happened already. */

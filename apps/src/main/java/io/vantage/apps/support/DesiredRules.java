@@ -1,6 +1,5 @@
 package io.vantage.apps.support;
 
-import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
 import io.vantage.model.FlowEntry;
@@ -103,7 +102,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     meters.forEach(meter -> commits.add(context.putMeter(meter)));
     groups.forEach(group -> commits.add(context.putGroup(group)));
     commits.add(context.addFlows(rules));
-    return Async.allOf(commits);
+    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
   }
 
   /** Deletes everything in this set concurrently. The future completes when all is committed. */
@@ -112,6 +111,6 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     commits.add(context.removeFlows(rules.stream().map(FlowRule::key).toList()));
     meters.forEach(meter -> commits.add(context.removeMeter(meter.dpid(), meter.id())));
     groups.forEach(group -> commits.add(context.removeGroup(group.dpid(), group.id())));
-    return Async.allOf(commits);
+    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
   }
 }
