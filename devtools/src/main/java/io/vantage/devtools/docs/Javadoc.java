@@ -33,7 +33,8 @@ final class Javadoc {
   private static final Pattern KIT =
       Pattern.compile(
           "controller-core/src/test/java/io/vantage/(kit/(?!AppJars|DefaultSettings|.*Test\\.).*"
-              + "|network/TestNetwork|cluster/(VirtualTime|SingleReplicaCluster|SharedLogReplica))"
+              + "|network/TestNetwork|cluster/(VirtualTime|SingleReplicaCluster|SharedLogReplica"
+              + "|FixedCluster|HealthyPartitionLog))"
               + "\\.java");
 
   private static final Pattern MAIN = Pattern.compile("[^/]+/src/main/java/(.*)/[^/]+\\.java");
