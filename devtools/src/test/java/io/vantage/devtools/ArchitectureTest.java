@@ -37,6 +37,7 @@ class ArchitectureTest {
   private static final String SIMULATOR = "io.vantage.simulator..";
   private static final String TESTBED = "io.vantage.testbed..";
   private static final String DEVTOOLS = "io.vantage.devtools..";
+  private static final String SWITCH_FIXTURES = "io.vantage.openflow.simulated..";
 
   /** After {@code mvn package}, the tests of other modules are in jars. */
   static final class NoTestJars implements ImportOption {
@@ -63,10 +64,10 @@ class ArchitectureTest {
   static final ArchRule SHOULD_KEEP_WHAT_IS_SHIPPED_FREE_OF_THE_TOOLS_FOR_DEVELOPERS =
       noClasses()
           .that()
-          .resideOutsideOfPackage(DEVTOOLS)
+          .resideOutsideOfPackages(DEVTOOLS, SWITCH_FIXTURES)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(DEVTOOLS, "org.commonmark..");
+          .resideInAnyPackage(DEVTOOLS, SWITCH_FIXTURES, "org.commonmark..");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_SIMULATOR_INDEPENDENT_OF_VANTAGE =
