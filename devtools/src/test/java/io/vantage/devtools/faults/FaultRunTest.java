@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,7 +111,9 @@ class FaultRunTest {
 
   /** Runs faults that expose the mutation with about every third seed. */
   static final class RollBack {
-    static final String FOUND = "a violation was found";
+    static final String FOUND = "a lost update was found";
+    private static final Pattern LOST_UPDATE =
+        Pattern.compile("has applied|acknowledged but not applied|is ready, but without");
 
     public static void main(String[] args) throws Exception {
       List<Fault> faults =
@@ -130,7 +133,10 @@ class FaultRunTest {
               new Fault(11841, Fault.Kind.FREEZE, 189, 71, 1780));
       for (long seed = 4; seed <= 15; seed++) {
         Plan plan = new Plan(seed, 3, 2, true, "vantage", faults);
-        if (!FaultRun.run(plan, Path.of(args[0]), Optional.empty()).isClean()) {
+        List<String> violations =
+            FaultRun.run(plan, Path.of(args[0]), Optional.empty()).violations();
+        violations.forEach(System.out::println);
+        if (violations.stream().anyMatch(LOST_UPDATE.asPredicate())) {
           System.out.println(FOUND);
           break;
         }
