@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     name = "mutate",
     exitCodeOnExecutionException = 2,
     description = {
-      "Put a known defect back, to see whether the tests find it.",
+      "Puts a known defect back, to see whether tests find it.",
       "Without arguments, lists the known defects.",
       "Example: scripts/devtools mutate empty-disk -- fault-test --seeds 1..20"
     })

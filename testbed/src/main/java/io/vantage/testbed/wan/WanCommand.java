@@ -47,6 +47,7 @@ public final class WanCommand {
       @Parameters(
               arity = "2..3",
               paramLabel = "ENDPOINT [ENDPOINT] MS",
+              hideParamSyntax = true,
               description = "Such as 'r2 20', 'r1 r2 20' or 'r1 5 20', where 5 is the switch s5.")
           List<String> words) {
     double millis = emulator.number(words.get(words.size() - 1), "ms");
