@@ -31,7 +31,7 @@ def run(command: str) -> str:
 
 
 class Machine:
-    """A replica in a network namespace; `directory` is its disk, with the files written by `vantage init`."""
+    """A replica in a network namespace; `directory` is its disk, with the files written by `vantage cluster init`."""
 
     def __init__(self, name: str, address: str, directory: Path) -> None:
         self.name = name

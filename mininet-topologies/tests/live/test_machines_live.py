@@ -100,7 +100,7 @@ class SeveralMachinesTest(unittest.TestCase):
 
         def renewed(machine: Machine) -> bool:
             listed = machine.ask("/api/v1/certificates")["certificates"]
-            return any(each["name"] == machine.name and each["endsSoon"] for each in listed)
+            return any(each["name"] == machine.name and each["expiresSoon"] for each in listed)
 
         eventually(lambda: all(map(renewed, machines)), "renewed certificates", 30)
 

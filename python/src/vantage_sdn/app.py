@@ -347,7 +347,7 @@ class App(Client):
     def _failed(self, who: str, error: BaseException) -> None:
         """Logs a failure. Each kind is logged at most every 10 s, because a handler may fail for every packet."""
         self._on_failure(error)
-        if error.__traceback__ and self._connection:  # raised by a handler, so 'vantage apps' should count it
+        if error.__traceback__ and self._connection:  # raised by a handler, so 'vantage app list' should count it
             self._send({"type": "failure", "during": who[:100], "error": f"{type(error).__name__}: {error}"[:250]})
         kind, now = f"{who} {type(error)}", time.monotonic()
         if now >= self._logged.get(kind, now):

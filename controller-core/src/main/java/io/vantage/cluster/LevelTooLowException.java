@@ -9,7 +9,7 @@ public final class LevelTooLowException extends IllegalStateException {
    */
   public LevelTooLowException(String operation, Level needed, Level current) {
     super(
-        "%s needs %s, but the cluster is at %s. Upgrade all replicas, then run 'vantage upgrade finish'"
+        "%s needs %s, but the cluster is at %s. Upgrade all replicas, then run 'vantage cluster upgrade finish'"
             .formatted(operation, needed, current));
   }
 }

@@ -126,7 +126,7 @@ public final class Upgrade {
         .thenAccept(
             hashes -> {
               if (!hashes.areEqual()) {
-                refuse("the states of partition " + log.id() + " differ; see 'vantage alarms'");
+                refuse("the states of partition " + log.id() + " differ; see 'vantage alarm list'");
               }
             });
   }

@@ -1,5 +1,12 @@
 package io.vantage.devtools;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -8,6 +15,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -15,6 +23,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.network.NetworkTypes;
 import java.lang.reflect.Field;
@@ -104,7 +113,7 @@ class ArchitectureTest {
           .that()
           .resideInAPackage("io.vantage.server..")
           .and()
-          .haveNameNotMatching("io\\.vantage\\.server\\.(Node|Controller|SwitchCounters)(\\$.*)?")
+          .haveNameNotMatching("io\\.vantage\\.server\\.(Node|Controller)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -114,28 +123,61 @@ class ArchitectureTest {
               "io.atomix..");
 
   @ArchTest
-  static final ArchRule SHOULD_KEEP_THE_TEXT_FORM_FREE_OF_ITS_USERS =
+  static final ArchRule SHOULD_KEEP_THE_CONTRACT_FREE_OF_SERVER_AND_CLIENT =
       noClasses()
           .that()
-          .resideInAPackage("..server.text..")
+          .resideInAnyPackage("..server.api..", "..server.text..")
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("..server.rest..", "..server.cli..", "..server.config..");
+          .dependOnClassesThat(
+              resideInAPackage("io.vantage.server..")
+                  .and(not(resideInAnyPackage("..server.api..", "..server.text.."))));
 
   @ArchTest
-  static final ArchRule SHOULD_REACH_THE_NETWORK_FROM_THE_COMMAND_LINE_THROUGH_THE_API_ONLY =
+  static final ArchRule SHOULD_REACH_A_CLUSTER_FROM_THE_COMMAND_LINE_ONLY_THROUGH_THE_CLIENT =
+      noClasses()
+          .that()
+          .resideInAnyPackage("..server.cli..", "..server.client..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "..server.rest..",
+              "..server.admin..",
+              "..server.http..",
+              "..server.events..",
+              "io.vantage.runtime..");
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_COMMANDS_AWAY_FROM_UNTYPED_RESPONSES =
       noClasses()
           .that()
           .resideInAPackage("..server.cli..")
           .should()
+          .callMethodWhere(target(name("path")).and(target(owner(assignableTo(JsonNode.class)))));
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_CLUSTER_LOGIC_FREE_OF_HTTP =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "..server.admin..", "..server.backup..", "..server.apps..", "..server.switches..")
+          .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("..server.rest..", "io.vantage.network..", "io.vantage.runtime..");
+          .resideInAnyPackage("..server.rest..", "..server.http..", "io.javalin..");
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_MESSAGES_BETWEEN_REPLICAS_OUT_OF_RESOURCES =
+      noClasses()
+          .that()
+          .resideInAPackage("..server.rest..")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(ClusterMessaging.class);
 
   @ArchTest
   static final ArchRule SHOULD_DESCRIBE_OPERATIONS_WITHOUT_KNOWING_THE_SERVER =
       noClasses()
           .that()
-          .resideInAPackage("..server.openapi..")
+          .resideInAPackage("..server.api.schema..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("..server.rest..", "io.javalin..", "io.vantage.network..");

@@ -34,8 +34,8 @@ import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
+import io.vantage.server.events.RecentEvents;
 import io.vantage.server.remote.RemoteApps;
-import io.vantage.server.rest.RecentEvents;
 import io.vantage.server.security.Tokens;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -83,10 +83,11 @@ public final class Controller implements AutoCloseable {
   }
 
   /** Configuration keys that the API neither shows nor changes. */
-  static final Predicate<String> HIDDEN_KEYS =
+  private static final Predicate<String> HIDDEN_KEYS =
       key ->
           Set.of(LinkDiscovery.KEY, Upgrade.KEY, Backups.RESTORED_KEY).contains(key)
-              || key.startsWith(Tokens.KEY_PREFIX);
+              || key.startsWith(Tokens.KEY_PREFIX)
+              || key.startsWith(ManualTransfers.KEY);
 
   private final NodeSettings settings;
   private final Cluster cluster;
@@ -173,7 +174,7 @@ public final class Controller implements AutoCloseable {
             apps,
             settings.assignment(),
             BaseRules.OWNER::equals,
-            HIDDEN_KEYS.or(key -> key.startsWith(ManualTransfers.KEY)));
+            HIDDEN_KEYS);
   }
 
   private static Cluster openCluster(

@@ -17,18 +17,22 @@ import io.vantage.openflow.connection.ConnectionRelays;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
 import io.vantage.openflow.reachability.Reachability;
-import io.vantage.server.backup.BackupResource;
+import io.vantage.server.admin.Health;
+import io.vantage.server.admin.PortCounterReader;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.RulesOnSwitches;
+import io.vantage.server.admin.SwitchAccess;
+import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.TlsSettings;
-import io.vantage.server.rest.ApiContext;
-import io.vantage.server.rest.Health;
+import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.RestServer;
-import io.vantage.server.rest.SwitchConnectivity;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Pem;
 import io.vantage.server.security.Reloading;
 import io.vantage.server.switches.Queues;
+import io.vantage.server.switches.SwitchCounters;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchChannel;
 import java.io.IOException;
@@ -66,7 +70,6 @@ public final class Node implements AutoCloseable {
   private final ScheduledExecutorService files = Async.thread("credentials");
   private final Controller controller;
   private final OpenFlowServer switches;
-  private final ApiContext backend;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile Optional<InetSocketAddress> openflowAddress = Optional.empty();
   private volatile Optional<RestServer> rest = Optional.empty();
@@ -93,28 +96,37 @@ public final class Node implements AutoCloseable {
             cluster.messaging(),
             (replica, dpid) -> southbound.leaderOf(dpid).equals(Optional.of(replica)),
             southbound.reachability()));
-    SwitchCounters counters = new SwitchCounters(cluster.messaging(), southbound);
-    this.backend =
-        new ApiContext(
-            settings,
-            cluster,
-            controller.network(),
-            this::health,
-            counters::rules,
-            counters::ports,
+  }
+
+  private RestServer startRestServer() {
+    Cluster cluster = controller.cluster();
+    Southbound southbound = controller.southbound();
+    Reachability reachability = southbound.reachability();
+    ReplicatedState state = new ReplicatedState(cluster, controller.network());
+    SwitchCounters counters =
+        new SwitchCounters(
+            cluster.messaging(), southbound::leaderOf, southbound::channel, southbound::rulesOn);
+    RestServer.Switches switchParts =
+        new RestServer.Switches(
+            new SwitchAccess(state, this::connectivity, settings.openflow().port()),
             new SwitchRequests(cluster.messaging(), southbound::leaderOf, southbound::channel),
             new Queues(
                 cluster.messaging(),
-                southbound.reachability()::live,
+                reachability::live,
                 dpid -> southbound.channel(dpid).flatMap(SwitchChannel::origin),
                 Queues.usualSocket()),
-            this::ways,
-            southbound.reachability()::isSilent,
+            new RulesOnSwitches(state, counters::rules),
+            new PortCounterReader(state, counters::ports),
+            reachability::isSilent);
+    RestServer.Services services =
+        new RestServer.Services(
+            state,
             controller.seer(),
             controller.apps(),
-            controller.events,
+            controller.backups(),
             controller.paths,
-            Controller.HIDDEN_KEYS);
+            new Subscribers(controller.events, cluster, Subscribers.Limits.DEFAULTS));
+    return new RestServer(settings, identity, services, switchParts, this::health);
   }
 
   private OpenFlowSettings openflow() {
@@ -177,7 +189,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private SwitchConnectivity ways(DatapathId dpid) {
+  private SwitchConnectivity connectivity(DatapathId dpid) {
     Reachability reach = controller.southbound().reachability();
     return new SwitchConnectivity(
         reach.live(dpid),
@@ -236,9 +248,7 @@ public final class Node implements AutoCloseable {
       } else {
         openflowAddress = Optional.of(switches.start());
       }
-      rest =
-          Optional.of(
-              new RestServer(backend, identity, new BackupResource(backend, controller.backups())));
+      rest = Optional.of(startRestServer());
       files.scheduleWithFixedDelay(
           this::refreshCredentials, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
     } catch (CompletionException | UncheckedIOException e) {

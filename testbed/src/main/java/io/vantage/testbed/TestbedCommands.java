@@ -1,5 +1,6 @@
 package io.vantage.testbed;
 
+import io.vantage.server.cli.CommandGroup;
 import io.vantage.server.cli.CommandProvider;
 import io.vantage.testbed.demo.DemoCommand;
 import io.vantage.testbed.emulation.SimulateCommand;
@@ -13,15 +14,19 @@ import java.util.List;
 /** Adds the testbed's commands to {@code vantage}. */
 public final class TestbedCommands implements CommandProvider {
   @Override
-  public List<Object> commands() {
-    return List.of(
-        new DemoCommand(),
-        new BenchCommand(),
-        new EvaluateCommand(),
-        new ExperimentCommand(),
-        new LocationsCommand(),
-        new SimulateCommand(),
-        new WanCommand(),
-        new WarmUpCommand());
+  public List<Class<?>> commands(CommandGroup group) {
+    return switch (group) {
+      case START -> List.of(DemoCommand.class);
+      case NETWORK, OPERATIONS -> List.of();
+      case EXPERIMENTS ->
+          List.of(
+              EvaluateCommand.class,
+              ExperimentCommand.class,
+              WanCommand.class,
+              BenchCommand.class,
+              LocationsCommand.class,
+              SimulateCommand.class,
+              WarmUpCommand.class);
+    };
   }
 }

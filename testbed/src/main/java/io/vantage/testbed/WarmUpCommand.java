@@ -1,10 +1,10 @@
 package io.vantage.testbed;
 
 import io.vantage.server.Node;
-import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.LoggingSetup;
 import io.vantage.server.cli.Main;
-import io.vantage.server.cli.SingleReplica;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.cluster.SingleReplica;
+import io.vantage.server.config.LoggingSetup;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
@@ -34,7 +34,7 @@ final class WarmUpCommand implements Callable<Integer> {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
   private static final int ROUNDS = 3;
   private static final List<String> LIST_COMMANDS =
-      List.of("replicas", "partitions", "switches", "links", "hosts", "flows", "groups", "meters");
+      List.of("replica", "partition", "switch", "link", "host", "flow", "group", "meter", "app");
 
   private final List<Map<String, ?>> members = List.of(member("r1"), member("r2"));
 
@@ -102,7 +102,7 @@ final class WarmUpCommand implements Callable<Integer> {
   }
 
   private static void runListCommands(Node replica) {
-    LIST_COMMANDS.forEach(list -> run(list + " --url http://127.0.0.1:" + replica.httpPort()));
+    LIST_COMMANDS.forEach(list -> run(list + " list --url http://127.0.0.1:" + replica.httpPort()));
   }
 
   private static void run(String command) {

@@ -231,7 +231,7 @@ public final class Findings {
                     + switches(ids)
                     + " refused rules ("
                     + reason
-                    + "); see 'vantage flows --state FAILED'"));
+                    + "); see 'vantage flow list --state FAILED'"));
     return List.copyOf(found);
   }
 }

@@ -1,7 +1,7 @@
 package io.vantage.devtools.bench;
 
-import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedHost;

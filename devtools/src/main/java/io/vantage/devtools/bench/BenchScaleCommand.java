@@ -3,9 +3,9 @@ package io.vantage.devtools.bench;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
-import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.LocalCommand;
-import io.vantage.server.cli.NodeProcess;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.cli.cluster.NodeProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedHost;

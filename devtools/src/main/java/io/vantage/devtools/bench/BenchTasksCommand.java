@@ -8,7 +8,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.Controller;
-import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.experiment.CalibrationLoad;
 import io.vantage.testbed.simulated.SimulatedCluster;

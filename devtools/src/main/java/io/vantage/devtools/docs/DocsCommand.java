@@ -1,7 +1,7 @@
 package io.vantage.devtools.docs;
 
-import io.vantage.server.cli.LocalCommand;
 import io.vantage.server.cli.Main;
+import io.vantage.server.cli.base.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

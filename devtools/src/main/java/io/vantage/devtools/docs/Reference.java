@@ -2,8 +2,11 @@ package io.vantage.devtools.docs;
 
 import com.google.common.html.HtmlEscapers;
 import com.google.common.io.BaseEncoding;
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.SingleReplica;
+import io.vantage.server.api.DocumentationApi;
+import io.vantage.server.api.MetricsApi;
+import io.vantage.server.api.schema.RawResponse;
+import io.vantage.server.cli.cluster.SingleReplica;
+import io.vantage.server.client.ApiClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -35,13 +38,16 @@ final class Reference {
   static List<Page> pages(CommandLine vantage) throws IOException {
     return SingleReplica.ask(
         replica -> {
-          String url = "http://127.0.0.1:" + replica.httpPort();
+          ApiClient client =
+              new ApiClient(
+                  List.of("http://127.0.0.1:" + replica.httpPort()), Duration.ofSeconds(30));
+          DocumentationApi docs = client.of(DocumentationApi.class);
           return List.of(
               page("commands", commands(vantage)),
               page("configuration", configuration()),
-              page("rest", rest(read(url, "/api/v1/docs"), read(url, DOCUMENT))),
+              page("rest", rest(text(docs.getDocs()), docs.getOpenApi().toString())),
               page("java", JAVA),
-              page("metrics", metrics(read(url, "/metrics"))));
+              page("metrics", metrics(text(client.of(MetricsApi.class).getMetrics()))));
         });
   }
 
@@ -74,7 +80,7 @@ final class Reference {
     # Configuration
 
     Every key of a replica's configuration file, with its default and meaning. A file needs only the values that differ.
-    Unknown keys are rejected with their position. `vantage node --check --config FILE` only checks a file.
+    Unknown keys are rejected with their position. `vantage replica run --check --config FILE` only checks a file.
     ```hocon
     """
         + read(() -> Reference.class.getResourceAsStream("/reference.conf"))
@@ -116,8 +122,8 @@ final class Reference {
         .formatted(HtmlEscapers.htmlEscaper().escape(whole).replace("\n", "&#10;"));
   }
 
-  private static String read(String url, String path) {
-    return read(() -> ApiClient.authorized(url, path, Duration.ofSeconds(30)).getInputStream());
+  private static String text(RawResponse response) {
+    return new String(response.bytes(), StandardCharsets.UTF_8);
   }
 
   private interface Source {

@@ -15,9 +15,9 @@ import io.vantage.model.Match;
 import io.vantage.network.DesiredState;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
+import io.vantage.server.api.ApiException;
 import io.vantage.server.backup.BackupFile;
 import io.vantage.server.backup.Backups;
-import io.vantage.server.rest.Problem;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.time.Duration;
 import java.time.Instant;
@@ -214,7 +214,7 @@ final class BackupChecks {
           try {
             request.run();
             history.add("the " + what + " at " + replica.id() + " is done");
-          } catch (Problem e) {
+          } catch (ApiException e) {
             history.add("the " + what + " at " + replica.id() + " fails: " + e.getMessage());
           } catch (RuntimeException e) {
             checker.violation("the " + what + " at " + replica.id() + " ends with " + e);

@@ -15,7 +15,7 @@ import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.openflow.simulated.FaultySwitch;
-import io.vantage.server.rest.Health;
+import io.vantage.server.admin.Health;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.testbed.simulated.SimulatedReplica;

@@ -63,13 +63,13 @@ class DocsCommandTest {
                 # Page
                 ```sh
                 cd x && ../vantage flow add 1 --prioritaet 200 --actions drop   # a comment
-                sudo ./vantage switches | grep 'vantage nothing'
+                sudo ./vantage switch list | grep 'vantage nothing'
                 ```
                 ```
                 vantage cluster begin         starts it
                 no command
                 ```
-                `vantage app start NAME` and `vantage flows --stat FAILED`, `vantage leader move`
+                `vantage app start NAME` and `vantage flow list --stat FAILED`, `vantage leader move`
                 """))
         .satisfiesExactly(
             flow -> assertThat(flow).startsWith("docs/a.md:2: ").contains("--prioritaet"),

@@ -3,7 +3,7 @@ package io.vantage.devtools.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vantage.server.cli.ApiClient;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -81,7 +81,7 @@ class PageFrames {
         Browser browser =
             new Browser(Files.createDirectory(directory.resolve("browser")), 1600, 900)) {
       cluster.awaitNetwork(network.size());
-      browser.open(ApiClient.pageOf(cluster.replicas().get(0).url()));
+      browser.open(ApiClient.webUiOf(cluster.replicas().get(0).url()));
       browser.await(
           "the map",
           START,

@@ -3,8 +3,8 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.ClientCredentials;
+import io.vantage.server.client.ApiClient;
+import io.vantage.server.client.ClientCredentials;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -33,7 +33,7 @@ class PageLoginTest {
             new Browser(Files.createDirectory(directory.resolve("browser")), 1366, 800)) {
       cluster.awaitNetwork(network.size());
       String url = cluster.replicas().get(0).url();
-      String link = ApiClient.pageOf(url);
+      String link = ApiClient.webUiOf(url);
       browser.open(link);
       browser.await("the network", TIMEOUT, NETWORK_IS_SHOWN);
       assertThat(browser.evaluate("location.href").asText()).doesNotContain("login");

@@ -1,14 +1,16 @@
 package io.vantage.devtools.e2e;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.vantage.server.cli.ApiClient;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.RelayAddresses;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
+import io.vantage.testbed.wan.WanApi;
+import io.vantage.testbed.wan.WanApi.WanChange;
 import io.vantage.testbed.wan.WanEmulator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,17 +58,14 @@ class PagePictures {
 
   private static void take(ClusterProcesses cluster, Browser browser) throws IOException {
     Files.createDirectories(PICTURES);
-    browser.open(ApiClient.pageOf(cluster.replicas().get(0).url()) + "&tab=seer&theme=light");
+    browser.open(ApiClient.webUiOf(cluster.replicas().get(0).url()) + "&tab=seer&theme=light");
     pass(Duration.ofSeconds(40));
     browser.screenshot(PICTURES.resolve("before.png"));
     int leader = cluster.leaderOf("p1", 0);
     String delayed = cluster.replicas().get(leader).id();
-    cluster
-        .rest()
-        .put(
-            0,
-            "/api/v1/wan/ends/" + delayed,
-            JsonNodeFactory.instance.objectNode().put("extraMs", DELAY_MILLIS));
+    new ApiClient(List.of(RelayAddresses.CONTROL_URL), SOON)
+        .of(WanApi.class)
+        .changeEndpoint(delayed, WanChange.delay(DELAY_MILLIS));
     browser.await(
         "the delay on the page",
         SOON,

@@ -8,8 +8,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.seer.elector.ManualTransfers;
-import io.vantage.server.cli.ApiClient;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.RelayAddresses;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -17,6 +18,7 @@ import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
 import io.vantage.testbed.topology.TopologySpec;
+import io.vantage.testbed.wan.WanApi;
 import io.vantage.testbed.wan.WanEmulator;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /**
- * The web page in a browser, with three processes and the emulated switches of Internet2, all
- * behind an emulated wide-area network. On the same replicas, SEER leads away from a delayed one.
+ * The web UI in a browser, with three processes and the emulated switches of Internet2, all behind
+ * an emulated wide-area network. On the same replicas, SEER leads away from a delayed one.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
@@ -126,7 +128,7 @@ class PageTest {
   private static void openPage(int replica, String address) {
     browser.open("about:blank");
     browser.open(
-        ApiClient.pageOf(cluster.replicas().get(replica).url()) + address.replace('#', '&'));
+        ApiClient.webUiOf(cluster.replicas().get(replica).url()) + address.replace('#', '&'));
     awaitPageOf(replica);
   }
 
@@ -352,8 +354,8 @@ class PageTest {
 
   /** Milliseconds, as any replica tells. */
   private static double addedAtR2() throws IOException {
-    JsonNode replicas = cluster.rest().get(2, "/api/v1/wan").path("replicas");
-    return replicas.path(1).path("extraMs").asDouble();
+    WanApi wan = new ApiClient(List.of(RelayAddresses.CONTROL_URL), TIMEOUT).of(WanApi.class);
+    return wan.status().replicas().get(1).extraMs();
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vantage.server.cli.NodeProcess;
+import io.vantage.server.cli.cluster.NodeProcess;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -84,7 +84,7 @@ class UpgradeTest {
         assertThat(compared.findValuesAsText("equal")).containsOnly("true");
         assertThat(load.acknowledgedCount()).isGreaterThan(100);
         assertThat(load.lost(TIMEOUT)).isEmpty();
-        assertThat(rest.get(0, "/api/v1/alarms").findValuesAsText("what"))
+        assertThat(rest.get(0, "/api/v1/alarms").findValuesAsText("message"))
             .noneMatch(what -> what.startsWith("partition"));
         ClusterProcesses.await("pings", TIMEOUT, () -> network.pingAll().lossPercent() == 0);
       }

@@ -31,7 +31,8 @@ import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.placement.Strategy;
 import io.vantage.seer.placement.StrategyApp;
 import io.vantage.seer.placement.VantageSettings;
-import io.vantage.server.apps.AppOnReplica.State;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.AppOnReplica.State;
 import io.vantage.server.remote.RemoteApps;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -66,7 +67,6 @@ public final class AppControl implements AutoCloseable {
       AppOnReplica.missing(State.PENDING, "the replica has not received the app yet");
 
   /** Maximum size of a jar. */
-  public static final int MAX_JAR_BYTES = 16 << 20;
 
   /** The apps in other processes. */
   public final RemoteApps remote;

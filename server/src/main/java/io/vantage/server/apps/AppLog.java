@@ -7,7 +7,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import com.google.common.base.Ascii;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Lists;
-import io.vantage.server.openapi.Description;
+import io.vantage.server.api.LogEntry;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,14 +37,6 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
   private final Queue<AppEntry> entries = EvictingQueue.create(MAX_ENTRIES);
   private long newest;
-
-  /** A log message. */
-  @Description("A message in the log of an app.")
-  public record LogEntry(
-      @Description("Grows with every message on that replica, also across restarts.") long number,
-      @Description("When it was logged, for example 2026-01-31T12:00:00.123Z.") String when,
-      @Description("ERROR, WARN, INFO, DEBUG or TRACE.") String level,
-      @Description("The text, followed by the stack trace if there is one.") String message) {}
 
   private record AppEntry(String app, LogEntry entry) {}
 
@@ -80,9 +72,9 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     int remaining = CHARACTERS_PER_READ;
     synchronized (INSTANCE.entries) {
       for (AppEntry each : INSTANCE.entries) {
-        if (remaining > 0 && each.entry.number > after && each.app.equals(app)) {
+        if (remaining > 0 && each.entry.number() > after && each.app.equals(app)) {
           found.add(each.entry);
-          remaining -= each.entry.message.length();
+          remaining -= each.entry.message().length();
         }
       }
     }

@@ -7,7 +7,8 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
-import io.vantage.server.apps.AppOnReplica.State;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.AppOnReplica.State;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
@@ -139,9 +140,7 @@ final class AppReconciler implements AutoCloseable {
     statistics.forEach(
         (name, counters) ->
             all.put(
-                name,
-                AppOnReplica.of(
-                    State.RUNNING, 0, Optional.empty(), "", Optional.of(counters), log)));
+                name, AppOnReplica.of(State.RUNNING, 0, "", "", "", Optional.of(counters), log)));
     desired()
         .forEach(
             (name, app) ->
@@ -154,10 +153,12 @@ final class AppReconciler implements AutoCloseable {
     ActualState now = actual.getOrDefault(name, new ActualState(desired, before, desired.reason()));
     Optional<String> suspended = statistics.flatMap(AppStatistics::suspended);
     boolean isSuspended = now.state() == State.RUNNING && suspended.isPresent();
+    Optional<AppJar> jar = Optional.ofNullable(loadedApps.get(name)).map(AppLoader.Loaded::jar);
     return AppOnReplica.of(
         isSuspended ? State.SUSPENDED : now.state(),
         now.desired().attempt(),
-        Optional.ofNullable(loadedApps.get(name)).map(AppLoader.Loaded::jar),
+        jar.map(AppJar::version).orElse(""),
+        jar.map(AppJar::sha256).orElse(""),
         suspended.or(() -> statistics.flatMap(AppReconciler::stuckReason)).orElse(now.reason()),
         statistics,
         log);

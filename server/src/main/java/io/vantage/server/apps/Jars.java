@@ -8,6 +8,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.concurrent.Async;
+import io.vantage.server.api.AppApi;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -200,7 +201,7 @@ public final class Jars implements AutoCloseable {
   private CompletableFuture<Void> fetch(String sha256, int size, List<ReplicaId> from) {
     return CompletableFuture.runAsync(
         () -> {
-          checkArgument(size >= 1 && size <= AppControl.MAX_JAR_BYTES, "a jar of %s bytes", size);
+          checkArgument(size >= 1 && size <= AppApi.MAX_JAR_BYTES, "a jar of %s bytes", size);
           if (!has(sha256)) {
             put(download(sha256, size, from));
           }

@@ -1,6 +1,7 @@
 package io.vantage.server.apps;
 
 import io.vantage.seer.placement.StrategyApp;
+import io.vantage.server.api.AppApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +17,8 @@ public final class StrategyJar {
    */
   public static String nameOf(Path file) {
     try {
-      if (Files.size(file) > AppControl.MAX_JAR_BYTES) {
-        throw new BadAppException("has more than " + (AppControl.MAX_JAR_BYTES >> 20) + " MiB");
+      if (Files.size(file) > AppApi.MAX_JAR_BYTES) {
+        throw new BadAppException("has more than " + (AppApi.MAX_JAR_BYTES >> 20) + " MiB");
       }
       AppLoader.Loaded loaded = AppLoader.load(file, AppJar.read(Files.readAllBytes(file)));
       loaded.loader().close();

@@ -54,9 +54,6 @@ import java.util.zip.GZIPOutputStream;
  * @param jars those of the installed apps
  */
 public record BackupFile(Instant created, DesiredState state, List<byte[]> jars) {
-  /** Maximum size of a file. */
-  public static final int MAX_BYTES = 256 << 20;
-
   private static final String NAME = "Vantage backup, format ";
   private static final byte[] HEAD = (NAME + "1\n").getBytes(US_ASCII);
   private static final int CHECKSUM_BYTES = 32;

@@ -1,6 +1,5 @@
 package io.vantage.server.backup;
 
-import static io.vantage.server.rest.ApiContext.await;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Iterables;
@@ -24,8 +23,9 @@ import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkTypes;
 import io.vantage.network.StateKey;
+import io.vantage.server.admin.Await;
+import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.rest.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 
 /**
  * Reads the desired state of a running cluster, and brings it to another. Thread-safe. Methods
- * block, with deadlines, and fail with a {@link Problem}.
+ * block, with deadlines, and fail with a {@link ApiException}.
  *
  * @param view the view of {@code network}
  * @param assignment chooses partitions for restored switches
@@ -93,8 +93,8 @@ public record Backups(
                   apps.jars
                       .of(app)
                       .exceptionallyCompose(
-                          e -> CompletableFuture.failedFuture(Problem.unavailable(missing)));
-              jars.add(await(jar, DEADLINE, missing));
+                          e -> CompletableFuture.failedFuture(ApiException.unavailable(missing)));
+              jars.add(Await.result(jar, DEADLINE, missing));
             });
     return new BackupFile(begun, state, jars);
   }
@@ -106,7 +106,7 @@ public record Backups(
    */
   DesiredState read(boolean stale) {
     if (stale && !cluster.isUpToDate()) {
-      throw Problem.unavailable(
+      throw ApiException.unavailable(
           "this replica has not caught up since its start, or has a fault, so its copy may be incomplete; GET /health says why, and another replica may be ready");
     }
     for (int attempt = 0; attempt < (stale ? 1 : ATTEMPTS); attempt++) {
@@ -120,7 +120,7 @@ public record Backups(
         return withoutInternals(state.get());
       }
     }
-    throw Problem.unavailable("a switch is between two partitions on this replica; try again");
+    throw ApiException.unavailable("a switch is between two partitions on this replica; try again");
   }
 
   /** Returns a command for each partition that changes nothing: no key or app has an empty name. */
@@ -157,7 +157,7 @@ public record Backups(
   public Difference restore(BackupFile backup, boolean dryRun) {
     Difference difference = new Difference(read(false), placed(withoutInternals(backup.state())));
     if (!dryRun) {
-      backup.jars().forEach(jar -> await(apps.jars.share(jar), DEADLINE, NO_MAJORITY));
+      backup.jars().forEach(jar -> Await.result(apps.jars.share(jar), DEADLINE, NO_MAJORITY));
       apply(difference);
       if (!view.configuration().containsKey(RESTORED_KEY)) {
         commit(List.of(new NetworkCommand.SetConfiguration(RESTORED_KEY, "true")), INTERRUPTED);
@@ -208,7 +208,7 @@ public record Backups(
     for (NetworkCommand command : step) {
       int bytes = NetworkTypes.CODEC.encode(command).length;
       if (bytes > NetworkCommands.MAX_BYTES) {
-        throw Problem.badRequest(
+        throw ApiException.badRequest(
             "body",
             "has an item of %d bytes, but at most %d fit: %.200s"
                 .formatted(bytes, NetworkCommands.MAX_BYTES, command));
@@ -225,12 +225,13 @@ public record Backups(
   /** Adds to a counter of an app, and returns its new value. */
   long count(StateKey counter, long delta) {
     PartitionId partition = view.partitionOf(counter);
-    return await(network.submit(new AddToCounter(partition, counter, delta)), DEADLINE, NO_MAJORITY)
+    return Await.result(
+            network.submit(new AddToCounter(partition, counter, delta)), DEADLINE, NO_MAJORITY)
         .value();
   }
 
   private void commit(List<NetworkCommand> commands, String late) {
-    await(
+    Await.result(
         Async.allOf(commands.stream().map(each -> network.change(() -> each)).toList()),
         DEADLINE,
         late);

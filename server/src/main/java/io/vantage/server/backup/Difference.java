@@ -28,8 +28,9 @@ import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.runtime.Apps;
+import io.vantage.server.api.BackupApi.Edit;
+import io.vantage.server.api.BackupApi.ItemChange;
 import io.vantage.server.apps.DesiredApp;
-import io.vantage.server.openapi.Description;
 import io.vantage.server.text.MatchText;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,20 +43,6 @@ import java.util.stream.Stream;
 
 /** What must change for one state to become another. Switches are added, but never removed. */
 public final class Difference {
-  /** What happens to an item. */
-  enum Edit {
-    ADD,
-    CHANGE,
-    REMOVE
-  }
-
-  @Description("An item that differs.")
-  record ItemChangeAnswer(
-      @Description("What happens to it.") Edit edit,
-      @Description("Its kind and name, for example: intent web.") String item,
-      @Description("Its present value.") Optional<String> before,
-      @Description("Its new value.") Optional<String> after) {}
-
   /** The items of one kind that differ, by key. */
   private record Delta<K, V>(
       MapDifference<K, V> items, Function<K, String> name, Function<V, Object> text) {
@@ -77,14 +64,14 @@ public final class Difference {
       };
     }
 
-    Stream<ItemChangeAnswer> changes(Edit edit) {
+    Stream<ItemChange> changes(Edit edit) {
       return of(edit).keySet().stream()
           .map(
               key -> {
                 var both = items.entriesDiffering().get(key);
                 V before = both == null ? removed().get(key) : both.leftValue();
                 V after = both == null ? items.entriesOnlyOnRight().get(key) : both.rightValue();
-                return new ItemChangeAnswer(edit, name.apply(key), shown(before), shown(after));
+                return new ItemChange(edit, name.apply(key), shown(before), shown(after));
               });
     }
 
@@ -183,7 +170,7 @@ public final class Difference {
     return Stream.of(switches, configuration, entries, meters, groups, flows);
   }
 
-  int count(Edit edit) {
+  public int count(Edit edit) {
     return all().mapToInt(delta -> delta.of(edit).size()).sum();
   }
 
@@ -193,7 +180,7 @@ public final class Difference {
   }
 
   /** Returns the first changes, by kind. */
-  List<ItemChangeAnswer> changes(int limit) {
+  public List<ItemChange> changes(int limit) {
     return all()
         .flatMap(
             delta -> Stream.of(Edit.values()).flatMap(edit -> delta.changes(edit).limit(limit)))

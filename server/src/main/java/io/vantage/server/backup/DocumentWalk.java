@@ -5,15 +5,13 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
-import io.vantage.server.openapi.FieldError;
-import io.vantage.server.openapi.Types;
-import io.vantage.server.rest.Json;
-import io.vantage.server.rest.Problem;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.FieldError;
+import io.vantage.server.api.schema.Types;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /** A walk through a document that goes on after errors, and collects them. Used by one thread. */
 final class DocumentWalk {
@@ -45,7 +43,7 @@ final class DocumentWalk {
       if (errors.size() < MAX_ERRORS) {
         step.run();
       }
-    } catch (Problem e) {
+    } catch (ApiException e) {
       for (FieldError each : e.errors()) {
         String field = each.field().equals("body") ? path : path + "." + each.field();
         errors.add(new FieldError(field, each.rule()));
@@ -54,14 +52,5 @@ final class DocumentWalk {
       String field = e instanceof InvalidFieldException inner ? path + "." + inner.field() : path;
       errors.add(new FieldError(field, String.valueOf(e.getMessage())));
     }
-  }
-
-  /** Returns a reader that is as strict as the API, and fails like it. */
-  static <T> Function<JsonNode, T> reader(Class<T> type) {
-    var checking = Json.TYPES.checkingReader(type);
-    return node -> {
-      List<FieldError> found = new ArrayList<>();
-      return checking.apply(node, found).orElseThrow(() -> Problem.badRequest(found));
-    };
   }
 }

@@ -3,12 +3,10 @@ package io.vantage.server.backup;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
-import io.vantage.apps.intent.Intents;
 import io.vantage.apps.intent.StoredIntent;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
@@ -19,14 +17,15 @@ import io.vantage.model.Meter;
 import io.vantage.network.DesiredState;
 import io.vantage.network.StateKey;
 import io.vantage.runtime.Apps;
+import io.vantage.server.admin.IntentStore;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.FlowApi.FlowRequest;
+import io.vantage.server.api.GroupApi.GroupRequest;
+import io.vantage.server.api.IntentRequest;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.MeterApi.MeterRequest;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.JsonSettings;
-import io.vantage.server.rest.FlowsResource.FlowSent;
-import io.vantage.server.rest.GroupsResource.GroupSent;
-import io.vantage.server.rest.IntentJson.IntentSent;
-import io.vantage.server.rest.Json;
-import io.vantage.server.rest.MetersResource.MeterSent;
-import io.vantage.server.rest.Problem;
 import io.vantage.server.text.ActionText;
 import io.vantage.server.text.MatchText;
 import java.util.Comparator;
@@ -46,12 +45,10 @@ import java.util.function.Predicate;
 record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String> isApp) {
   static final int FORMAT = 1;
 
-  private static final JsonMapper JSON = Json.TYPES.mapper();
-
   /** A rule that has only defaults. */
   private static final JsonNode PLAIN =
-      JSON.valueToTree(
-          Json.TYPES.reader(FlowSent.class).apply(object().put("actions", "drop")).orElseThrow());
+      Json.MAPPER.valueToTree(
+          Json.requestReader(FlowRequest.class).apply(object().put("actions", "drop")));
 
   ObjectNode toJson() {
     ObjectNode document = object().put("format", FORMAT);
@@ -62,7 +59,8 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     new TreeMap<>(apps).forEach((name, app) -> all.set(name, app(name, app)));
     ObjectNode intents = document.putObject("intents");
     intents(state)
-        .forEach((key, intent) -> intents.set(key, JSON.valueToTree(IntentSent.of(intent))));
+        .forEach(
+            (key, intent) -> intents.set(key, Json.MAPPER.valueToTree(IntentRequest.of(intent))));
     document.putObject("switches").setAll(switches());
     return document;
   }
@@ -83,14 +81,12 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   }
 
   static boolean isIntent(StateKey key) {
-    return key.equals(intentKey(key.key()));
+    return key.equals(IntentStore.keyOf(key.key()));
   }
 
-  static StateKey intentKey(String name) {
-    return new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), name);
-  }
-
-  /** Returns the intents, sorted by name. Fails with a {@link Problem} if one is unreadable. */
+  /**
+   * Returns the intents, sorted by name. Fails with a {@link ApiException} if one is unreadable.
+   */
   static Map<String, Intent> intents(DesiredState state) {
     Map<String, Intent> all = new TreeMap<>();
     Maps.filterKeys(state.entries(), Export::isIntent)
@@ -102,7 +98,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     StoredIntent stored = IntentCodec.decode(text);
     return stored
         .intent()
-        .orElseThrow(() -> Problem.conflict("intent " + name + ": " + stored.error()));
+        .orElseThrow(() -> ApiException.conflict("intent " + name + ": " + stored.error()));
   }
 
   private Map<String, ObjectNode> switches() {
@@ -133,7 +129,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
 
   /** Returns a rule without its switch and defaults, with its match and actions on a line each. */
   static ObjectNode of(FlowRule rule) {
-    ObjectNode shown = JSON.valueToTree(FlowSent.of(rule, rule.cookie()));
+    ObjectNode shown = Json.MAPPER.valueToTree(FlowRequest.of(rule));
     shown.remove("dpid");
     shown.put("match", MatchText.text(rule.match()));
     shown.put("actions", text(rule.actions()));
@@ -151,14 +147,14 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   }
 
   static ObjectNode of(Group group) {
-    return JSON.valueToTree(GroupSent.of(group));
+    return Json.MAPPER.valueToTree(GroupRequest.of(group));
   }
 
   static ObjectNode of(Meter meter) {
-    return JSON.valueToTree(MeterSent.of(meter));
+    return Json.MAPPER.valueToTree(MeterRequest.of(meter));
   }
 
   private static ObjectNode object() {
-    return JSON.createObjectNode();
+    return Json.MAPPER.createObjectNode();
   }
 }

@@ -2,7 +2,6 @@ package io.vantage.server.backup;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static io.vantage.model.InvalidFieldException.checkField;
-import static io.vantage.server.backup.DocumentWalk.reader;
 import static io.vantage.server.backup.DocumentWalk.unknown;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toSet;
@@ -25,20 +24,22 @@ import io.vantage.network.DesiredState;
 import io.vantage.network.StateKey;
 import io.vantage.runtime.Apps;
 import io.vantage.seer.elector.SeerSettings;
+import io.vantage.server.admin.IntentStore;
+import io.vantage.server.admin.SeerControl;
+import io.vantage.server.api.FlowApi.FlowRequest;
+import io.vantage.server.api.GroupApi;
+import io.vantage.server.api.GroupApi.GroupRequest;
+import io.vantage.server.api.IntentRequest;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.Key;
+import io.vantage.server.api.MeterApi.MeterRequest;
+import io.vantage.server.api.schema.FieldError;
+import io.vantage.server.api.schema.Types;
+import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.apps.StoredSettings;
 import io.vantage.server.backup.Difference.OnSwitch;
-import io.vantage.server.openapi.FieldError;
-import io.vantage.server.openapi.Types;
-import io.vantage.server.rest.ApiContext;
-import io.vantage.server.rest.FlowsResource.FlowSent;
-import io.vantage.server.rest.GroupsResource;
-import io.vantage.server.rest.GroupsResource.GroupSent;
-import io.vantage.server.rest.IntentJson.IntentSent;
-import io.vantage.server.rest.Json;
-import io.vantage.server.rest.MetersResource.MeterSent;
-import io.vantage.server.rest.SeerResource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,28 +66,33 @@ final class Import {
   /** An error that begins with the path of a setting. */
   private static final Pattern SETTING = Pattern.compile("((\\w++)[^ :]*+):? (.*)");
 
-  private record AppSent(boolean running, Optional<ObjectNode> settings) {}
+  private record AppSection(boolean running, Optional<ObjectNode> settings) {}
 
-  private final Function<JsonNode, AppSent> appReader = reader(AppSent.class);
-  private final Function<JsonNode, IntentSent> intentReader = reader(IntentSent.class);
-  private final Function<JsonNode, FlowSent> flowReader = reader(FlowSent.class);
-  private final Function<JsonNode, GroupSent> groupReader = reader(GroupSent.class);
-  private final Function<JsonNode, MeterSent> meterReader = reader(MeterSent.class);
-  private final Function<JsonNode, String> textReader = reader(String.class);
+  private final Function<JsonNode, AppSection> appReader = Json.requestReader(AppSection.class);
+  private final Function<JsonNode, IntentRequest> intentReader =
+      Json.requestReader(IntentRequest.class);
+  private final Function<JsonNode, FlowRequest> flowReader = Json.requestReader(FlowRequest.class);
+  private final Function<JsonNode, GroupRequest> groupReader =
+      Json.requestReader(GroupRequest.class);
+  private final Function<JsonNode, MeterRequest> meterReader =
+      Json.requestReader(MeterRequest.class);
+  private final Function<JsonNode, String> textReader = Json.requestReader(String.class);
 
-  private final ApiContext backend;
+  private final AppControl apps;
+  private final SeerControl seer;
   private final Export now;
   private final Predicate<String> isInternalKey;
   private final DocumentWalk walk = new DocumentWalk();
   private final Map<String, String> configuration;
   private final Map<StateKey, String> entries;
-  private final Map<String, IntentSent> newIntents = new LinkedHashMap<>();
+  private final Map<String, IntentRequest> newIntents = new LinkedHashMap<>();
   private final Map<FlowKey, FlowRule> flows;
   private final Map<OnSwitch, Group> groups;
   private final Map<OnSwitch, Meter> meters;
 
-  Import(ApiContext backend, Export now, Predicate<String> isInternalKey) {
-    this.backend = backend;
+  Import(AppControl apps, SeerControl seer, Export now, Predicate<String> isInternalKey) {
+    this.apps = apps;
+    this.seer = seer;
     this.now = now;
     this.isInternalKey = isInternalKey;
     configuration = new TreeMap<>(now.state().configuration());
@@ -132,8 +138,8 @@ final class Import {
    */
   DesiredState wanted(long lastNumber) {
     int number = Math.toIntExact(lastNumber - newIntents.size());
-    for (Map.Entry<String, IntentSent> each : newIntents.entrySet()) {
-      put(each.getKey(), each.getValue().as(new IntentId(++number)));
+    for (Map.Entry<String, IntentRequest> each : newIntents.entrySet()) {
+      put(each.getKey(), each.getValue().toIntent(new IntentId(++number)));
     }
     return new DesiredState(
         List.of(),
@@ -150,14 +156,13 @@ final class Import {
         "configuration",
         section,
         (key, node) -> {
-          checkArgument(
-              !isInternalKey.test(new Json.Key(key).name()), "is internal to the cluster");
+          checkArgument(!isInternalKey.test(new Key(key).name()), "is internal to the cluster");
           checkArgument(
               !key.startsWith(Apps.KEY_PREFIX), "belongs to an app; change it under apps");
           String value = fitting(textReader.apply(node));
           if (key.equals(SeerSettings.STRATEGY_KEY)
               && !value.equals(now.state().configuration().get(key))) {
-            SeerResource.requireStrategy(backend, "body", value);
+            seer.requireStrategy("body", value);
           }
           configuration.put(key, value);
         });
@@ -168,7 +173,7 @@ final class Import {
     if (app == null) {
       throw unknown("app", name, now.apps().keySet());
     }
-    AppSent sent = appReader.apply(node);
+    AppSection sent = appReader.apply(node);
     if (sent.running != app.run()) {
       configuration.put(DesiredApp.key(name), app.next(sent.running, "").text());
     }
@@ -176,7 +181,7 @@ final class Import {
     ObjectNode settings =
         JsonSettings.object(text); // with numbers of the same types as when stored
     if (!settings.equals(Export.settings(now.state(), name))) {
-      Optional<StoredSettings> stored = backend.apps().settings(name);
+      Optional<StoredSettings> stored = apps.settings(name);
       checkField(stored.isPresent(), "settings", "app %s has none", name);
       try {
         configuration.put(Apps.settingsKey(name), fitting(text));
@@ -194,15 +199,15 @@ final class Import {
     Map<String, Intent> known = Export.intents(now.state());
     known.keySet().stream()
         .filter(name -> !section.has(name))
-        .map(Export::intentKey)
+        .map(IntentStore::keyOf)
         .forEach(entries::remove);
     walk.fields(
         "intents",
         section,
         (name, node) -> {
-          Intent old = known.get(new Json.Key(name).name());
-          IntentSent sent = intentReader.apply(node);
-          Intent intent = sent.as(old == null ? NO_NUMBER : old.id());
+          Intent old = known.get(new Key(name).name());
+          IntentRequest sent = intentReader.apply(node);
+          Intent intent = sent.toIntent(old == null ? NO_NUMBER : old.id());
           if (old == null) {
             newIntents.put(name, sent);
           } else if (!intent.equals(old)) {
@@ -212,7 +217,7 @@ final class Import {
   }
 
   private void put(String name, Intent intent) {
-    entries.put(Export.intentKey(name), IntentCodec.encode(intent));
+    entries.put(IntentStore.keyOf(name), IntentCodec.encode(intent));
   }
 
   private void switches(JsonNode section) {
@@ -249,7 +254,7 @@ final class Import {
               path,
               items,
               (id, item) -> {
-                Group group = groupReader.apply(item).on(dpid, id(id, 0, GroupsResource.MAX_ID));
+                Group group = groupReader.apply(item).toGroup(dpid, id(id, 0, GroupApi.MAX_ID));
                 add(groups, OnSwitch.of(group), group, Group::owner, "ID");
               });
       case "meters" ->
@@ -257,16 +262,16 @@ final class Import {
               path,
               items,
               (id, item) -> {
-                Meter meter = meterReader.apply(item).on(dpid, id(id, 1, Integer.MAX_VALUE));
+                Meter meter = meterReader.apply(item).toMeter(dpid, id(id, 1, Integer.MAX_VALUE));
                 add(meters, OnSwitch.of(meter), meter, Meter::owner, "ID");
               });
       default -> throw unknown("field", kind, List.of("flows", "groups", "meters"));
     }
   }
 
-  private void flow(DatapathId dpid, FlowSent sent) {
+  private void flow(DatapathId dpid, FlowRequest sent) {
     checkField(sent.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
-    FlowRule rule = sent.on(dpid);
+    FlowRule rule = sent.toRule(dpid);
     checkArgument(
         !rule.hasTimeout(), "a rule with a timeout cannot be kept; use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");

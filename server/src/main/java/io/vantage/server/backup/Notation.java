@@ -21,9 +21,9 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Bytes;
-import io.vantage.server.openapi.FieldError;
-import io.vantage.server.openapi.Types;
-import io.vantage.server.rest.Problem;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.BackupApi;
+import io.vantage.server.api.schema.FieldError;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,12 +35,9 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /** How a document is written as text. */
-public enum Notation {
+enum Notation {
   YAML,
   JSON;
-
-  /** Maximum size of a text. */
-  public static final int MAX_BYTES = 64 << 20;
 
   /** SnakeYAML takes quadratic time for a word or a comment. Stored values have up to 48 KiB. */
   private static final int MAX_LINE_BYTES = 256 << 10;
@@ -57,7 +54,7 @@ public enum Notation {
 
   private static YAMLFactory yaml() {
     LoaderOptions limits = new LoaderOptions();
-    limits.setCodePointLimit(MAX_BYTES);
+    limits.setCodePointLimit(BackupApi.MAX_EXPORT_BYTES);
     return YAMLFactory.builder()
         .loaderOptions(limits)
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -87,10 +84,6 @@ public enum Notation {
     return start.stripLeading().startsWith("{") ? JSON : YAML;
   }
 
-  public String mediaType() {
-    return "application/" + Types.word(this);
-  }
-
   /** Returns the text, with one value on each line. */
   byte[] write(JsonNode document) {
     try {
@@ -108,7 +101,7 @@ public enum Notation {
     }
   }
 
-  /** Returns the document in a text; fails with a {@link Problem} that names the line. */
+  /** Returns the document in a text; fails with a {@link ApiException} that names the line. */
   JsonNode read(byte[] text) {
     if (this == YAML) {
       requireShortLines(text);
@@ -143,8 +136,8 @@ public enum Notation {
     }
   }
 
-  private Problem invalid(int line, String reason) {
-    return Problem.badRequest("line " + line, "cannot be read as " + this + ": " + reason);
+  private ApiException invalid(int line, String reason) {
+    return ApiException.badRequest("line " + line, "cannot be read as " + this + ": " + reason);
   }
 
   private JsonParser parser(byte[] text) throws IOException {

@@ -1,9 +1,13 @@
 package io.vantage.server.cli;
 
 import java.util.List;
+import java.util.ServiceLoader;
+import picocli.CommandLine.Command;
 
-/** Adds commands to {@code vantage}. Loaded by {@link java.util.ServiceLoader}. */
+/**
+ * Adds the commands of another module to {@code vantage}. It is a {@link ServiceLoader} service.
+ */
 public interface CommandProvider {
-  /** Returns objects annotated with {@link picocli.CommandLine.Command}, with distinct names. */
-  List<Object> commands();
+  /** Returns the classes of the commands in a group. Each has a {@link Command} with a name. */
+  List<Class<?>> commands(CommandGroup group);
 }

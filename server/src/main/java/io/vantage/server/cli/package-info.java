@@ -1,9 +1,7 @@
 /**
- * The command line. Commands that read or change the network go through the REST API of any
- * replica; {@code run}, {@code node} and {@code cluster} start replicas. Other modules add commands
- * through {@link io.vantage.server.cli.CommandProvider}.
+ * The {@code vantage} command. {@link io.vantage.server.cli.Main} lists the commands, which are in
+ * the subpackages. They reach a cluster only through the client of its REST API.
  *
- * <p>{@code Main} names the class of each command. Commands that list something are methods of
- * {@code Lists}, each with a table of columns; {@code JsonText} shows what the API responds.
+ * <p>The first line of a command's description is its summary, and its footer is an example.
  */
 package io.vantage.server.cli;

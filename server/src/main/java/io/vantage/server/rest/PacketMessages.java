@@ -10,8 +10,10 @@ import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.server.openapi.Bounds;
-import io.vantage.server.openapi.Default;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.PortNumber;
+import io.vantage.server.api.schema.Bounds;
+import io.vantage.server.api.schema.Default;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
 import io.vantage.server.remote.Verdict;
@@ -27,23 +29,23 @@ final class PacketMessages {
   private PacketMessages() {}
 
   /** Where a remote app stands among the others. */
-  enum Turn {
+  enum Order {
     EARLY,
     LATE
   }
 
-  record FilterSent(
+  record FilterMessage(
       @Default("[]") @Bounds(max = 256) List<DatapathId> switches, @Default("{}") Match match) {}
 
-  record SubscribeSent(
+  record SubscribeMessage(
       @Bounds(min = 1, max = Json.MAX_OWNER) String app,
-      @Default("[{}]") @Bounds(max = 16) List<FilterSent> filters,
-      @Default("\"early\"") Turn order,
+      @Default("[{}]") @Bounds(max = 16) List<FilterMessage> filters,
+      @Default("\"early\"") Order order,
       @Default("1000") @Bounds(min = 1, max = 60_000) int deadlineMs,
       @Default("true") boolean decode,
       Optional<Long> started,
       @Default("0") long attempt) {
-    SubscribeSent {
+    SubscribeMessage {
       if (!app.matches("[a-z][a-z0-9_-]*") || List.of("core", "rest").contains(app)) {
         throw new InvalidFieldException(
             "app",
@@ -59,22 +61,22 @@ final class PacketMessages {
       return new Subscription(
           app,
           all,
-          order == Turn.LATE,
+          order == Order.LATE,
           deadlineMs,
           started.orElseGet(System::currentTimeMillis),
           attempt);
     }
   }
 
-  record AnswerSent(long id, Optional<List<Action>> actions) {
+  record AnswerMessage(long id, Optional<List<Action>> actions) {
     Verdict verdict() {
       return actions.map(Verdict::claim).orElse(Verdict.PASS);
     }
   }
 
-  record PacketOutSent(
+  record PacketOutMessage(
       DatapathId dpid,
-      @Default("\"controller\"") Json.PortNumber inPort,
+      @Default("\"controller\"") PortNumber inPort,
       List<Action> actions,
       String data) {
     SwitchCommand command() {
@@ -90,9 +92,9 @@ final class PacketMessages {
     }
   }
 
-  record ClearFlowsSent(DatapathId dpid) {}
+  record ClearFlowsMessage(DatapathId dpid) {}
 
-  record FailureSent(@Bounds(max = 100) String during, @Bounds(max = 500) String error) {}
+  record FailureMessage(@Bounds(max = 100) String during, @Bounds(max = 500) String error) {}
 
   /**
    * Returns the message of a packet-in. Written by hand, since the mapper takes several times as
@@ -104,7 +106,7 @@ final class PacketMessages {
     StringBuilder json =
         new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
     json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
-    value(new Json.PortNumber(packet.inPort()).shown(), json).append(",\"reason\":");
+    value(new PortNumber(packet.inPort()).toJson(), json).append(",\"reason\":");
     value(packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action", json);
     json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
     PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
@@ -121,7 +123,7 @@ final class PacketMessages {
     if (decode) {
       String before = ",\"fields\":{\"";
       for (MatchField each : fields.exactMatch().fields()) { // it has at least the port
-        value(Json.value(each.text()), json.append(before).append(each.field()).append("\":"));
+        value(Json.matchValue(each.text()), json.append(before).append(each.field()).append("\":"));
         before = ",\"";
       }
       json.append('}');

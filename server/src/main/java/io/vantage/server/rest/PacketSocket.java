@@ -13,22 +13,26 @@ import io.javalin.websocket.WsContext;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Spelling;
-import io.vantage.server.openapi.FieldError;
-import io.vantage.server.openapi.Operation;
-import io.vantage.server.openapi.Role;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.FlowApi.FlowRequest;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.schema.Operation;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.http.Authenticator;
+import io.vantage.server.http.HttpRequest;
+import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
 import io.vantage.server.remote.Verdict;
-import io.vantage.server.rest.FlowsResource.FlowSent;
-import io.vantage.server.rest.PacketMessages.AnswerSent;
-import io.vantage.server.rest.PacketMessages.ClearFlowsSent;
-import io.vantage.server.rest.PacketMessages.FailureSent;
-import io.vantage.server.rest.PacketMessages.PacketOutSent;
-import io.vantage.server.rest.PacketMessages.SubscribeSent;
+import io.vantage.server.rest.PacketMessages.AnswerMessage;
+import io.vantage.server.rest.PacketMessages.ClearFlowsMessage;
+import io.vantage.server.rest.PacketMessages.FailureMessage;
+import io.vantage.server.rest.PacketMessages.PacketOutMessage;
+import io.vantage.server.rest.PacketMessages.SubscribeMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.api.StatusCode;
@@ -62,43 +67,46 @@ final class PacketSocket implements Subscriber.Outlet {
   private static final Map<String, BiConsumer<PacketSocket, JsonNode>> HANDLERS =
       ImmutableMap.of(
           "subscribe",
-          handler(SubscribeSent.class, PacketSocket::subscribe),
+          handler(SubscribeMessage.class, PacketSocket::subscribe),
           "answer",
-          handler(AnswerSent.class, PacketSocket::answer),
+          handler(AnswerMessage.class, PacketSocket::answer),
           "packet-out",
-          handler(PacketOutSent.class, (to, sent) -> to.command(sent.command())),
+          handler(PacketOutMessage.class, (to, request) -> to.command(request.command())),
           "add-flow",
-          handler(FlowSent.class, PacketSocket::addFlow),
+          handler(FlowRequest.class, PacketSocket::addFlow),
           "failure",
           handler(
-              FailureSent.class,
-              (to, sent) -> to.subscriber.orElseThrow().failed(sent.during(), sent.error())),
+              FailureMessage.class,
+              (to, request) ->
+                  to.subscriber.orElseThrow().failed(request.during(), request.error())),
           "clear-flows",
           handler(
-              ClearFlowsSent.class,
-              (to, sent) -> to.command(new SwitchCommand.ClearRules(sent.dpid()))));
+              ClearFlowsMessage.class,
+              (to, request) -> to.command(new SwitchCommand.ClearRules(request.dpid()))));
 
-  private final ApiContext backend;
+  private final ReplicatedState state;
+  private final RemoteApps apps;
   private final Session session;
   private final Semaphore room = new Semaphore(MAX_UNSENT_BYTES);
   private volatile Subscription subscription;
   private volatile boolean decode;
   private volatile Optional<Subscriber> subscriber = Optional.empty();
 
-  private PacketSocket(ApiContext backend, Session session) {
-    this.backend = backend;
+  private PacketSocket(ReplicatedState state, RemoteApps apps, Session session) {
+    this.state = state;
+    this.apps = apps;
     this.session = session;
     session.setMaxTextMessageSize(MAX_SUBSCRIPTION_BYTES);
     session.setIdleTimeout(IDLE);
   }
 
-  static void register(RoutesConfig routes, ApiContext backend) {
+  static void register(RoutesConfig routes, ReplicatedState state, RemoteApps apps) {
     routes.get(
         PATH,
         context -> {
-          throw new Problem(426, "Upgrade required", "connect with a WebSocket", List.of());
+          throw new ApiException(426, "connect with a WebSocket");
         },
-        new Guard.Least(Role.OPERATOR));
+        new Authenticator.MinimumRole(Role.OPERATOR));
     AtomicInteger open = new AtomicInteger();
     routes.wsBeforeUpgrade(PATH, context -> admit(open.get()));
     routes.ws(
@@ -107,7 +115,7 @@ final class PacketSocket implements Subscriber.Outlet {
           socket.onConnect(
               ws -> {
                 open.incrementAndGet();
-                ws.attribute(ATTRIBUTE, new PacketSocket(backend, ws.session));
+                ws.attribute(ATTRIBUTE, new PacketSocket(state, apps, ws.session));
               });
           socket.onMessage(ws -> of(ws).read(ws.message()));
           socket.onBinaryMessage(ws -> of(ws).refuse("messages must be text, in JSON"));
@@ -132,20 +140,15 @@ final class PacketSocket implements Subscriber.Outlet {
 
   private static <T> BiConsumer<PacketSocket, JsonNode> handler(
       Class<T> type, BiConsumer<PacketSocket, T> code) {
-    var reader = Json.TYPES.checkingReader(type);
-    return (socket, json) -> {
-      List<FieldError> errors = new ArrayList<>();
-      Optional<T> read = reader.apply(json, errors);
-      Problem.check(errors);
-      code.accept(socket, read.orElseThrow());
-    };
+    Function<JsonNode, T> reader = Json.requestReader(type);
+    return (socket, json) -> code.accept(socket, reader.apply(json));
   }
 
   // ---- from the app
 
   private void read(String text) {
     try {
-      JsonNode json = Api.Request.JSON.readTree(text);
+      JsonNode json = HttpRequest.STRICT_JSON.readTree(text);
       (json.isArray() ? json : List.of(json)).forEach(this::handle);
     } catch (JsonProcessingException e) {
       refuse("the message is not JSON: " + quote(e.getOriginalMessage()));
@@ -156,19 +159,20 @@ final class PacketSocket implements Subscriber.Outlet {
     String type = message.path("type").asText();
     try {
       if (!HANDLERS.containsKey(type)) {
-        throw Problem.badRequest("type", "unknown" + Spelling.hint(quote(type), HANDLERS.keySet()));
+        throw ApiException.badRequest(
+            "type", "unknown" + Spelling.hint(quote(type), HANDLERS.keySet()));
       }
       checkArgument(
           type.equals("subscribe") == subscriber.isEmpty(),
           "the first message, and only that, must have the type subscribe");
       HANDLERS.get(type).accept(this, ((ObjectNode) message).without("type"));
-    } catch (Problem | IllegalArgumentException e) {
+    } catch (ApiException | IllegalArgumentException e) {
       String why = quote(e.getMessage()).replaceFirst("^body: ", "");
       if (subscriber.isEmpty()) {
         end(why);
         return;
       }
-      tell("error", "%s: %s; in %s".formatted(quote(type), why, quote(message)));
+      sendNotice("error", "%s: %s; in %s".formatted(quote(type), why, quote(message)));
       if (type.equals("answer")) {
         subscriber.get().answer(message.path("id").asLong(), Verdict.PASS);
       }
@@ -179,7 +183,7 @@ final class PacketSocket implements Subscriber.Outlet {
     if (subscriber.isEmpty()) {
       end(why);
     } else {
-      tell("error", why);
+      sendNotice("error", why);
     }
   }
 
@@ -187,25 +191,26 @@ final class PacketSocket implements Subscriber.Outlet {
     return Ascii.truncate(Objects.toString(text), LONGEST_QUOTE, " ...");
   }
 
-  private void subscribe(SubscribeSent sent) {
-    subscription = sent.subscription();
-    decode = sent.decode();
+  private void subscribe(SubscribeMessage request) {
+    subscription = request.subscription();
+    decode = request.decode();
     session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
-    subscriber = Optional.of(backend.apps().remote.subscribe(subscription, this));
+    subscriber = Optional.of(apps.subscribe(subscription, this));
   }
 
-  private void answer(AnswerSent sent) {
-    subscriber.orElseThrow().answer(sent.id(), sent.verdict());
+  private void answer(AnswerMessage request) {
+    subscriber.orElseThrow().answer(request.id(), request.verdict());
   }
 
-  private void addFlow(FlowSent sent) {
-    DatapathId dpid = sent.dpid().orElseThrow(() -> Problem.badRequest("dpid", "is missing"));
-    checkArgument(sent.cookie().value() == 0, "cookie: an ephemeral rule has that of its app");
-    command(new SwitchCommand.InstallRule(sent.on(dpid)));
+  private void addFlow(FlowRequest request) {
+    DatapathId dpid =
+        request.dpid().orElseThrow(() -> ApiException.badRequest("dpid", "is missing"));
+    checkArgument(request.cookie().value() == 0, "cookie: an ephemeral rule has that of its app");
+    command(new SwitchCommand.InstallRule(request.toRule(dpid)));
   }
 
   private void command(SwitchCommand command) {
-    backend.requireKnown(command.dpid());
+    state.requireKnown(command.dpid());
     subscriber.orElseThrow().send(command);
   }
 
@@ -218,7 +223,7 @@ final class PacketSocket implements Subscriber.Outlet {
 
   @Override
   public void subscribed() {
-    send(Map.of("type", "subscribed", "replica", backend.cluster().local()));
+    send(Map.of("type", "subscribed", "replica", state.cluster().local()));
   }
 
   @Override
@@ -233,22 +238,22 @@ final class PacketSocket implements Subscriber.Outlet {
 
   @Override
   public void warn(String message) {
-    tell("warning", message);
+    sendNotice("warning", message);
   }
 
   @Override
   public void end(String reason) {
-    tell("end", reason);
+    sendNotice("end", reason);
     session.close(FOR_GOOD, "", Callback.NOOP);
   }
 
   @Override
   public void leave(String reason) {
-    tell("end", reason);
+    sendNotice("end", reason);
     session.close(StatusCode.TRY_AGAIN_LATER, "", Callback.NOOP);
   }
 
-  private void tell(String type, String message) {
+  private void sendNotice(String type, String message) {
     send(Map.of("type", type, "message", message));
   }
 

@@ -1,195 +1,245 @@
 package io.vantage.server.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
-import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
-import com.google.common.reflect.ClassPath;
+import com.google.common.net.InetAddresses;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
-import io.vantage.cluster.tls.Tls;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.path.Paths;
+import io.vantage.seer.elector.Seer;
+import io.vantage.server.admin.Alarms;
+import io.vantage.server.admin.AppLogs;
+import io.vantage.server.admin.AuditLog;
+import io.vantage.server.admin.ClusterHealth;
+import io.vantage.server.admin.FlowRules;
+import io.vantage.server.admin.Health;
+import io.vantage.server.admin.HostFinder;
+import io.vantage.server.admin.IntentStore;
+import io.vantage.server.admin.Maintenance;
+import io.vantage.server.admin.ManualMoves;
+import io.vantage.server.admin.PortCounterReader;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.RulesOnSwitches;
+import io.vantage.server.admin.SeerControl;
+import io.vantage.server.admin.SwitchAccess;
+import io.vantage.server.admin.Tracers;
+import io.vantage.server.api.AccessApi;
+import io.vantage.server.api.AlarmApi;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppMapApi;
+import io.vantage.server.api.BackupApi;
+import io.vantage.server.api.ConfigurationApi;
+import io.vantage.server.api.CounterApi;
+import io.vantage.server.api.DocumentationApi;
+import io.vantage.server.api.EventApi;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.GroupApi;
+import io.vantage.server.api.HealthApi;
+import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.api.IntentApi;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.MeterApi;
+import io.vantage.server.api.MetricsApi;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PortApi;
+import io.vantage.server.api.ProblemDetails;
+import io.vantage.server.api.ReplicaApi;
+import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.TraceApi;
+import io.vantage.server.api.UpgradeApi;
+import io.vantage.server.api.schema.Document;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.NodeSettings.HttpSettings;
-import io.vantage.server.openapi.Description;
-import io.vantage.server.openapi.Document;
-import io.vantage.server.openapi.Needs;
-import io.vantage.server.openapi.Role;
-import io.vantage.server.openapi.Route;
-import io.vantage.server.page.WebPage;
-import io.vantage.server.rest.Problem.ProblemAnswer;
+import io.vantage.server.events.Subscribers;
+import io.vantage.server.http.Auditor;
+import io.vantage.server.http.Authenticator;
+import io.vantage.server.http.ConcurrencyLimit;
+import io.vantage.server.http.HttpServer;
+import io.vantage.server.http.Https;
+import io.vantage.server.http.Router;
+import io.vantage.server.http.WebUi;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
-import java.io.IOException;
+import io.vantage.server.switches.Queues;
+import io.vantage.server.switches.SwitchRequests;
 import java.io.UncheckedIOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/** The REST API of a replica. */
+/** Serves the REST API and the web UI of a replica. It connects all resources with their parts. */
 public final class RestServer implements AutoCloseable {
-  private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
-
   private static final String DESCRIPTION =
-      "Every replica serves the whole API. Reads return what this replica has applied; changes are"
+      "Every replica serves the whole API. Reads return what this replica has applied, and changes are"
           + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
 
-  /** The documentation of all operations. */
-  @Description("Documentation of this API.")
-  record DescriptionResource(Supplier<ObjectNode> document) {
-    @Needs(Role.ANYONE)
-    @Route(value = "GET docs", answers = "text/html", replicated = false)
-    @Description("Returns this documentation as an interactive page")
-    void getDocs(Context context) throws IOException {
-      context.contentType("text/html; charset=utf-8");
-      context.header(
-          "Content-Security-Policy",
-          "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline';"
-              + " style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'");
-      context.result(Resources.toByteArray(DescriptionResource.class.getResource("docs.html")));
-    }
+  /** The parts of a replica that exist without servers, and so in simulations too. */
+  public record Services(
+      ReplicatedState state,
+      Seer seer,
+      AppControl apps,
+      Backups backups,
+      Paths paths,
+      Subscribers events) {}
 
-    @Needs(Role.ANYONE)
-    @Route(value = "GET openapi.json", replicated = false)
-    @Description("Returns this documentation as OpenAPI")
-    ObjectNode getOpenApi() {
-      return document.get();
-    }
-  }
+  /**
+   * The parts of a replica that talk to switches.
+   *
+   * @param isUnreachable whether a replica does not respond to this one
+   */
+  public record Switches(
+      SwitchAccess access,
+      SwitchRequests requests,
+      Queues queues,
+      RulesOnSwitches rules,
+      PortCounterReader counters,
+      Predicate<ReplicaId> isUnreachable) {}
 
-  private final EventsResource events;
-  private final CompletableFuture<String> url = new CompletableFuture<>();
+  private final NodeSettings settings;
+  private final Services services;
+  private final Switches switches;
+  private final Identity identity;
+  private final ClusterHealth health;
   private final HttpServer server;
 
   /**
-   * Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound.
+   * Starts listening.
    *
-   * @param more resources of other packages
+   * @throws UncheckedIOException if the address cannot be bound
    */
-  public RestServer(ApiContext backend, Identity identity, Record... more) {
-    this(backend, identity, new EventsResource(backend, EventsResource.Limits.DEFAULTS), more);
-  }
-
-  RestServer(ApiContext backend, Identity identity, EventsResource events, Record... more) {
-    this.events = events;
-    HttpSettings http = backend.settings().http();
+  public RestServer(
+      NodeSettings settings,
+      Identity identity,
+      Services services,
+      Switches switches,
+      Supplier<Health> ownHealth) {
+    this.settings = settings;
+    this.identity = identity;
+    this.services = services;
+    this.switches = switches;
+    CompletableFuture<String> url = new CompletableFuture<>();
+    this.health = new ClusterHealth(services.state.cluster(), ownHealth, switches.access, url);
+    HttpSettings http = settings.http();
     boolean local = NodeSettings.isLoopback(http.bind());
-    server =
+    this.server =
         new HttpServer(
             http.bind(),
             http.port(),
-            name -> names(backend).anyMatch(name::equalsIgnoreCase),
-            local ? Optional.empty() : Optional.of(tls(identity)),
-            routes -> register(routes, backend, identity, more));
-    url.complete(
-        (local ? "http://" : "https://") + HostAndPort.fromParts(host(backend), server.port()));
+            name -> hostNames().anyMatch(name::equalsIgnoreCase),
+            origin -> false,
+            local ? Optional.empty() : Optional.of(Https.context(identity)),
+            this::register);
+    url.complete((local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port()));
   }
 
-  private static Stream<String> names(ApiContext backend) {
-    HttpSettings http = backend.settings().http();
+  private void register(RoutesConfig routes) {
+    ReplicatedState state = services.state;
+    Cluster cluster = state.cluster();
+    AppControl apps = services.apps;
+    AuditLog auditLog = new AuditLog(cluster, settings.dataDirectory());
+    Auditor auditor = new Auditor(auditLog, cluster.local());
+    Tokens tokens = new Tokens(state.network(), identity::token, Clock.systemUTC());
+    Authenticator authenticator = new Authenticator(tokens, auditor, cluster::isUpToDate);
+    authenticator.register(routes);
+    WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
+    PacketSocket.register(routes, state, apps.remote);
+
+    SeerControl seer = new SeerControl(state, services.seer, apps::strategies);
+    HostFinder hosts = new HostFinder(state, apps);
+    ManualMoves moves =
+        new ManualMoves(
+            state, switches.access, services.seer::movesLeaders, settings.transferTimeout());
+    SwitchResource switchResource = new SwitchResource(state, switches.access, moves);
+    PartitionResource partitions = new PartitionResource(state, moves);
+    Maintenance maintenance = new Maintenance(state, health, switches.access);
+    FlowRules flows = new FlowRules(state, switches.rules, switches.requests, apps.remote);
+    ConcurrencyLimit counterStreams =
+        ConcurrencyLimit.of(CounterResource.MAX_STREAMS, "subscribers already follow the counters");
+    Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemDetails.class);
+    Supplier<ObjectNode> openApi = Suppliers.memoize(document::toJson);
+
+    Router router = new Router(routes, document, state, health, auditor);
+    router.add("switches", SwitchApi.class, switchResource);
+    router.add("ports", PortApi.class, new PortResource(state, switches.requests, switches.queues));
+    router.add(
+        "topology",
+        TopologyApi.class,
+        new TopologyResource(state, switchResource, hosts, services.paths));
+    router.add("flows", FlowApi.class, new FlowResource(state, flows));
+    router.add("groups", GroupApi.class, new GroupResource(state, switches.requests));
+    router.add("meters", MeterApi.class, new MeterResource(state, switches.requests));
+    router.add("intents", IntentApi.class, new IntentResource(new IntentStore(state), hosts, apps));
+    router.add(
+        "trace", TraceApi.class, new TraceResource(new Tracers(state, apps, switches.rules)));
+    router.add(
+        "alarms",
+        AlarmApi.class,
+        new Alarms(state, health, switches.access, switches.isUnreachable)::list);
+    router.addPerRequest(
+        "counters",
+        CounterApi.class,
+        http -> new CounterResource(switches.counters, counterStreams, http));
+    router.addPerRequest("events", EventApi.class, services.events::serve);
+    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster)));
+    router.add("maps", AppMapApi.class, new AppMapResource(state.network()));
+    router.add(
+        "replicas", ReplicaApi.class, new ReplicaResource(settings, maintenance, partitions));
+    router.add("partitions", PartitionApi.class, partitions);
+    router.add("seer", SeerApi.class, new SeerResource(seer));
+    router.add("upgrade", UpgradeApi.class, new UpgradeResource(cluster, state.network()));
+    router.add(
+        "configuration",
+        ConfigurationApi.class,
+        new ConfigurationResource(state, seer, services.backups.isInternalKey()));
+    router.add("backup", BackupApi.class, new BackupResource(services.backups, seer));
+    router.addPerRequest(
+        "access",
+        AccessApi.class,
+        http -> new AccessResource(settings, cluster, identity, authenticator, auditLog, http));
+    router.addPerRequest("health", HealthApi.class, http -> () -> reportHealth(http));
+    router.add(
+        "metrics", MetricsApi.class, new MetricsResource(state, health, apps, services.seer));
+    router.addPerRequest(
+        "documentation", DocumentationApi.class, http -> new DocumentationResource(openApi, http));
+  }
+
+  private HealthResponse reportHealth(Context http) {
+    HealthResponse response = health.local();
+    http.status(response.ready() ? 200 : ApiException.UNAVAILABLE);
+    return response;
+  }
+
+  private Stream<String> hostNames() {
     return Streams.concat(
-        Stream.of(http.bind()),
-        http.names().stream(),
-        backend.cluster().members().stream().map(Replica::host));
+        Stream.of(settings.http().bind()),
+        settings.http().names().stream(),
+        services.state.cluster().members().stream().map(Replica::host));
   }
 
-  private static SslContextFactory.Server tls(Identity identity) {
-    SslContextFactory.Server factory = new SslContextFactory.Server();
-    use(identity.keys(), factory);
-    identity.onChange(
-        keys -> {
-          try {
-            factory.reload(same -> use(keys, same));
-          } catch (Exception e) {
-            throw new IllegalStateException("HTTPS cannot use the new certificate", e);
-          }
-        });
-    return factory;
-  }
-
-  private static void use(Identity.Keys keys, SslContextFactory factory) {
-    try {
-      KeyStore store = KeyStore.getInstance(Tls.IN_MEMORY);
-      store.load(null, null);
-      store.setKeyEntry(
-          "replica", keys.key(), new char[0], keys.chain().toArray(X509Certificate[]::new));
-      factory.setKeyStore(store);
-      factory.setKeyStorePassword("");
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("HTTPS cannot use the certificate", e);
-    }
-  }
-
-  /** Returns the host for browsers; if bound to all addresses, the one that other replicas use. */
-  private static String host(ApiContext backend) {
-    String bind = backend.settings().http().bind();
-    return WILDCARDS.contains(bind)
-        ? backend.cluster().members().stream()
-            .filter(member -> member.id().equals(backend.cluster().local()))
-            .findFirst()
-            .map(Replica::host)
-            .orElse(bind)
-        : bind;
-  }
-
-  private void register(
-      RoutesConfig routes, ApiContext backend, Identity identity, Record... more) {
-    AuditResource audit = new AuditResource(backend.cluster(), backend.settings().dataDirectory());
-    Tokens tokens = new Tokens(backend.network(), identity::token, Clock.systemUTC());
-    Guard guard = new Guard(tokens, audit, backend.cluster()::isUpToDate);
-    guard.register(routes);
-    WebPage.register(routes, new Guard.Least(Role.ANYONE));
-    PacketSocket.register(routes, backend);
-    Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemAnswer.class);
-    Api api = new Api(routes, document, Optional.of(backend), Optional.of(audit));
-    List<Object> resources = new ArrayList<>(List.of(events, new ClusterResource(backend, url)));
-    resources.add(new DescriptionResource(Suppliers.memoize(document::toJson)));
-    resources.addAll(List.of(audit, new AccessResource(backend, identity, guard)));
-    resources.addAll(plainResources(backend));
-    resources.addAll(List.of(more));
-    resources.sort(Comparator.comparing(RestServer::tag));
-    for (Object each : resources) {
-      api.add(tag(each), each.getClass().getAnnotation(Description.class).value(), each);
-    }
-  }
-
-  /** Returns {@code flows} for a {@code FlowsResource}. */
-  private static String tag(Object resource) {
-    return Ascii.toLowerCase(resource.getClass().getSimpleName().replace("Resource", ""));
-  }
-
-  /** Creates every resource of this package that needs only the context. */
-  private static List<Object> plainResources(ApiContext backend) {
-    URL[] module = {RestServer.class.getProtectionDomain().getCodeSource().getLocation()};
-    List<Object> resources = new ArrayList<>();
-    try (URLClassLoader alone = new URLClassLoader(module, null)) { // the whole class path is slow
-      for (var each : ClassPath.from(alone).getTopLevelClasses(RestServer.class.getPackageName())) {
-        if (each.getName().endsWith("Resource")) {
-          for (var constructor : Class.forName(each.getName()).getDeclaredConstructors()) {
-            if (List.of(constructor.getParameterTypes()).equals(List.of(ApiContext.class))) {
-              resources.add(constructor.newInstance(backend));
-            }
-          }
-        }
-      }
-    } catch (IOException | ReflectiveOperationException e) {
-      throw new IllegalStateException("the resources of the API cannot be created", e);
-    }
-    return resources;
+  /** Returns the host for browsers. If the server listens everywhere, it is the replica's own. */
+  private String publicHost() {
+    String bind = settings.http().bind();
+    boolean everywhere =
+        InetAddresses.isInetAddress(bind) && InetAddresses.forString(bind).isAnyLocalAddress();
+    return services.state.cluster().members().stream()
+        .filter(replica -> everywhere && replica.id().equals(settings.replica()))
+        .findFirst()
+        .map(Replica::host)
+        .orElse(bind);
   }
 
   /** Returns the bound port, also if port 0 was requested. */
@@ -199,7 +249,7 @@ public final class RestServer implements AutoCloseable {
 
   @Override
   public void close() {
-    events.close();
+    services.events.close();
     server.close();
   }
 }

@@ -1,10 +1,8 @@
 /**
- * The REST API under {@code /api/v1}: reads this replica's view of the network, and forwards
- * changes to the leader. Requests run on the HTTP server's threads, which may wait (with a
- * deadline), never on those of the cluster or of switches.
+ * The server side of the REST API. A resource implements an interface of {@code api}: it calls the
+ * part of the replica that does the work, and maps the result to the response.
  *
- * <p>A resource is a class with its operations and their records; {@link
- * io.vantage.server.rest.RestServer} registers it. {@code Json} says how types of the model look in
- * JSON.
+ * <p>To add an operation, declare it in the interface and implement it in the resource. {@link
+ * io.vantage.server.rest.RestServer} lists all resources.
  */
 package io.vantage.server.rest;

@@ -88,7 +88,7 @@ public final class Identity {
   private static Credentials credentialsOf(NodeSettings settings) throws IOException {
     if (settings.credentials().isEmpty() && !settings.isOnOneMachine()) {
       throw new IOException(
-          "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage init' beside the configuration file"
+          "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage cluster init' beside the configuration file"
               .formatted(settings.replica()));
     }
     // Each user of sudo has a token of their own, since they keep it for good.
@@ -209,7 +209,7 @@ public final class Identity {
       listeners.forEach(listener -> listener.accept(keys()));
     } else if (Credentials.endsSoon(own)) {
       daily.warn(
-          "this replica's certificate ends at {}; see 'vantage certificates --help'",
+          "this replica's certificate ends at {}; see 'vantage certificate list --help'",
           own.getNotAfter().toInstant());
     }
     if (token.refresh()) {

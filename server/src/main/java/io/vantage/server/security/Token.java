@@ -1,7 +1,8 @@
 package io.vantage.server.security;
 
 import com.google.common.base.Splitter;
-import io.vantage.server.openapi.Role;
+import io.vantage.server.api.TokenKind;
+import io.vantage.server.api.schema.Role;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
@@ -18,21 +19,9 @@ public record Token(
     String hash,
     String name,
     Role role,
-    Kind kind,
+    TokenKind kind,
     Optional<Instant> expires,
     Optional<String> maker) {
-  /** How a token has come about. */
-  public enum Kind {
-    /** The administrator's, from a replica's file. */
-    FILE,
-    /** Created by an administrator. */
-    ISSUED,
-    /** Part of a link; admits nobody, but can be exchanged for a session once. */
-    LINK,
-    /** That of a browser. */
-    SESSION
-  }
-
   private static final String NONE = "-";
 
   boolean isValidAt(Instant now) {
@@ -61,7 +50,7 @@ public record Token(
               hash,
               words.get(0),
               Role.valueOf(words.get(1)),
-              Kind.valueOf(words.get(2)),
+              TokenKind.valueOf(words.get(2)),
               expires,
               Optional.of(words.get(4)).filter(maker -> !maker.equals(NONE))));
     } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {

@@ -9,7 +9,8 @@ import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommand.ReplaceConfiguration;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.StaleVersionException;
-import io.vantage.server.openapi.Role;
+import io.vantage.server.api.TokenKind;
+import io.vantage.server.api.schema.Role;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
         hash(administrator.get()),
         ADMIN,
         Role.ADMINISTRATOR,
-        Token.Kind.FILE,
+        TokenKind.FILE,
         Optional.empty(),
         Optional.empty());
   }
@@ -101,11 +102,11 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
     List<Token> all = list();
     if (all.stream().anyMatch(token -> token.name().equals(name))) {
       return refused("there is a token named " + name + "; revoke it first");
-    } else if (all.stream().filter(token -> token.kind() == Token.Kind.ISSUED).count()
+    } else if (all.stream().filter(token -> token.kind() == TokenKind.ISSUED).count()
         >= MAX_ISSUED) {
       return refused("there are " + MAX_ISSUED + " tokens; revoke one first");
     }
-    return create(name, role, Token.Kind.ISSUED, life.map(now()::plus), Optional.empty());
+    return create(name, role, TokenKind.ISSUED, life.map(now()::plus), Optional.empty());
   }
 
   private Instant now() {
@@ -126,7 +127,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
     Instant end = now().plus(LOGIN);
     List<Token> oldest =
         stored()
-            .filter(token -> token.name().equals(maker.name()) && token.kind() != Token.Kind.ISSUED)
+            .filter(token -> token.name().equals(maker.name()) && token.kind() != TokenKind.ISSUED)
             .sorted(Comparator.comparing((Token token) -> token.expires().orElse(end)).reversed())
             .skip(MAX_LOGINS - 1)
             .toList();
@@ -137,7 +138,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
                 create(
                     maker.name(),
                     maker.role(),
-                    Token.Kind.LINK,
+                    TokenKind.LINK,
                     expires,
                     Optional.of(maker.hash())));
   }
@@ -147,11 +148,11 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
     return commit(new ReplaceConfiguration(KEY_PREFIX + link.hash(), link.text(), Optional.empty()))
         .thenCompose(
             used ->
-                create(link.name(), link.role(), Token.Kind.SESSION, link.expires(), link.maker()));
+                create(link.name(), link.role(), TokenKind.SESSION, link.expires(), link.maker()));
   }
 
   private CompletableFuture<Created> create(
-      String name, Role role, Token.Kind kind, Optional<Instant> expires, Optional<String> maker) {
+      String name, Role role, TokenKind kind, Optional<Instant> expires, Optional<String> maker) {
     String secret = Credentials.newToken();
     Token token = new Token(hash(secret), name, role, kind, expires, maker);
     return revoke(stored().filter(old -> !old.isValidAt(clock.instant())).toList())

@@ -1,6 +1,6 @@
 // Changes made through the page, and the messages about them.
 
-import { Refusal, change } from "./api.js";
+import { askEmulator, Refusal, change } from "./api.js";
 import { byId, element } from "./dom.js";
 
 const KEPT_MESSAGES = 30;
@@ -68,16 +68,16 @@ export function removeIntent(button, id, name) {
   });
 }
 
-export function delayReplica(button, replica, extraMs) {
+export function delayReplica(wanUrl, button, replica, extraMs) {
   return attempt(button, async () => {
-    await change("PUT", `wan/ends/${encodeURIComponent(replica)}`, { extraMs });
+    await askEmulator(wanUrl, "PUT", `/endpoints/${encodeURIComponent(replica)}`, { extraMs });
     return extraMs === 0 ? `removed the added delay of ${replica}` : `added ${extraMs} ms to all traffic to ${replica}`;
   });
 }
 
-export function healNetwork(button) {
+export function healNetwork(wanUrl, button) {
   return attempt(button, async () => {
-    await change("DELETE", "wan/disturbances");
+    await askEmulator(wanUrl, "DELETE", "/disturbances");
     return "removed all disturbances of the emulated network";
   });
 }

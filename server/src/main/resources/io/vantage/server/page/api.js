@@ -56,3 +56,11 @@ export async function change(method, path, body) {
     : { method, headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
   return (await request(path, options, 30000)).json();
 }
+
+/** Sends a request to the WAN emulator, which is another server. It gets no token, because it needs none. */
+export async function askEmulator(url, method, path, body) {
+  const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+  const response = await fetch(`${url}${API}wan${path}`, { method, ...content, signal: AbortSignal.timeout(4000), cache: "no-store" });
+  if (!response.ok) throw new Refusal(response.status, await response.json().catch(() => ({})));
+  return response.json();
+}

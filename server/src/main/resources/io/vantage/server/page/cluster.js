@@ -13,9 +13,9 @@ export function replicaButton(id, looks, select) {
     sign(looks.get(id) ?? NOBODY), id);
 }
 
-function health({ answers, ready, reasons }) {
+function health({ reachable, ready, reasons }) {
   return element("span", { class: `state ${ready ? "good" : "bad"}` },
-    ready ? "✓ ready" : answers === false ? "✕ not responding" : `! ${reasons.join("; ")}`);
+    ready ? "✓ ready" : reachable === false ? "✕ not responding" : `! ${reasons.join("; ")}`);
 }
 
 /** Returns what a replica leads, in words. */
@@ -24,7 +24,7 @@ export function leadership({ leads, drained }) {
 }
 
 export function showReplicas(container, network, looks, select) {
-  const rows = network.members.map(({ id, answers, ready, reasons, url, leads, drained }) => ({ id, answers, ready, reasons, url, leads, drained }));
+  const rows = network.members.map(({ id, reachable, ready, reasons, url, leads, drained }) => ({ id, reachable, ready, reasons, url, leads, drained }));
   fill(container, [rows, network.self], () => table("Replicas", ["replica", "health", "leads", "page"],
     rows.map(row => [
       replicaButton(row.id, looks, select),
@@ -35,8 +35,8 @@ export function showReplicas(container, network, looks, select) {
 }
 
 export function showAlarms(container, network) {
-  const rows = network.alarms.map(({ dpid, port, what }) =>
-    [dpid ? `${network.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "cluster", what]);
+  const rows = network.alarms.map(({ dpid, port, message }) =>
+    [dpid ? `${network.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "cluster", message]);
   fill(container, rows, () => rows.length === 0 ? "none" : table("Alarms", ["place", "alarm"], rows));
 }
 
@@ -50,7 +50,7 @@ let showsUnused = false;
 /** Shows the leader of each partition in use, with buttons to move it to another replica. */
 export function showPartitions(container, network, looks) {
   const rows = network.partitions.map(({ id, leader, switches }) => ({ id, leader, switches }));
-  const members = network.members.map(({ id, answers }) => ({ id, answers }));
+  const members = network.members.map(({ id, reachable }) => ({ id, reachable }));
   const unused = rows.filter(row => !isInUse(row)).length;
   const toggle = () => {
     showsUnused = !showsUnused;
@@ -64,7 +64,7 @@ export function showPartitions(container, network, looks) {
   ]);
 }
 
-function leaderButton(partition, { id, answers }, looks) {
+function leaderButton(partition, { id, reachable }, looks) {
   const key = { type: "button", "data-key": `${partition.id} ${id}` };
   if (partition.leader === id) {
     return element("button", { ...key, class: "leads", "aria-disabled": "true", "aria-label": `${id} leads ${partition.id}` },
@@ -73,7 +73,7 @@ function leaderButton(partition, { id, answers }, looks) {
   return element("button", {
     ...key,
     class: "move",
-    disabled: !answers,
+    disabled: !reachable,
     "aria-label": `Move the leadership of ${partition.id} to ${id}`,
     onclick: event => moveLeader(event.currentTarget, partition.id, id),
   }, "move");
@@ -90,7 +90,7 @@ export function showApps(container, network) {
   const rows = network.apps.map(app => ({
     name: app.name,
     order: app.order ?? "-",
-    wanted: app.wanted,
+    desiredState: app.desiredState,
     version: app.version || "built in",
     states: Object.entries(app.replicas).map(([id, { state, reason }]) => ({ id, state, reason })),
     warnings: app.warnings ?? [],
@@ -100,7 +100,7 @@ export function showApps(container, network) {
       row.name,
       row.order,
       row.version,
-      row.wanted,
+      row.desiredState,
       onReplicas(row.states),
       appButton(row),
     ])),
@@ -109,8 +109,8 @@ export function showApps(container, network) {
   ]);
 }
 
-function appButton({ name, wanted }) {
-  const [word, state] = wanted === "running" ? ["Stop", "stopped"] : ["Start", "running"];
+function appButton({ name, desiredState }) {
+  const [word, state] = desiredState === "running" ? ["Stop", "stopped"] : ["Start", "running"];
   return element("button", {
     type: "button",
     "data-key": `app ${name}`,

@@ -215,10 +215,10 @@ export class Details {
     const member = this.#network.members.find(each => each.id === id);
     if (!member) return null;
     const measured = this.#network.seer?.replicas.find(each => each.id === id);
-    const { answers, ready, reasons, url, leads, drained } = member;
+    const { reachable, ready, reasons, url, leads, drained } = member;
     const load = measured && [measured.cpu, measured.memory].map(share => (share == null ? null : Math.round(share * 20) * 5));
     const switches = [...this.#network.switches.values()].filter(sw => this.#network.leaderOf(sw) === id).length;
-    return { answers, ready, reasons, url, leads, drained, switches, load, delays: measured?.replicaRttMs ?? {} };
+    return { reachable, ready, reasons, url, leads, drained, switches, load, delays: measured?.replicaRttMs ?? {} };
   }
 
   #replica(id, data) {

@@ -174,9 +174,9 @@ function drawBox(context, [x, y], [width, height], fill, edge, edgeWidth) {
   paint(context, fill, edge, edgeWidth);
 }
 
-function drawReplica(context, { id, at: [x, y], size, text, font, look, answers }, { selected }, colours) {
+function drawReplica(context, { id, at: [x, y], size, text, font, look, reachable }, { selected }, colours) {
   const isChosen = selected?.kind === "replica" && selected.id === id;
-  context.setLineDash(answers === false ? [4, 3] : []);
+  context.setLineDash(reachable === false ? [4, 3] : []);
   drawBox(context, [x, y], size, colours.panel, isChosen ? colours.accent : look.colour, isChosen ? 4 : size[1] / 11);
   context.setLineDash([]);
   context.beginPath();

@@ -148,9 +148,9 @@ function showCluster() {
   fill(byId("self"), [network.self, network.ready, network.lost], () => [
     sign(looks.get(network.self)), element("span", {}, `${network.self} ${network.ready ? "is ready" : "is not ready"}`)]);
   const used = network.partitions.filter(isInUse).map(({ id }) => id);
-  const members = network.members.map(({ id, answers, leads }) => [id, answers, leads.filter(each => used.includes(each))]);
-  fill(byId("legend"), members, () => members.map(([id, answers, leads]) => element("li", {}, sign(looks.get(id)),
-    answers === false ? `${id} does not answer` : `${id}${leads.length > 0 ? ` leads ${leads.join(", ")}` : ""}`)));
+  const members = network.members.map(({ id, reachable, leads }) => [id, reachable, leads.filter(each => used.includes(each))]);
+  fill(byId("legend"), members, () => members.map(([id, reachable, leads]) => element("li", {}, sign(looks.get(id)),
+    reachable === false ? `${id} does not answer` : `${id}${leads.length > 0 ? ` leads ${leads.join(", ")}` : ""}`)));
   showReplicas(byId("replicas"), network, looks, select);
   showPartitions(byId("partitions"), network, looks);
   showMap();
@@ -160,7 +160,7 @@ let drawn = "";
 
 /** Redraws the map only if what it shows has changed. */
 function showMap() {
-  const state = JSON.stringify([network.members.map(({ id, answers }) => [id, answers]), network.partitions.map(({ leader }) => leader)]);
+  const state = JSON.stringify([network.members.map(({ id, reachable }) => [id, reachable]), network.partitions.map(({ leader }) => leader)]);
   if (state !== drawn) {
     drawn = state;
     layout.update(network);

@@ -1,6 +1,6 @@
 // The page's data: read from the replica, and again when its events report a change.
 
-import { Refusal, follow, read, readText } from "./api.js";
+import { askEmulator, Refusal, follow, read, readText } from "./api.js";
 import { changes, lostLinks, point } from "./changes.js";
 import { Counters } from "./counters.js";
 import { readPlaces } from "./places.js";
@@ -10,7 +10,7 @@ const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
 const STRUCTURE_MILLIS = 10000;
 const LOST_AFTER_FAILURES = 2;
 /** A replica without a report yet; null means that it is unknown whether it answers. */
-const NOT_HEARD_OF = { answers: null, ready: false, reasons: ["no report yet"] };
+const NOT_HEARD_OF = { reachable: null, ready: false, reasons: ["no report yet"] };
 
 /** Returns s1 for datapath ID 1; keeps long IDs. */
 function plainName(id) {
@@ -57,6 +57,7 @@ export class Network extends EventTarget {
   intents = [];
   /** The emulated network; null in a real one. */
   wan = null;
+  wanUrl = undefined;
   answerMillis = null;
   lost = false;
   #failures = 0;
@@ -119,6 +120,7 @@ export class Network extends EventTarget {
       this.answerMillis = performance.now() - start;
       this.self = cluster.replica;
       this.ready = cluster.ready;
+      this.wanUrl = cluster.wanUrl;
       this.partitions = cluster.partitions;
       this.#replicas = cluster.replicas;
       this.#joinMembers();
@@ -230,14 +232,11 @@ export class Network extends EventTarget {
 
   /** Reads the emulated network; returns false, which ends the periodic reads, if there is none. */
   async #readWan() {
-    try {
-      const before = this.wan;
-      this.wan = await read("wan");
-      if (before?.topology !== this.wan.topology) this.#readStructureSoon(); // for its places
-    } catch (failure) {
-      if (failure instanceof Refusal && failure.status === 404) return false;
-      throw failure;
-    }
+    if (this.self === "") await this.readCluster();
+    if (!this.wanUrl) return this.self === "";
+    const before = this.wan;
+    this.wan = await askEmulator(this.wanUrl, "GET", "");
+    if (before?.topology !== this.wan.topology) this.#readStructureSoon(); // for its sites
     this.#tell("wan");
     return true;
   }

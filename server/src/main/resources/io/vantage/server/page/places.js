@@ -8,8 +8,8 @@ function isPlace(place) {
 
 /** Returns the places that are stored in the configuration as JSON, and else those of the emulated network, if any. */
 export function readPlaces(configuration, wan) {
-  const sites = (wan?.switches ?? []).filter(isPlace).map(({ id, place, latitude, longitude }) => [id, { name: place, latitude, longitude }]);
-  const replicas = (wan?.replicas ?? []).map(({ id, place }) => [id, sites.find(([, site]) => site.name === place)?.[1]]);
+  const sites = (wan?.switches ?? []).filter(isPlace).map(({ id, site, latitude, longitude }) => [id, { name: site, latitude, longitude }]);
+  const replicas = (wan?.replicas ?? []).map(({ id, site }) => [id, sites.find(([, place]) => place.name === site)?.[1]]);
   const stored = configuration.filter(({ key }) => key.startsWith(PREFIX)).map(({ key, value }) => {
     try {
       return [key.slice(PREFIX.length), JSON.parse(value)];

@@ -27,7 +27,7 @@ export function makeScene(network, layout, looks) {
     ({ kind: "link", id: link.key, link, isDown: link.directions === 0, a: byId.get(link.a.dpid), b: byId.get(link.b.dpid) }));
   const replicas = network.members.filter(({ id }) => layout.positions.has(id)).map(member => {
     const [x, y] = layout.positions.get(member.id);
-    return { id: member.id, kind: "replica", x, y, look: looks.get(member.id), answers: member.answers };
+    return { id: member.id, kind: "replica", x, y, look: looks.get(member.id), reachable: member.reachable };
   });
   const scene = { nodes, byId, edges, replicas, hosts: makeHosts(network, byId, edges) };
   setLoad(scene, network.counters);
@@ -74,7 +74,7 @@ function makeHosts(network, byId, edges) {
 /** Returns the switches whose control channel to a replica is part of the selection. */
 export function selectedChannels(scene, replica, selected) {
   if (selected?.kind === "switch") {
-    return scene.byId.has(selected.id) && replica.answers ? [scene.byId.get(selected.id)] : [];
+    return scene.byId.has(selected.id) && replica.reachable ? [scene.byId.get(selected.id)] : [];
   }
   return selected?.kind === "replica" && selected.id === replica.id ? scene.nodes.filter(node => node.leader === replica.id) : [];
 }
@@ -146,7 +146,7 @@ function separate(points, distance) {
 /** Places replicas next to the switch at their place, if possible above it. */
 function placeReplicas({ replicas }, { toScreen, radius }, room, widthOf) {
   for (const replica of replicas) {
-    replica.text = replica.answers === false ? `${replica.id} ✕` : replica.id;
+    replica.text = replica.reachable === false ? `${replica.id} ✕` : replica.id;
     replica.font = radius < FULL_RADIUS ? FONTS.small : FONTS.replica;
     const height = radius < FULL_RADIUS ? 18 : 26;
     replica.size = [widthOf(replica.text, replica.font) + 1.35 * height, height];

@@ -60,7 +60,7 @@ export class SeerView {
     fill(byId("moves"), moves.map(({ msAgo, ...rest }) => [Math.round(msAgo / 10000), rest]), () => this.#list(moves));
   }
 
-  #partition({ id, leader, stayed, decision, measuredMs, predictedMs, medianErrorPercent, candidates }) {
+  #partition({ id, leader, baselineLeader, decision, measuredMs, predictedMs, medianErrorPercent, candidates }) {
     const best = Math.max(...candidates.map(each => each.scoreMs ?? 0), 1e-9);
     const rows = candidates.map(({ replica, scoreMs, note }) => [
       replicaButton(replica, this.#looks(), this.#select),
@@ -70,7 +70,7 @@ export class SeerView {
       note,
     ]);
     const native = this.#timeline.native(id);
-    const instead = stayed === leader || native == null ? "" : ` Expected with ${stayed} still leading: ${millis(native)}.`;
+    const instead = baselineLeader === leader || native == null ? "" : ` Expected with ${baselineLeader} still leading: ${millis(native)}.`;
     const harmless = medianErrorPercent > 50 && measuredMs > predictedMs
       ? " That is common on a busy machine, and does no harm as long as all replicas are slowed alike." : "";
     const error = medianErrorPercent == null ? "" : ` Predictions were off by ${medianErrorPercent.toFixed(0)} % (median).${harmless}`;

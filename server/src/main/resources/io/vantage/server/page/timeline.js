@@ -20,9 +20,9 @@ export class Timeline {
   add(explanations, wan) {
     const now = performance.now();
     this.#noteAdded(wan?.replicas ?? [], now);
-    for (const { id, leader, stayed, measuredMs, candidates } of explanations) {
+    for (const { id, leader, baselineLeader, measuredMs, candidates } of explanations) {
       const samples = this.#samples.get(id) ?? [];
-      samples.push({ at: now, measured: measuredMs, native: instead(stayed, leader, measuredMs, candidates) });
+      samples.push({ at: now, measured: measuredMs, native: instead(baselineLeader, leader, measuredMs, candidates) });
       while (now - samples[0].at > LONGEST_MILLIS) samples.shift();
       this.#samples.set(id, samples);
     }
@@ -83,7 +83,7 @@ export class Timeline {
       })];
   }
 
-  #curves({ id, stayed }, now, x, top) {
+  #curves({ id, baselineLeader }, now, x, top) {
     const samples = this.#samples.get(id) ?? [];
     const most = Math.max(1, ...samples.flatMap(({ measured, native }) => [measured ?? 0, native ?? 0]));
     const y = value => top + CURVE * (1 - value / most);
@@ -94,7 +94,7 @@ export class Timeline {
       svg("text", { x: LEFT - 4, y: top + 9, class: "tick", "text-anchor": "end" }, most.toFixed(most < 10 ? 1 : 0)),
       svg("text", { x: LEFT - 4, y: top + CURVE, class: "tick", "text-anchor": "end" }, "0"),
       svg("title", {}, `${id}: commits now take ${millis(last?.measured)}`
-        + (last?.native == null ? "" : `; expected with ${stayed} as leader: ${millis(last.native)}`)),
+        + (last?.native == null ? "" : `; expected with ${baselineLeader} as leader: ${millis(last.native)}`)),
     ];
   }
 }

@@ -69,15 +69,15 @@ export class Tracer {
       fill(byId("trace-result"), trace, () => []);
     } else {
       const rules = this.#rules ?? (trace.desired.works && !trace.onSwitches.works ? "onSwitches" : "desired");
-      const { packet, answer } = trace[rules];
-      const way = answer?.arrives === false ? answer : packet;
-      this.route = this.#routeOf(way, way === answer);
+      const { packet, reply } = trace[rules];
+      const way = reply?.arrives === false ? reply : packet;
+      this.route = this.#routeOf(way, way === reply);
       const data = [trace, rules, this.route.hosts, this.route.switches.map(id => this.#network.nameOf(id))];
       fill(byId("trace-verdict"), data, () => this.#verdict(trace, rules, way));
       fill(byId("trace-result"), data, () => [
         element("div", { class: "choice", role: "group", "aria-label": "Rules" }, Object.keys(RULES).map(name => this.#button(name, rules))),
-        this.#hops(way === answer ? "The answer" : "The packet", way),
-        way === answer ? this.#hops("The packet", packet) : [],
+        this.#hops(way === reply ? "The answer" : "The packet", way),
+        way === reply ? this.#hops("The packet", packet) : [],
       ]);
     }
     this.#changed();
@@ -96,10 +96,10 @@ export class Tracer {
   }
 
   #verdict(trace, rules, way) {
-    const { works, answer } = trace[rules];
+    const { works, reply } = trace[rules];
     const last = way.hops.at(-1);
-    const title = works ? `✓ The packet ${answer ? "and its answer arrive" : "arrives"}`
-      : `✕ The ${way === answer ? "answer" : "packet"} is lost${last ? ` at ${this.#network.nameOf(last.dpid)}` : ""}`;
+    const title = works ? `✓ The packet ${reply ? "and its answer arrive" : "arrives"}`
+      : `✕ The ${way === reply ? "answer" : "packet"} is lost${last ? ` at ${this.#network.nameOf(last.dpid)}` : ""}`;
     const differs = trace.desired.works === trace.onSwitches.works ? []
       : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
     return element("div", { class: `verdict ${works ? "good" : "bad"}` },
@@ -127,7 +127,7 @@ export class Tracer {
     const item = ({ dpid, port }, number) => element("li", { class: !arrives && number === hops.length - 1 ? "lost" : false },
       element("strong", {}, this.#network.nameOf(dpid)), element("span", { class: "note" }, ` in at port ${port}`),
       steps.filter(step => step.dpid === dpid && step.port === port).flatMap(step => [
-        rule(step.rule), ...step.passedOver.map(other => rule(other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
+        rule(step.rule), ...step.skipped.map(other => rule(other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
     const note = steps.some(step => step.rule.actions.includes("output:controller"))
       ? [element("p", { class: "note rule" }, "Where it reaches the controller, the trace assumes the shortest path.")] : [];
     return hops.length === 0 ? [] : [element("h3", {}, `${title}, hop by hop`), element("ol", { class: "way" }, hops.map(item)), ...note];

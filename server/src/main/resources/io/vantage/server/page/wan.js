@@ -12,10 +12,10 @@ export function showWideArea(network, looks, select) {
   };
   byId("wan-part").hidden = false;
   fill(byId("wan"), [topology, replicas], () => [
-    table("Delays of the emulated network", ["replica", "place", "added", "change"], replicas.map(({ id, place, extraMs }) => [
-      replicaButton(id, looks, select), place, `${extraMs} ms`,
-      form(id, extraMs, (button, millis) => andRead(delayReplica(button, id, millis)))])),
-    element("button", { type: "button", "data-key": "wan heal", onclick: event => andRead(healNetwork(event.currentTarget)) },
+    table("Delays of the emulated network", ["replica", "site", "added", "change"], replicas.map(({ id, site, extraMs }) => [
+      replicaButton(id, looks, select), site, `${extraMs} ms`,
+      form(id, extraMs, (button, millis) => andRead(delayReplica(network.wanUrl, button, id, millis)))])),
+    element("button", { type: "button", "data-key": "wan heal", onclick: event => andRead(healNetwork(network.wanUrl, event.currentTarget)) },
       "Remove all disturbances"),
   ]);
 }

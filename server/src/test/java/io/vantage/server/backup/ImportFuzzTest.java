@@ -14,8 +14,8 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.network.DesiredState;
 import io.vantage.network.DesiredState.KnownSwitch;
 import io.vantage.seer.elector.SeerSettings;
-import io.vantage.server.openapi.FieldError;
-import io.vantage.server.rest.Problem;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.FieldError;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,11 +40,11 @@ class ImportFuzzTest extends FuzzTarget {
     JsonNode document;
     try {
       document = notation.read(input);
-    } catch (Problem e) {
+    } catch (ApiException e) {
       return false;
     }
     // Only the check of a strategy would need the backend.
-    Import file = new Import(null, now, SeerSettings.STRATEGY_KEY::equals);
+    Import file = new Import(null, null, now, SeerSettings.STRATEGY_KEY::equals);
     List<FieldError> errors = file.read(document);
     if (errors.isEmpty()) {
       new Difference(now.state(), file.wanted(file.newIntents())).changes(10);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vantage.concurrent.Async;
 import io.vantage.kit.AppJars;
+import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.rest.TestApi;
 import java.io.IOException;
 import java.io.PrintWriter;

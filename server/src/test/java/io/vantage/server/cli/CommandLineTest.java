@@ -21,6 +21,9 @@ import io.vantage.model.PortNumbers;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.DisconnectSwitch;
 import io.vantage.network.TestNetwork;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.cluster.PortUserFinder;
+import io.vantage.server.cli.cluster.RunCommand;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.rest.TestApi;
@@ -90,7 +93,7 @@ class CommandLineTest {
         "context.every(java.time.Duration.ofMillis(1),"
             + " () -> { throw new IllegalStateException(\"no luck\"); });";
     Path jar = Files.write(directory.resolve("mine.jar"), AppJars.app("mine", "1.0", start));
-    assertThat(run("app", "install", "no.jar").err()).contains("no.jar does not exist");
+    assertThat(run("app", "install", "no.jar").err()).contains("cannot read no.jar: no such file");
     assertThat(run("app", "install", jar.toString()).err()).isEmpty();
 
     await()
@@ -193,7 +196,7 @@ class CommandLineTest {
     Run all = run("counters");
     assertThat(all.out())
         .containsPattern(
-            "(?m)^DPID +PORT +LINK TO +RX PACKETS .*\\R0+1 +1 +- +\\d+ +\\d+000000 +\\d\\.\\d\\d .* 3/4 +1/2$")
+            "(?m)^SWITCH +PORT +LINK TO +RX PACKETS .*\\R0+1 +1 +- +\\d+ +\\d+000000 +\\d\\.\\d\\d .* 3/4 +1/2$")
         .containsPattern("(?m)^0+1 +2 +0+2/1 .* -/- +-/-$");
     assertThat(all.err()).contains("no answer from 0000000000000002");
     assertThat(run("counters", "1", "--csv").out().lines())
@@ -415,13 +418,17 @@ class CommandLineTest {
     assertThat(cluster).isEmptyDirectory();
   }
 
-  /** One that was started by 'vantage node' from the directory of a local cluster. */
+  /** One that was started by 'vantage replica run' from the directory of a local cluster. */
   @Test
   void shouldNotDeleteTheDataOfAReplicaThatItCannotStop(@TempDir Path cluster) throws IOException {
     LocalReplica replica = new LocalCluster(cluster).replica(LocalCluster.MAX_REPLICAS);
     Files.createDirectories(replica.data());
     Files.createFile(replica.configFile());
-    String answer = "{\"replica\":\"%s\",\"data\":\"%s\"}".formatted(replica.id(), replica.data());
+    String answer =
+        """
+ {"replica":"%s", "data":"%s", "process":0, "replicas":[], "tokenFiles":[], "proof":"",
+  "ready":true, "reasons":[], "warnings":[]}"""
+            .formatted(replica.id(), replica.data());
     HttpServer other =
         HttpServer.create(new InetSocketAddress(replica.host(), LocalReplica.HTTP_PORT), 0);
     other.createContext(
@@ -532,7 +539,8 @@ class CommandLineTest {
       assertThat(last.code()).isEqualTo(ExitCode.TIMEOUT);
       assertThat(last.err()).contains("do not stop r2 yet: r3 is not ready: not responding");
       assertThat(three.get("/api/v1/replicas").toString()).contains("\"drained\":true");
-      assertThat(three.send("PUT", "/api/v1/replicas/r2/drain", "").body().path("notAllDown"))
+      assertThat(
+              three.send("PUT", "/api/v1/replicas/r2/drain", "").body().path("neededForMajority"))
           .hasToString("[\"r2\",\"r3\"]");
       assertThat(Run.execute("replica", "undrain", "r3", "--url=" + three.url()).out())
           .as("dead, but not drained")
@@ -548,7 +556,7 @@ class CommandLineTest {
       ReplicaId id = new ReplicaId(name);
       api.cluster.addMember(id);
       api.cluster.answer(
-          id, "rest/member", (from, question) -> CompletableFuture.completedFuture(ready));
+          id, "admin/health", (from, question) -> CompletableFuture.completedFuture(ready));
     }
     return api;
   }
@@ -654,16 +662,16 @@ class CommandLineTest {
         "flow add 1 --actions drop --match in_prot=1 | 2 | did you mean in_port?",
         "flow add 1 --actions drop --priority 70000 | 2 | priority: must be a whole number",
         "flow add 1 --actions drop --priority high | 2 | --priority",
-        "flow add 1 --actions drop --wait SOON | 2 | wait: must be ADDED",
+        "flow add 1 --actions drop --wait SOON | 2 | '--wait': expected one of [ADDED]",
         "flow add 1 --actions drop --wait ADDED --timeout 0 | 2 | --timeout must be from 1 to 120, not 0",
         "flow add 1 --actions drop --wait ADDED --timeout 1 | 5 | not confirmed by switch"
             + " 0000000000000001 within 1000 ms",
         "intent add web | 2 | specify --hosts, or both --from and --to",
         "intent add web --from 1/1 --to 1/2 --vlan 7 | 2 | use --match vlan_vid=7",
-        "intent add web --hosts 1:2 | 2 | --hosts: needs two hosts",
+        "intent add web --hosts h1 | 2 | --hosts: needs two hosts",
         "intent add web --hosts 0:0:0:0:0:1,0:0:0:0:0:1 | 2 | --hosts: must differ from the first",
         "intent add web --hosts x1,x2 | 2 | vantage intent add: --hosts: must be the MAC or IP"
-            + " address of a host, got x1; --hosts: must be the MAC or IP address of a host, got x2",
+            + " address of a host, got x1",
         "intent add web --hosts 127.0.0.1,10.0.0.99 | 2 | --hosts: no host has the address"
             + " 10.0.0.99; known: 127.0.0.1",
         "intent add web --from 1/1 --to 2/2 --match in_port=3 | 2 | --match: must not contain"
@@ -691,8 +699,6 @@ class CommandLineTest {
         "switch move 99 p1 | 3 | no switch 0000000000000063",
         "leader transfer p1 r9 | 3 | no replica r9; known: r1",
         "switches --min-index p1 | 2 | --min-index: must be PARTITION:INDEX",
-        "flow list | 2 | 'vantage flows' lists all flows",
-        "switch list | 2 | 'vantage switches' lists all switches",
       })
   void shouldEndWithOneLineAndItsExitCode(String line, int code, String message) {
     Run run = run(line.strip().split(" "));
@@ -728,14 +734,24 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldExplainEveryCommand() {
-    CommandLine line = Main.commandLine();
-    line.getSubcommands()
-        .forEach(
-            (name, command) -> {
-              assertThat(command.getUsageMessage()).as(name).contains("Usage: vantage " + name);
-            });
+  void shouldPrintTheVersion() {
     assertThat(Run.execute("--version").out()).contains("vantage ").doesNotContain("unknown");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "switch list,switches",
+    "switch list,devices",
+    "switch list,device list",
+    "flow list,flows",
+    "certificate list,certificates"
+  })
+  void shouldAcceptHiddenAliases(String command, String alias) {
+    Run expected = run(command.split(" "));
+
+    assertThat(expected.code()).as(expected.err()).isZero();
+    assertThat(run(alias.split(" "))).isEqualTo(expected);
+    assertThat(Run.execute("--help").out()).doesNotContain("  " + alias + " ");
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.Node;
+import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
@@ -100,7 +101,7 @@ class InitCommandTest {
     Run run = init(words.strip().split(" "));
 
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).startsWith("vantage init: " + message);
+    assertThat(run.err()).startsWith("vantage cluster init: " + message);
     assertThat(directory).isEmptyDirectory();
   }
 }

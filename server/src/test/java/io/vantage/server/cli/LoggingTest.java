@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.status.Status;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.server.config.LoggingSetup;
 import io.vantage.server.config.NodeSettings.LoggingSettings;
 import io.vantage.server.config.NodeSettings.LoggingSettings.Format;
 import java.io.ByteArrayOutputStream;

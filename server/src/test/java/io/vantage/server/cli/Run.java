@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 
 /** The output and exit code of a command. */
-record Run(int code, String out, String err) {
-  static Run execute(String... words) {
+public record Run(int code, String out, String err) {
+  public static Run execute(String... words) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =

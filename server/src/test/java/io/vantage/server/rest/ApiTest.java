@@ -151,7 +151,7 @@ class ApiTest {
     assertThat(answer.body().path("detail").asText()).isEqualTo("nothing was changed: " + why);
     assertThat(api.network.view().flow(key())).isEmpty();
     JsonNode alarm = api.get("/api/v1/alarms").path("alarms").get(0);
-    assertThat(alarm).hasToString("{\"kind\":\"no-majority\",\"what\":\"" + why + "\"}");
+    assertThat(alarm).hasToString("{\"kind\":\"no-majority\",\"message\":\"" + why + "\"}");
   }
 
   @Test
@@ -160,10 +160,10 @@ class ApiTest {
     api.cluster.addMember(new ReplicaId("r3"));
     api.cluster.answer(
         new ReplicaId("r2"),
-        "rest/member",
+        "admin/health",
         (from, question) -> CompletableFuture.completedFuture(question));
     api.cluster.answer(
-        new ReplicaId("r3"), "rest/member", (from, question) -> new CompletableFuture<>());
+        new ReplicaId("r3"), "admin/health", (from, question) -> new CompletableFuture<>());
     api.cluster.lead(new PartitionId("p1"), Optional.empty());
 
     assertThat(api.send("POST", FLOWS, RULE).status()).isEqualTo(200);
@@ -395,7 +395,7 @@ class ApiTest {
     Answer there = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 
     assertThat(there.body().path("outcome").asText()).isEqualTo("already-there");
-    assertThat(there.body().path("keptSeconds").asInt()).isEqualTo(600);
+    assertThat(there.body().path("pinnedSeconds").asInt()).isEqualTo(600);
   }
 
   @ParameterizedTest
@@ -405,7 +405,7 @@ class ApiTest {
 
     Answer there = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 
-    assertThat(there.body().path("keptSeconds").asInt(-1)).isZero();
+    assertThat(there.body().path("pinnedSeconds").asInt(-1)).isZero();
   }
 
   private void choose(String strategy) {
@@ -433,7 +433,7 @@ class ApiTest {
     Answer there = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 
     assertThat(there.status()).as(there.toString()).isEqualTo(200);
-    assertThat(there.body().path("keptSeconds").asInt()).isZero();
+    assertThat(there.body().path("pinnedSeconds").asInt()).isZero();
   }
 
   @Test

@@ -112,8 +112,8 @@ class AppApiTest {
         .anyMatch(
             app ->
                 app.path("name").asText().equals("forwarding")
-                    && app.path("broughtAlong").asBoolean()
-                    && app.path("wanted").asText().equals("stopped"));
+                    && app.path("builtIn").asBoolean()
+                    && app.path("desiredState").asText().equals("stopped"));
     assertThat(api.send("DELETE", "/api/v1/apps/forwarding", "").status()).isEqualTo(409);
     api.send("PUT", "/api/v1/apps/forwarding/state", "{\"state\":\"running\"}");
     awaitState("forwarding", "running", "");
@@ -193,7 +193,7 @@ class AppApiTest {
 
     JsonNode last = here("mine").path("lastFailure");
     assertThat(last.path("error").asText()).endsWith("IllegalStateException: no luck");
-    assertThat(last.path("place").asText()).matches("test.Mine.*\\(Mine.java:\\d+\\)");
+    assertThat(last.path("frame").asText()).matches("test.Mine.*\\(Mine.java:\\d+\\)");
   }
 
   @Test

@@ -181,7 +181,6 @@ class BadRequestsTest {
           DELETE | flows                | {"dpid":"1","priority":4711} | no rule with table 0, priority 4711
           GET    | nothing              |                    | no such resource: GET /api/v1/nothing; known: /, /api/v1/alarms, /api/v1/apps
           GET    | seer/partitions/p9   |                    | no partition p9; known: system, p1, p2
-          PUT    | wan/ends/r%201       | {"extraMs":20}     | no end r 1
           GET    | seer/partitions/system |                  | its leader decides about the others
           GET    | flow                 |                    | no such resource: GET /api/v1/flow; did you mean /api/v1/flows?
           """)
@@ -197,7 +196,7 @@ class BadRequestsTest {
   void shouldNameThePathWhoseStartIsMissing() {
     Answer answer = api.send("GET", "/switches", "");
 
-    assertThat(answer.body().path("title").asText()).isEqualTo("Not found");
+    assertThat(answer.body().path("title").asText()).isEqualTo("Not Found");
     assertThat(answer.body().path("detail").asText()).endsWith("did you mean /api/v1/switches?");
   }
 

@@ -1,12 +1,15 @@
 package io.vantage.server.rest;
 
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.vantage.server.text.CounterCsv;
+import io.vantage.server.api.CounterApi.CountersResponse;
+import io.vantage.server.api.CounterCsv;
+import io.vantage.server.api.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -46,8 +49,11 @@ class CountersApiTest {
         .endsWith("Z,0000000000000001,2,eth2,10000000,0000000000000002,1,0,0,,,0,0,,,,\n")
         .hasLineCount(3);
 
-    String odd = "{\"counters\": [{\"name\": \"a,\\\"b\", \"sentBitsPerSecond\": 1.25e9}]}";
-    assertThat(CounterCsv.lines(new JsonMapper().readTree(odd)))
+    String odd =
+        """
+ {"time": "2026-01-31T12:00:00Z", "missing": [], "counters": [
+   {"dpid": "1", "port": 1, "speedKbps": 0, "name": "a,\\"b", "sentBitsPerSecond": 1.25e9}]}""";
+    assertThat(CounterCsv.lines(Json.read(odd.getBytes(UTF_8), CountersResponse.class)))
         .contains(",\"a,\"\"b\",")
         .endsWith(",1250000000\n");
   }
@@ -55,7 +61,7 @@ class CountersApiTest {
   @Test
   void shouldStreamRatesToALimitedNumberOfSubscribers() throws IOException {
     List<HttpURLConnection> streams = new ArrayList<>();
-    while (streams.size() < CountersResource.MAX_STREAMS) {
+    while (streams.size() < CounterResource.MAX_STREAMS) {
       streams.add(follow());
       assertThat(streams.get(streams.size() - 1).getResponseCode()).isEqualTo(200);
     }

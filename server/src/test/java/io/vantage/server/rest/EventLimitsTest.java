@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.vantage.model.Action;
 import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
+import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.TestApi.Answer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,8 +37,7 @@ class EventLimitsTest {
   private static final int PART = 50;
 
   private final TestApi api =
-      new TestApi(
-          KEPT, new EventsResource.Limits(SUBSCRIBERS, KEPT * 4 / 5, Duration.ofMillis(200)));
+      new TestApi(KEPT, new Subscribers.Limits(SUBSCRIBERS, KEPT * 4 / 5, Duration.ofMillis(200)));
   private final List<EventTap> taps = new ArrayList<>();
 
   @AfterEach

@@ -4,7 +4,7 @@ import static io.vantage.Timeouts.TIMEOUT;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.vantage.server.cli.ClientCredentials;
+import io.vantage.server.client.ClientCredentials;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

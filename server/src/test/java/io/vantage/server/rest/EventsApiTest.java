@@ -16,6 +16,8 @@ import io.vantage.model.PortNumbers;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.RemoveLink;
 import io.vantage.network.NetworkCommand.UpdateHost;
+import io.vantage.server.events.EventPosition;
+import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.EventTap.Told;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -37,7 +39,7 @@ class EventsApiTest {
   private static final int KEPT = 2_000;
 
   private final TestApi api =
-      new TestApi(KEPT, new EventsResource.Limits(1_000, KEPT, Duration.ofMillis(200)));
+      new TestApi(KEPT, new Subscribers.Limits(1_000, KEPT, Duration.ofMillis(200)));
   private final List<EventTap> taps = new ArrayList<>();
 
   @AfterEach
@@ -98,7 +100,7 @@ class EventsApiTest {
 
   @Test
   void shouldTellAnEventAtOnceThoughItsHeartbeatIsSlow() {
-    try (TestApi slow = new TestApi(KEPT, new EventsResource.Limits(1, KEPT, Duration.ofHours(1)));
+    try (TestApi slow = new TestApi(KEPT, new Subscribers.Limits(1, KEPT, Duration.ofHours(1)));
         EventTap tap = EventTap.open(slow.url(), "?types=flow-changed", "")) {
       for (int count = 1; count <= 20; count++) {
         FlowRule rule = FlowRule.on(TestApi.S1).priority(count).build();

@@ -30,10 +30,19 @@ import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Health;
+import io.vantage.server.admin.PortCounterReader;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.RulesOnSwitches;
+import io.vantage.server.admin.SwitchAccess;
+import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
+import io.vantage.server.backup.Backups;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
+import io.vantage.server.events.RecentEvents;
+import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.EventTap.Told;
 import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
@@ -134,27 +143,33 @@ class EventsClusterTest {
             () -> new Load(0.25, 0.1, 0.5),
             served.seer(),
             name -> Strategies.named(name, List.of(replica), served.seer().vantage(), 0));
-    ApiContext backend =
-        new ApiContext(
-            served,
-            cluster,
-            network,
-            () -> new Health(List.of()),
-            dpid -> CompletableFuture.completedFuture(List.of()),
-            dpid -> CompletableFuture.completedFuture(List.of()),
+    ReplicatedState state = new ReplicatedState(cluster, network);
+    SwitchConnectivity nowhere =
+        new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());
+    RestServer.Switches switches =
+        new RestServer.Switches(
+            new SwitchAccess(state, dpid -> nowhere, 0),
             new SwitchRequests(
                 cluster.messaging(), dpid -> Optional.empty(), dpid -> Optional.empty()),
             new Queues(
                 cluster.messaging(), dpid -> List.of(), dpid -> Optional.empty(), Path.of("")),
-            dpid ->
-                new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty()),
-            drained -> false,
+            new RulesOnSwitches(state, dpid -> CompletableFuture.completedFuture(List.of())),
+            new PortCounterReader(state, dpid -> CompletableFuture.completedFuture(List.of())),
+            other -> false);
+    AppControl apps = apps(cluster, network);
+    RestServer.Services services =
+        new RestServer.Services(
+            state,
             seer,
-            apps(cluster, network),
-            events,
+            apps,
+            new Backups(
+                cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
             new Paths(view::topology),
-            key -> false);
-    return new Node(cluster, network, seer, new RestServer(backend, TestApi.identity(served)));
+            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS));
+    RestServer server =
+        new RestServer(
+            served, TestApi.identity(served), services, switches, () -> new Health(List.of()));
+    return new Node(cluster, network, seer, server);
   }
 
   private AppControl apps(AtomixCluster cluster, ReplicatedNetwork network) {

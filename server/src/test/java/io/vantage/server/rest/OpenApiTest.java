@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.reflect.ClassPath;
@@ -18,9 +19,14 @@ import io.vantage.model.DatapathId;
 import io.vantage.network.DesiredState;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.schema.Route;
+import io.vantage.server.api.schema.Tagged;
 import io.vantage.server.backup.BackupFile;
 import io.vantage.server.rest.TestApi.Answer;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,12 +193,6 @@ class OpenApiTest {
       testPolicy           | 400 | POST   /api/v1/policy/tests | {"tests":["h1"]}
       tracePacket          | 200 | GET    /api/v1/trace?from=h1&to=h2&traffic=tcp/80
       tracePacket          | 400 | GET    /api/v1/trace?from=h1
-      getWideArea          | 200 | GET    /api/v1/wan
-      putWideAreaEnd       | 200 | PUT    /api/v1/wan/ends/r1 | {"extraMs":20,"cut":false}
-      putWideAreaEnd       | 400 | PUT    /api/v1/wan/ends/r1 | {"extraMs":20000}
-      putWideAreaEnd       | 404 | PUT    /api/v1/wan/ends/r9 | {"extraMs":20}
-      putWideAreaPath      | 200 | PUT    /api/v1/wan/paths/r1/s1 | {"mbps":10}
-      healWideArea         | 200 | DELETE /api/v1/wan/disturbances
       followEvents         | 400 | GET    /api/v1/events?types=zzz
       getBackup            | 200 | GET    /api/v1/backup
       restoreBackup        | 200 | POST   /api/v1/restore?dryRun=true | @backup
@@ -253,20 +254,42 @@ class OpenApiTest {
     api.close();
   }
 
-  /** A resource with an unusual constructor would be left out silently. */
   @Test
-  void shouldServeEveryResource() throws IOException {
-    List<String> tags =
-        ClassPath.from(getClass().getClassLoader())
-            .getTopLevelClasses(getClass().getPackageName())
-            .stream()
-            .map(each -> each.getSimpleName().toLowerCase(Locale.ROOT))
-            .filter(name -> name.endsWith("resource"))
-            .map(name -> name.replace("resource", ""))
-            .toList();
+  void shouldServeEveryApi() throws IOException {
+    List<String> declared = apiMethods().map(Method::getName).toList();
 
-    assertThat(tags).contains("flows");
-    assertThat(document.path("tags").findValuesAsText("name")).containsAll(tags);
+    assertThat(declared).contains("listFlows");
+    assertThat(document.findValuesAsText("operationId")).containsAll(declared);
+  }
+
+  private static Stream<Method> apiMethods() throws IOException {
+    return ClassPath.from(FlowApi.class.getClassLoader())
+        .getTopLevelClasses(FlowApi.class.getPackageName())
+        .stream()
+        .flatMap(each -> Stream.of(each.load().getDeclaredMethods()))
+        .filter(method -> method.isAnnotationPresent(Route.class));
+  }
+
+  /** Checks that the client's records hold everything that a successful response has. */
+  private static void assertThatClientReads(Example example, Answer answer, List<Method> operations)
+      throws IOException {
+    Method operation =
+        operations.stream()
+            .filter(each -> example.id.matches(each.getName() + "(OfSwitch|OfApi)?"))
+            .findFirst()
+            .orElseThrow();
+    if (answer.status() == 200
+        && operation.getAnnotation(Route.class).produces().equals(Route.JSON)) {
+      JavaType type = Json.MAPPER.constructType(operation.getGenericReturnType());
+      JsonNode json =
+          type.hasRawClass(List.class) ? answer.body().iterator().next() : answer.body();
+      Object typed =
+          Json.MAPPER.treeToValue(
+              json, type.hasRawClass(Tagged.class) ? type.containedType(0) : type);
+      assertThat(Json.read(Json.write(typed), JsonNode.class))
+          .as(example.toString())
+          .isEqualTo(json);
+    }
   }
 
   @Test
@@ -294,7 +317,8 @@ class OpenApiTest {
   }
 
   @Test
-  void shouldAnswerAsTheDocumentSays() {
+  void shouldAnswerAsTheDocumentAndTheClientExpect() throws IOException {
+    List<Method> operations = apiMethods().toList();
     DatapathId third = new DatapathId(3);
     api.submit(new NetworkCommand.AssignSwitch(third, PartitionId.data(1)));
     api.submit(TestNetwork.connectCommand(third, 1));
@@ -308,6 +332,7 @@ class OpenApiTest {
     for (Example example : EXAMPLES) {
       Answer answer = send(example);
       String problem = problem(example, answer);
+      assertThatClientReads(example, answer, operations);
       if (!problem.isEmpty()) {
         wrong.add(example + "\n  " + problem + "\n  " + answer);
       }

@@ -8,10 +8,15 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.reflect.ClassPath;
 import io.vantage.fuzz.FuzzTarget;
-import io.vantage.server.openapi.Document;
-import io.vantage.server.openapi.FieldError;
-import io.vantage.server.openapi.Operation;
-import io.vantage.server.openapi.TooManyErrorsException;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.ProblemDetails;
+import io.vantage.server.api.schema.Document;
+import io.vantage.server.api.schema.FieldError;
+import io.vantage.server.api.schema.Operation;
+import io.vantage.server.api.schema.TooManyErrorsException;
+import io.vantage.server.http.HttpRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,16 +42,16 @@ class RequestFuzzTest extends FuzzTarget {
   RequestFuzzTest() throws IOException {
     for (var each :
         ClassPath.from(getClass().getClassLoader())
-            .getTopLevelClassesRecursive("io.vantage.server")) {
-      if (each.getName().endsWith("Resource")) {
-        Document document = new Document("", "", Json.TYPES, Problem.ProblemAnswer.class);
+            .getTopLevelClassesRecursive(FlowApi.class.getPackageName())) {
+      if (each.getName().endsWith("Api")) {
+        Document document = new Document("", "", Json.TYPES, ProblemDetails.class);
         for (Operation operation : document.add("", each.load())) {
           readers.put(operation.method + " " + operation.path, operation::read);
         }
       }
     }
     for (Class<?> type : PacketMessages.class.getDeclaredClasses()) {
-      var reader = Json.TYPES.checkingReader(type);
+      var reader = Json.TYPES.reader(type);
       readers.put(type.getSimpleName(), (request, errors) -> reader.apply(request.body(), errors));
     }
   }
@@ -69,17 +74,17 @@ class RequestFuzzTest extends FuzzTarget {
       var unused =
           readers.get(request.name()).apply(new Request(request.name(), parameters, body), errors);
       return errors.isEmpty();
-    } catch (Problem | TooManyErrorsException e) {
+    } catch (ApiException | TooManyErrorsException e) {
       return false;
     }
   }
 
-  private record Request(String context, ListMultimap<String, String> parameters, byte[] bytes)
+  private record Request(String target, ListMultimap<String, String> parameters, byte[] bytes)
       implements Operation.Request {
     @Override
     public Set<String> queryNames() {
       return Sets.filter(
-          parameters.keySet(), name -> !context.contains("{" + name + "}") && !name.contains("-"));
+          parameters.keySet(), name -> !target.contains("{" + name + "}") && !name.contains("-"));
     }
 
     @Override
@@ -89,7 +94,12 @@ class RequestFuzzTest extends FuzzTarget {
 
     @Override
     public JsonNode body() {
-      return Api.Request.parse(bytes);
+      return HttpRequest.parse(bytes);
+    }
+
+    @Override
+    public byte[] rawBody() {
+      return bytes;
     }
   }
 }

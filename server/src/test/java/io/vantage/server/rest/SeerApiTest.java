@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,8 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.Strategies;
+import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.SeerApi.PlacementSummary;
 import io.vantage.server.rest.TestApi.Answer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -91,19 +93,21 @@ class SeerApiTest {
 
   @Test
   void shouldAskTheElectorAndFallBackToItsOwnView() {
+    String explanation =
+        """
+        {"explanation": {"id": %s, "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}}""";
     api.cluster.answer(
         new ReplicaId("r2"),
-        "rest/seer",
+        "admin/seer-partition",
         (from, partition) ->
             CompletableFuture.completedFuture(
-                ("{\"strategy\":\"asked for "
-                        + new String(partition, StandardCharsets.UTF_8)
-                        + "\"}")
-                    .getBytes(StandardCharsets.UTF_8)));
+                explanation.formatted(new String(partition, UTF_8)).getBytes(UTF_8)));
     api.cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
 
-    assertThat(api.get("/api/v1/seer/partitions/p2").path("strategy").asText())
-        .isEqualTo("asked for p2");
+    PlacementSummary summary =
+        api.of(SeerApi.class).explainPartition(PartitionId.data(2)).summary();
+    assertThat(summary.id()).isEqualTo(PartitionId.data(2));
+    assertThat(summary.decision().reason()).isEqualTo("r2 says so");
 
     api.cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r3")));
 

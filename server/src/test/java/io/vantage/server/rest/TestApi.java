@@ -54,17 +54,20 @@ import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Health;
+import io.vantage.server.admin.PortCounterReader;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.RulesOnSwitches;
+import io.vantage.server.admin.SwitchAccess;
+import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
-import io.vantage.server.backup.BackupResource;
 import io.vantage.server.backup.Backups;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.config.NodeSettings;
 import io.vantage.server.config.SettingsReader;
-import io.vantage.server.rest.WideArea.WideAreaAnswer;
-import io.vantage.server.rest.WideArea.WideAreaEndSent;
-import io.vantage.server.rest.WideArea.WideAreaPathSent;
-import io.vantage.server.rest.WideArea.WideAreaReplicaAnswer;
-import io.vantage.server.rest.WideArea.WideAreaSwitchAnswer;
+import io.vantage.server.events.RecentEvents;
+import io.vantage.server.events.Subscribers;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
 import io.vantage.server.switches.Queues;
@@ -121,17 +124,15 @@ public final class TestApi implements AutoCloseable {
   private final Seer seer;
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
   private final MoveDriver moves;
-  private final EventsResource subscriptions;
+  private final Subscribers subscriptions;
   private final Identity identity;
   private final RestServer server;
   private final Dispatcher dispatcher;
   private final AppControl apps;
   private final Path jars = directory();
-  private final HttpServer emulator =
-      new HttpServer("127.0.0.1", 0, routes -> Api.serve(routes, new OneReplica()));
   private final HttpClient http = HttpClient.newHttpClient();
   private final AtomicInteger questions = new AtomicInteger();
-  private volatile SwitchConnectivity ways =
+  private volatile SwitchConnectivity connectivity =
       new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());
 
   /** What is on the switches, if anything. */
@@ -157,15 +158,15 @@ public final class TestApi implements AutoCloseable {
 
   /** Has this many data partitions; with one, both switches are in it. */
   public TestApi(int partitions) {
-    this(partitions, RecentEvents.KEPT, EventsResource.Limits.DEFAULTS);
+    this(partitions, RecentEvents.KEPT, Subscribers.Limits.DEFAULTS);
   }
 
   /** Keeps this many events per partition. */
-  TestApi(int eventsKept, EventsResource.Limits eventLimits) {
+  TestApi(int eventsKept, Subscribers.Limits eventLimits) {
     this(2, eventsKept, eventLimits);
   }
 
-  private TestApi(int data, int eventsKept, EventsResource.Limits eventLimits) {
+  private TestApi(int data, int eventsKept, Subscribers.Limits eventLimits) {
     List<PartitionId> partitions = SingleReplicaCluster.partitionIds(data);
     view = new LocalView(partitions);
     RecentEvents events = new RecentEvents(eventsKept);
@@ -196,8 +197,7 @@ public final class TestApi implements AutoCloseable {
                 "http.names", List.of("vantage.example.org"),
                 "cluster.transfer-timeout", "2s",
                 "openflow.port", "6600",
-                "http.port", "0",
-                "http.wan", "http://127.0.0.1:" + emulator.port()),
+                "http.port", "0"),
             jars);
     seer =
         new Seer(
@@ -222,17 +222,10 @@ public final class TestApi implements AutoCloseable {
             cluster, network, dispatcher.apps(), Set.of(), jars, Optional.of(Path.of("r1.log")));
     apps.start(CompletableFuture.completedFuture(null));
     seer.start();
-    ApiContext backend =
-        new ApiContext(
-            settings,
-            cluster,
-            observed(),
-            () -> health,
-            dpid ->
-                silent.get()
-                    ? new CompletableFuture<>()
-                    : completedFuture(onSwitches.getOrDefault(dpid, List.of())),
-            this::portCounters,
+    ReplicatedState state = new ReplicatedState(cluster, observed());
+    RestServer.Switches switches =
+        new RestServer.Switches(
+            new SwitchAccess(state, dpid -> connectivity, settings.openflow().port()),
             new SwitchRequests(
                 cluster.messaging(), dpid -> Optional.of(cluster.local()), this::channel),
             new Queues(
@@ -240,19 +233,27 @@ public final class TestApi implements AutoCloseable {
                 dpid -> List.of(cluster.local()),
                 dpid -> Optional.empty(),
                 jars.resolve("db.sock")),
-            dpid -> ways,
-            deadReplicas::contains,
-            seer,
-            apps,
-            events,
-            paths,
-            HIDDEN);
-    subscriptions = new EventsResource(backend, eventLimits);
+            new RulesOnSwitches(
+                state,
+                dpid ->
+                    silent.get()
+                        ? new CompletableFuture<>()
+                        : completedFuture(onSwitches.getOrDefault(dpid, List.of()))),
+            new PortCounterReader(state, this::portCounters),
+            deadReplicas::contains);
+    subscriptions = new Subscribers(events, cluster, eventLimits);
     Backups backups =
         new Backups(
-            cluster, backend.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
+            cluster, state.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
     identity = identity(settings);
-    server = new RestServer(backend, identity, subscriptions, new BackupResource(backend, backups));
+    RestServer.Services services =
+        new RestServer.Services(state, seer, apps, backups, paths, subscriptions);
+    server = new RestServer(settings, identity, services, switches, () -> health);
+  }
+
+  /** Returns a part of the API, through the client that commands use. */
+  public <T> T of(Class<T> api) {
+    return new ApiClient(List.of(url()), TIMEOUT).of(api);
   }
 
   static Identity identity(NodeSettings settings) {
@@ -324,42 +325,6 @@ public final class TestApi implements AutoCloseable {
         List.of(
             new PortCounters(2, 0, 0, 0, 0, -1, -1, -1, -1),
             new PortCounters(1, before, 0, 1_000_000L * before, 0, 1, 2, 3, 4)));
-  }
-
-  /** Simulates an emulated network that has only one replica and one switch. */
-  private static final class OneReplica implements WideArea {
-    private double extraMillis;
-
-    @Override
-    public WideAreaAnswer getWideArea() {
-      return new WideAreaAnswer(
-          "internet2",
-          List.of(new WideAreaReplicaAnswer("r1", "Denver", extraMillis)),
-          List.of(),
-          List.of(
-              new WideAreaSwitchAnswer(
-                  "s1", "Denver", Optional.of(39.74), Optional.of(-104.99), List.of(1.5))));
-    }
-
-    @Override
-    public WideAreaAnswer putWideAreaEnd(String end, WideAreaEndSent change) {
-      if (!end.equals("r1")) {
-        throw Problem.notFound("no end " + end);
-      }
-      extraMillis = change.extraMs().orElse(extraMillis);
-      return getWideArea();
-    }
-
-    @Override
-    public WideAreaAnswer putWideAreaPath(String a, String b, WideAreaPathSent change) {
-      return getWideArea();
-    }
-
-    @Override
-    public WideAreaAnswer healWideArea() {
-      extraMillis = 0;
-      return getWideArea();
-    }
   }
 
   private static Path directory() {
@@ -437,12 +402,12 @@ public final class TestApi implements AutoCloseable {
 
   /** Returns the number of event subscribers. */
   int subscribers() {
-    return subscriptions.streams.size();
+    return subscriptions.count();
   }
 
   /** Sets how all switches can be reached. */
   public void reachBy(List<String> connected, List<String> lost, Optional<String> lender) {
-    ways =
+    connectivity =
         new SwitchConnectivity(
             connected.stream().map(ReplicaId::new).toList(),
             lost.stream().map(ReplicaId::new).toList(),
@@ -513,7 +478,6 @@ public final class TestApi implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    emulator.close();
     apps.close();
     dispatcher.close();
     seer.close();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
+import io.vantage.server.http.Router;
 import io.vantage.server.rest.TestApi.Answer;
 import java.util.List;
 import java.util.Queue;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WaitLimitTest {
-  private static final int REQUESTS = Api.MAX_PATIENT + 30;
+  private static final int REQUESTS = Router.MAX_SLOW + 30;
 
   private final TestApi api = new TestApi();
   private final ExecutorService clients = Executors.newCachedThreadPool();
@@ -44,8 +45,8 @@ class WaitLimitTest {
 
     api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).build())));
     await().until(() -> answers.size() == REQUESTS);
-    assertThat(answers).filteredOn(a -> a.status() == 200).hasSize(Api.MAX_PATIENT);
-    for (int i = 0; i <= Api.MAX_WAITING; i++) {
+    assertThat(answers).filteredOn(a -> a.status() == 200).hasSize(Router.MAX_SLOW);
+    for (int i = 0; i <= Router.MAX_WAITING; i++) {
       api.get("/api/v1/switches?minIndex=p1:0");
     }
   }

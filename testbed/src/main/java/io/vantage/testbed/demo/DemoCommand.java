@@ -4,10 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.LocalCommand;
-import io.vantage.server.cli.NodeProcess;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "As root, it uses Open vSwitch in Mininet, which it installs on Debian and Ubuntu"
           + " if necessary. Without root, it emulates the switches."
     },
-    footer = {"", "Example:", "  sudo vantage demo --topology internet2 --keep"})
+    footer = {"  sudo vantage demo --topology internet2 --keep"})
 public final class DemoCommand extends LocalCommand {
   private static final Path HOME = Path.of(System.getProperty("vantage.home", ""));
   private static final long INSTALL_MINUTES = 10;
@@ -182,7 +182,7 @@ public final class DemoCommand extends LocalCommand {
 
   private void keepRunning(Demo demo, ClusterProcesses cluster) throws InterruptedException {
     demo.restartKilledReplica();
-    err().println("\nThe web UI is at " + ApiClient.pageOf(cluster.replicas().get(0).url()));
+    err().println("\nThe web UI is at " + ApiClient.webUiOf(cluster.replicas().get(0).url()));
     err().println(asTyped(demo.thingsToTry()));
     err().println("Press Ctrl-C to stop the demo.");
     demo.sendRequestsForever();

@@ -1,6 +1,6 @@
 package io.vantage.testbed.experiment;
 
-import io.vantage.server.cli.Table;
+import io.vantage.server.cli.base.Table;
 import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.Comparator;

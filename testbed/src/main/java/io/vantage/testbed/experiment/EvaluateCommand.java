@@ -1,6 +1,6 @@
 package io.vantage.testbed.experiment;
 
-import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.lab.ProgressLine;
 import io.vantage.testbed.simulated.SimulatedCluster;
@@ -36,11 +36,7 @@ import picocli.CommandLine.Option;
           + " result is the mean over all initial leaders. With best-fixed, the best of these"
           + " leaders stays. The oracle picks the best leader for each interval in hindsight."
     },
-    footer = {
-      "",
-      "Example:",
-      "  vantage evaluate --replicas 5 --scenario delay --strategy vantage"
-    })
+    footer = {"  vantage evaluate --replicas 5 --scenario delay --strategy vantage"})
 public final class EvaluateCommand extends LocalCommand {
   @Mixin private EvaluateOptions options;
 

@@ -6,6 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "experiment",
     description = "Validates the simulation against a live cluster.",
-    footer = {"", "Example:", "  vantage experiment run --replicas 3"},
+    footer = {"  vantage experiment run --replicas 3"},
     subcommands = ExperimentRunCommand.class)
 public final class ExperimentCommand {}

@@ -2,7 +2,7 @@ package io.vantage.testbed.experiment;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.cli.NodeProcess;
+import io.vantage.server.cli.cluster.NodeProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
       "The live replicas are processes on this machine, with emulated switches and an"
           + " emulated wide-area network. With the defaults, this takes less than 10 minutes."
     },
-    footer = {"", "Example:", "  vantage experiment run --replicas 3 --out results"})
+    footer = {"  vantage experiment run --replicas 3 --out results"})
 final class ExperimentRunCommand extends ReplicaSitesCommand {
   private static final int REPLICAS = 5;
   private static final double INTERVAL_SECONDS = 5;

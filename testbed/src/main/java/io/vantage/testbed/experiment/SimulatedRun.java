@@ -11,8 +11,8 @@ import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
 import io.vantage.server.Controller;
+import io.vantage.server.api.AppOnReplica;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.apps.AppOnReplica;
 import io.vantage.server.apps.BadAppException;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
@@ -203,7 +203,7 @@ final class SimulatedRun {
       app.lastFailure()
           .ifPresent(
               last -> {
-                String place = last.place().isEmpty() ? "" : " at " + last.place();
+                String place = last.frame().isEmpty() ? "" : " at " + last.frame();
                 throw new IllegalStateException(last.error() + place);
               });
     }

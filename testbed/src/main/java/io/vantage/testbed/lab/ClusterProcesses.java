@@ -1,10 +1,11 @@
 package io.vantage.testbed.lab;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vantage.server.cli.CliException;
-import io.vantage.server.cli.NodeProcess;
-import io.vantage.server.cli.PortUserFinder;
-import io.vantage.server.cli.RunningReplica;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.PortUserFinder;
+import io.vantage.server.cli.cluster.RunningReplica;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -246,7 +247,7 @@ public final class ClusterProcesses implements AutoCloseable {
           if (condition.call()) {
             return;
           }
-        } catch (IOException | CliException e) {
+        } catch (IOException | CliException | ApiException e) {
           last = " (" + e.getMessage() + ")";
         }
         // Poll less often over time, to leave the CPU to the processes that are starting.

@@ -4,7 +4,7 @@ import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.server.cli.ClientCredentials;
+import io.vantage.server.client.ClientCredentials;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.vantage.testbed.load;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.base.LocalCommand;
 import java.io.IOException;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
       "Like cbench, it connects many minimal switches, sends packet-ins, and counts the"
           + " flow-mods and packet-outs that come back. It works with any OpenFlow controller."
     },
-    footer = {"", "Example:", "  vantage bench --target 127.0.0.1:6653 --switches 16"})
+    footer = {"  vantage bench --target 127.0.0.1:6653 --switches 16"})
 public final class BenchCommand extends LocalCommand {
   @Mixin private LoadOptions load;
 

@@ -2,11 +2,14 @@ package io.vantage.testbed.topology;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.JsonText;
-import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.api.ConfigurationApi;
+import io.vantage.server.api.ConfigurationApi.ConfigurationRequest;
+import io.vantage.server.api.Key;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.LocalCommand;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,9 +23,9 @@ import picocli.CommandLine.Parameters;
       "Each location is stored as the configuration value place.ID, with a name, a"
           + " latitude and a longitude."
     },
-    footer = {"", "Example:", "  vantage locations internet2 --at Chicago,Houston,Seattle"})
+    footer = {"  vantage locations internet2 --at Chicago,Houston,Seattle"})
 public final class LocationsCommand extends LocalCommand {
-  @Mixin private ApiClient api;
+  @Mixin private ApiOptions api;
 
   @Parameters(
       paramLabel = "NAME|FILE",
@@ -41,8 +44,9 @@ public final class LocationsCommand extends LocalCommand {
     Map<String, String> values = checked(this::values);
     values.forEach(
         (key, value) ->
-            api.request("PUT", "configuration/" + key, JsonText.object().put("value", value)));
-    out().println(values.size() + " locations stored");
+            api.of(ConfigurationApi.class)
+                .putConfiguration(new Key(key), Optional.empty(), new ConfigurationRequest(value)));
+    api.print(values, values.size() + " locations stored");
     return 0;
   }
 

@@ -2,7 +2,7 @@ package io.vantage.testbed.topology;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.cli.LocalCommand;
+import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.LocalCluster;
 import java.util.List;
 import java.util.Optional;

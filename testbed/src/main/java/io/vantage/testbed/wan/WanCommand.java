@@ -1,7 +1,6 @@
 package io.vantage.testbed.wan;
 
-import static io.vantage.server.cli.JsonText.object;
-
+import io.vantage.testbed.wan.WanApi.WanChange;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,8 +16,6 @@ import picocli.CommandLine.Parameters;
       "It adds delays and faults between the replicas, and between replicas and" + " switches."
     },
     footer = {
-      "",
-      "Examples:",
       "  vantage wan run --topology internet2 --replicas 3 &",
       "  vantage cluster start --replicas 3 --over-wan",
       "  vantage wan delay r2 20"
@@ -29,9 +26,9 @@ public final class WanCommand {
 
   @Command(
       description = "Shows the sites, the delays and all changes.",
-      footer = {"", "Example:", "  vantage wan status"})
+      footer = {"  vantage wan status"})
   static void status(@Mixin WanRequest emulator) {
-    emulator.send("GET", "", object());
+    emulator.send(WanApi::status);
   }
 
   @Command(
@@ -41,7 +38,7 @@ public final class WanCommand {
             + " two endpoints applies in both directions, and at least one of them must be a"
             + " replica. A delay of 0 removes it."
       },
-      footer = {"", "Example:", "  vantage wan delay r2 20"})
+      footer = {"  vantage wan delay r2 20"})
   static void delay(
       @Mixin WanRequest emulator,
       @Parameters(
@@ -51,7 +48,7 @@ public final class WanCommand {
               description = "Such as 'r2 20', 'r1 r2 20' or 'r1 5 20', where 5 is the switch s5.")
           List<String> words) {
     double millis = emulator.number(words.get(words.size() - 1), "ms");
-    emulator.change(words.subList(0, words.size() - 1), object().put("extraMs", millis));
+    emulator.change(words.subList(0, words.size() - 1), WanChange.delay(millis));
   }
 
   @Command(
@@ -59,12 +56,12 @@ public final class WanCommand {
         "Cuts one path, or all paths of an endpoint.",
         "Messages wait until the path is healed."
       },
-      footer = {"", "Example:", "  vantage wan cut r1 r2"})
+      footer = {"  vantage wan cut r1 r2"})
   static void cut(
       @Mixin WanRequest emulator,
       @Parameters(arity = "1..2", paramLabel = "ENDPOINT", description = ENDPOINT)
           List<String> ends) {
-    emulator.change(ends, object().put("cut", true));
+    emulator.change(ends, WanChange.cutting(true));
   }
 
   @Command(
@@ -72,15 +69,15 @@ public final class WanCommand {
         "Heals one path, or all paths of an endpoint.",
         "Without arguments, it removes all cuts, added delays and bandwidth limits."
       },
-      footer = {"", "Example:", "  vantage wan heal r1 r2"})
+      footer = {"  vantage wan heal r1 r2"})
   static void heal(
       @Mixin WanRequest emulator,
       @Parameters(arity = "0..2", paramLabel = "ENDPOINT", description = ENDPOINT)
           List<String> ends) {
     if (ends == null || ends.isEmpty()) {
-      emulator.send("DELETE", "/disturbances", object());
+      emulator.send(WanApi::heal);
     } else {
-      emulator.change(ends, object().put("cut", false));
+      emulator.change(ends, WanChange.cutting(false));
     }
   }
 
@@ -89,13 +86,13 @@ public final class WanCommand {
         "Limits the bandwidth between two endpoints.",
         "The limit applies in each direction. A limit of 0 removes it."
       },
-      footer = {"", "Example:", "  vantage wan bandwidth r1 r2 10"})
+      footer = {"  vantage wan bandwidth r1 r2 10"})
   static void bandwidth(
       @Mixin WanRequest emulator,
       @Parameters(paramLabel = "ENDPOINT", description = "A replica.") String a,
       @Parameters(paramLabel = "ENDPOINT", description = "A replica or a switch.") String b,
       @Parameters(paramLabel = "MBIT", description = "Megabits per second.") String limit) {
     double megabits = emulator.number(limit, "Mbit/s");
-    emulator.change(List.of(a, b), object().put("mbps", megabits));
+    emulator.change(List.of(a, b), WanChange.bandwidth(megabits));
   }
 }

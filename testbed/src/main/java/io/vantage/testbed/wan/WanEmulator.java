@@ -1,18 +1,14 @@
 package io.vantage.testbed.wan;
 
+import static io.vantage.model.InvalidFieldException.checkField;
+
+import io.javalin.config.RoutesConfig;
 import io.vantage.model.DatapathId;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.http.Endpoint;
+import io.vantage.server.http.HttpServer;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.RelayAddresses;
-import io.vantage.server.rest.Api;
-import io.vantage.server.rest.HttpServer;
-import io.vantage.server.rest.Problem;
-import io.vantage.server.rest.WideArea;
-import io.vantage.server.rest.WideArea.WideAreaAnswer;
-import io.vantage.server.rest.WideArea.WideAreaEndSent;
-import io.vantage.server.rest.WideArea.WideAreaPathAnswer;
-import io.vantage.server.rest.WideArea.WideAreaPathSent;
-import io.vantage.server.rest.WideArea.WideAreaReplicaAnswer;
-import io.vantage.server.rest.WideArea.WideAreaSwitchAnswer;
 import io.vantage.testbed.topology.Coordinates;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
@@ -22,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -29,7 +26,11 @@ import java.util.stream.Stream;
  * Emulates the wide-area network between the replicas of a local cluster and the switches of a
  * topology. Each replica is at the site of a switch, and messages take the shortest path.
  */
-public final class WanEmulator implements WideArea, AutoCloseable {
+public final class WanEmulator implements WanApi, AutoCloseable {
+  /** The web UI of a local replica may show and change the delays. */
+  private static final Pattern LOCAL_WEB_UI =
+      Pattern.compile("http://(localhost|127(\\.[0-9]+){3}):" + LocalReplica.HTTP_PORT);
+
   private final Sites sites;
   private final int[] replicaSites;
 
@@ -62,11 +63,24 @@ public final class WanEmulator implements WideArea, AutoCloseable {
           new HttpServer(
               RelayAddresses.CONTROL_HOST,
               RelayAddresses.CONTROL_PORT,
-              routes -> Api.serve(routes, this));
+              name -> false,
+              origin -> LOCAL_WEB_UI.matcher(origin).matches(),
+              Optional.empty(),
+              this::register);
     } catch (UncheckedIOException e) {
       relay.close();
       throw e;
     }
+  }
+
+  private void register(RoutesConfig routes) {
+    Endpoint.serveAll(routes, WanApi.class, this);
+    routes.options( // A browser asks this before it sends a change to another origin.
+        "/*",
+        request ->
+            request
+                .header("Access-Control-Allow-Methods", "PUT, DELETE")
+                .header("Access-Control-Allow-Headers", "Content-Type"));
   }
 
   private static String name(SwitchNode sw) {
@@ -115,22 +129,24 @@ public final class WanEmulator implements WideArea, AutoCloseable {
   // ---- the API
 
   @Override
-  public synchronized WideAreaAnswer putWideAreaEnd(String name, WideAreaEndSent change) {
+  public synchronized WanStatus changeEndpoint(String name, WanChange change) {
     int end = end(name);
+    checkField(change.mbps().isEmpty(), "mbps", "applies only to a path");
     if (change.extraMs().isPresent() && !wan.isReplica(end)) {
-      throw Problem.badRequest("extraMs", "applies to replicas only; for a switch, name a path");
+      throw ApiException.badRequest(
+          "extraMs", "applies to replicas only; for a switch, name a path");
     }
     change.extraMs().ifPresent(millis -> wan.delay(end, millis));
     change.cut().ifPresent(now -> wan.cut(end, now));
-    return getWideArea();
+    return status();
   }
 
   @Override
-  public synchronized WideAreaAnswer putWideAreaPath(String a, String b, WideAreaPathSent change) {
+  public synchronized WanStatus changePath(String a, String b, WanChange change) {
     int from = end(a);
     int to = end(b);
     if (from == to || !(wan.isReplica(from) || wan.isReplica(to))) {
-      throw Problem.badRequest(
+      throw ApiException.badRequest(
           "path",
           "there is no path between %s and %s; one must be a replica"
               .formatted(names.get(from), names.get(to)));
@@ -143,13 +159,13 @@ public final class WanEmulator implements WideArea, AutoCloseable {
             change.extraMs().orElse(before.extraMillis()),
             change.cut().orElse(before.cut()),
             change.mbps().orElse(before.megabitsPerSecond())));
-    return getWideArea();
+    return status();
   }
 
   @Override
-  public synchronized WideAreaAnswer healWideArea() {
+  public synchronized WanStatus heal() {
     wan.reset();
-    return getWideArea();
+    return status();
   }
 
   /** Returns the number of the endpoint with this replica ID or datapath ID. */
@@ -161,7 +177,7 @@ public final class WanEmulator implements WideArea, AutoCloseable {
       // Neither a replica nor a datapath ID.
     }
     if (end < 0) {
-      throw Problem.notFound(
+      throw ApiException.notFound(
           "'%s' is neither a replica (%s to %s) nor a switch of this network"
               .formatted(name, names.get(0), names.get(replicaSites.length - 1)));
     }
@@ -169,15 +185,13 @@ public final class WanEmulator implements WideArea, AutoCloseable {
   }
 
   @Override
-  public WideAreaAnswer getWideArea() {
+  public WanStatus status() {
     int replicas = replicaSites.length;
-    List<WideAreaReplicaAnswer> all = new ArrayList<>();
-    List<WideAreaPathAnswer> paths = new ArrayList<>();
-    List<WideAreaPathAnswer> toSwitches = new ArrayList<>();
+    List<WanReplica> all = new ArrayList<>();
+    List<WanPath> paths = new ArrayList<>();
+    List<WanPath> toSwitches = new ArrayList<>();
     for (int r = 0; r < replicas; r++) {
-      all.add(
-          new WideAreaReplicaAnswer(
-              names.get(r), sites.label(replicaSites[r]), wan.extraMillis(r)));
+      all.add(new WanReplica(names.get(r), sites.label(replicaSites[r]), wan.extraMillis(r)));
       for (int other = r + 1; other < names.size(); other++) {
         if (wan.isReplica(other)) {
           paths.add(path(r, other));
@@ -187,26 +201,26 @@ public final class WanEmulator implements WideArea, AutoCloseable {
       }
     }
     paths.addAll(toSwitches);
-    List<WideAreaSwitchAnswer> switches = new ArrayList<>();
+    List<WanSwitch> switches = new ArrayList<>();
     for (int dpid = replicas; dpid < names.size(); dpid++) {
       int end = dpid;
       List<Double> rtts = IntStream.range(0, replicas).mapToObj(r -> rttMillis(end, r)).toList();
-      String place = sites.label(dpid - replicas);
+      String site = sites.label(dpid - replicas);
       Optional<Coordinates> at = sites.topology().switches().get(dpid - replicas).coordinates();
       switches.add(
-          new WideAreaSwitchAnswer(
+          new WanSwitch(
               names.get(dpid),
-              place,
+              site,
               at.map(Coordinates::latitude),
               at.map(Coordinates::longitude),
               rtts));
     }
-    return new WideAreaAnswer(sites.name(), all, paths, switches);
+    return new WanStatus(sites.name(), all, paths, switches);
   }
 
-  private WideAreaPathAnswer path(int a, int b) {
+  private WanPath path(int a, int b) {
     Wan.Disturbance disturbance = wan.disturbance(a, b);
-    return new WideAreaPathAnswer(
+    return new WanPath(
         names.get(a),
         names.get(b),
         rounded(wan.baseMillis(a, b)),

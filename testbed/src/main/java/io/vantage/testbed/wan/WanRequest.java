@@ -1,15 +1,18 @@
 package io.vantage.testbed.wan;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.CliException;
-import io.vantage.server.cli.Columns;
-import io.vantage.server.cli.ExitCode;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.Columns;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.RelayAddresses;
+import io.vantage.testbed.wan.WanApi.WanChange;
+import io.vantage.testbed.wan.WanApi.WanPath;
+import io.vantage.testbed.wan.WanApi.WanReplica;
+import io.vantage.testbed.wan.WanApi.WanStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -45,41 +48,49 @@ final class WanRequest {
   }
 
   /** Changes one endpoint, or the path between two. */
-  void change(List<String> ends, ObjectNode change) {
-    send("PUT", (ends.size() == 1 ? "/ends/" : "/paths/") + String.join("/", ends), change);
-  }
-
-  private JsonNode request(String method, String path, ObjectNode body) {
-    try {
-      return new ApiClient(List.of(url), DEADLINE).request(method, "wan" + path, body);
-    } catch (CliException e) {
-      if (e.exitCode() == ExitCode.UNREACHABLE) {
-        throw new CliException(
-            ExitCode.UNREACHABLE,
-            "no emulated network answers at " + url + "; start one with 'vantage wan run'",
-            e);
-      }
-      throw e;
-    }
+  void change(List<String> endpoints, WanChange change) {
+    send(
+        wan ->
+            endpoints.size() == 1
+                ? wan.changeEndpoint(endpoints.get(0), change)
+                : wan.changePath(endpoints.get(0), endpoints.get(1), change));
   }
 
   /** Sends a request and prints the response, which is always the status of the whole network. */
-  void send(String method, String path, ObjectNode body) {
-    JsonNode status = request(method, path, body);
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.println(status.toPrettyString());
-    } else {
-      new Columns("REPLICA=id, PLACE=place, ADDED MS=extraMs").print(status.path("replicas"), out);
-      out.println();
-      new Columns("PATH={a} - {b}, BASE MS=baseMs, THERE MS=toBMs, BACK MS=toAMs, RTT MS=rttMs")
-          .with("STATE", WanRequest::state)
-          .print(status.path("paths"), out);
+  void send(Function<WanApi, WanStatus> request) {
+    try {
+      print(request.apply(new ApiClient(List.of(url), DEADLINE).of(WanApi.class)));
+    } catch (ApiException e) {
+      throw e.status() == ApiException.UNAVAILABLE
+          ? ApiException.unavailable(
+              "no emulated network answers at " + url + "; start one with 'vantage wan run'")
+          : e;
     }
   }
 
-  private static String state(JsonNode path) {
-    double limit = path.path("mbps").asDouble();
-    return path.path("cut").asBoolean() ? "cut" : limit == 0 ? "" : limit + " Mbit/s";
+  private void print(WanStatus status) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(ApiOptions.toJson(status));
+      return;
+    }
+    new Columns<WanReplica>()
+        .add("REPLICA", WanReplica::id)
+        .add("SITE", WanReplica::site)
+        .add("ADDED MS", WanReplica::extraMs)
+        .print(status.replicas(), out);
+    out.println();
+    new Columns<WanPath>()
+        .add("PATH", path -> path.a() + " - " + path.b())
+        .add("BASE MS", WanPath::baseMs)
+        .add("THERE MS", WanPath::toBMs)
+        .add("BACK MS", WanPath::toAMs)
+        .add("RTT MS", WanPath::rttMs)
+        .add("STATE", WanRequest::state)
+        .print(status.paths(), out);
+  }
+
+  private static String state(WanPath path) {
+    return path.cut() ? "cut" : path.mbps() == 0 ? "" : path.mbps() + " Mbit/s";
   }
 }

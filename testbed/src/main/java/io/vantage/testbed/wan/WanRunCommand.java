@@ -1,6 +1,6 @@
 package io.vantage.testbed.wan;
 
-import io.vantage.server.cli.ExitCode;
+import io.vantage.server.cli.base.ExitCode;
 import io.vantage.testbed.topology.ReplicaSitesCommand;
 import io.vantage.testbed.topology.Sites;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
       "Start replicas that use it with 'vantage cluster start --over-wan'. Mininet with"
           + " '--controller vantage,N,at=auto' starts and stops the emulator by itself."
     },
-    footer = {"", "Example:", "  vantage wan run --topology internet2 --replicas 3"})
+    footer = {"  vantage wan run --topology internet2 --replicas 3"})
 final class WanRunCommand extends ReplicaSitesCommand {
   private static final int REPLICAS = 3;
 
@@ -32,8 +32,8 @@ final class WanRunCommand extends ReplicaSitesCommand {
     Sites sites = checked(this::sites);
     int[] replicaSites = checked(() -> replicaSites(sites, replicas, REPLICAS));
     try (WanEmulator emulator = new WanEmulator(sites, replicaSites)) {
-      emulator.getWideArea().replicas().stream()
-          .map(replica -> replica.id() + " is at " + replica.place())
+      emulator.status().replicas().stream()
+          .map(replica -> replica.id() + " is at " + replica.site())
           .forEach(out()::println);
       out().println("ready: change delays with 'vantage wan'");
       new CountDownLatch(1).await();

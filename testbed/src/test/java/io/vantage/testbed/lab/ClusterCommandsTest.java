@@ -8,10 +8,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.JsonText;
+import io.vantage.server.api.AppMapApi;
+import io.vantage.server.api.AppMapApi.MapEntryRequest;
+import io.vantage.server.api.HealthApi;
+import io.vantage.server.api.Key;
 import io.vantage.server.cli.Main;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -24,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +45,8 @@ class ClusterCommandsTest {
 
   private static final InetSocketAddress FIRST =
       new InetSocketAddress("127.0.0.1", LocalReplica.OPENFLOW_PORT);
-  private static final String ENTRIES = "apps/test/maps/big/entries";
+  private static final Key APP = new Key("test");
+  private static final Key MAP = new Key("big");
 
   private record Said(int code, String text) {}
 
@@ -137,8 +142,9 @@ class ClusterCommandsTest {
   /** Writes 20 kB at r2, again if the request fails while the leader is being replaced. */
   private static void write(int key) {
     ApiClient api = new ApiClient(List.of("http://127.0.0.2:8181"), TIMEOUT);
-    var entry = JsonText.object().put("key", "k" + key).put("value", "x".repeat(20_000));
-    ClusterProcesses.await("a write", TIMEOUT, () -> api.request("POST", ENTRIES, entry) != null);
+    var entry = new MapEntryRequest("k" + key, "x".repeat(20_000), Optional.empty());
+    ClusterProcesses.await(
+        "a write", TIMEOUT, () -> api.of(AppMapApi.class).putEntry(APP, MAP, entry) != null);
   }
 
   /** A transfer is refused while its target lags, so this tries until one succeeds. */
@@ -158,8 +164,9 @@ class ClusterCommandsTest {
         .ignoreExceptions()
         .until(
             () ->
-                api.get("health").path("ready").asBoolean()
-                    && api.get(ENTRIES).path("entries").size() == count);
+                api.of(HealthApi.class).getHealth().ready()
+                    && api.of(AppMapApi.class).listEntries(APP, MAP, Optional.empty()).size()
+                        == count);
   }
 
   /** After the first replica, the others die too. */

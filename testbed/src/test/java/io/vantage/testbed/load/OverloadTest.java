@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
-import io.vantage.server.cli.NodeProcess;
+import io.vantage.server.cli.cluster.NodeProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.security.Credentials;
@@ -270,7 +270,7 @@ class OverloadTest {
         .setEnabledCipherSuites(new String[] {"TLS_CHACHA20_POLY1305_SHA256"}); // fastest here
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     out.writeInt(12);
-    out.writeBytes("HVANT\3\2" + name + "\2r1");
+    out.writeBytes("HVANT\1\2" + name + "\2r1");
     out.flush();
     return out;
   }

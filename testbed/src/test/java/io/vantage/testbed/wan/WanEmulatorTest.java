@@ -4,19 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.server.cli.ApiClient;
-import io.vantage.server.cli.CliException;
-import io.vantage.server.cli.ExitCode;
-import io.vantage.server.cli.JsonText;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.RelayAddresses;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
-import java.io.IOException;
+import io.vantage.testbed.wan.WanApi.WanChange;
+import io.vantage.testbed.wan.WanApi.WanPath;
+import io.vantage.testbed.wan.WanApi.WanReplica;
+import io.vantage.testbed.wan.WanApi.WanStatus;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,17 +28,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WanEmulatorTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Offset<Double> ROUNDING = within(0.002);
 
+  private final WanApi wan =
+      new ApiClient(List.of(RelayAddresses.CONTROL_URL), Duration.ofSeconds(5)).of(WanApi.class);
   private WanEmulator emulator;
-  private ApiClient client;
 
   @BeforeEach
   void start() {
     Sites sites = new Sites(Topologies.of("internet2"));
     emulator = new WanEmulator(sites, sites.named(List.of("Chicago", "Denver")));
-    client = new ApiClient(List.of(RelayAddresses.CONTROL_URL), Duration.ofSeconds(5));
   }
 
   @AfterEach
@@ -43,47 +45,41 @@ class WanEmulatorTest {
     emulator.close();
   }
 
-  private JsonNode put(String path, String body) throws IOException {
-    return client.request("PUT", "wan" + path, (ObjectNode) JSON.readTree(body));
+  @Test
+  void shouldShowSitesAndDelays() {
+    WanStatus status = wan.status();
+
+    assertThat(status.replicas()).extracting(WanReplica::site).containsExactly("Chicago", "Denver");
+    WanPath path = status.paths().get(0);
+    assertThat(path.baseMs()).isPositive();
+    assertThat(path.rttMs()).isCloseTo(2 * path.baseMs(), ROUNDING);
+    assertThat(status.switches()).hasSize(34);
   }
 
   @Test
-  void shouldShowPlacesAndDelays() {
-    JsonNode status = client.get("wan");
+  void shouldApplyChangesAndHeal() {
+    double base = wan.status().paths().get(0).baseMs();
 
-    assertThat(status.path("replicas").findValuesAsText("place"))
-        .containsExactly("Chicago", "Denver");
-    JsonNode path = status.path("paths").get(0);
-    double base = path.path("baseMs").asDouble();
-    assertThat(base).isPositive();
-    assertThat(path.path("rttMs").asDouble()).isCloseTo(2 * base, ROUNDING);
-    assertThat(status.path("switches")).hasSize(34);
+    WanPath delayed = wan.changeEndpoint("r2", WanChange.delay(20)).paths().get(0);
+    assertThat(delayed.toBMs()).isCloseTo(base + 20, ROUNDING);
+    assertThat(delayed.toAMs()).isEqualTo(base);
+
+    wan.changePath("r1", "r2", WanChange.bandwidth(10));
+    WanPath limited = wan.changePath("r1", "r2", WanChange.cutting(true)).paths().get(0);
+    assertThat(limited.cut()).isTrue();
+    assertThat(limited.mbps()).isEqualTo(10);
+
+    WanPath healed = wan.heal().paths().get(0);
+    assertThat(healed.cut()).isFalse();
+    assertThat(healed.rttMs()).isCloseTo(2 * base, ROUNDING);
   }
 
   @Test
-  void shouldChangeWhatItIsTold() throws IOException {
-    double base = client.get("wan").path("paths").get(0).path("baseMs").asDouble();
-
-    JsonNode delayed = put("/ends/r2", "{\"extraMs\": 20}").path("paths").get(0);
-    assertThat(delayed.path("toBMs").asDouble()).isCloseTo(base + 20, ROUNDING);
-    assertThat(delayed.path("toAMs").asDouble()).isEqualTo(base);
-
-    JsonNode limited = put("/paths/r1/r2", "{\"mbps\": 10, \"cut\": true}").path("paths").get(0);
-    assertThat(limited.path("cut").asBoolean()).isTrue();
-    assertThat(limited.path("mbps").asDouble()).isEqualTo(10);
-
-    JsonNode healed =
-        client.request("DELETE", "wan/disturbances", JsonText.object()).path("paths").get(0);
-    assertThat(healed.path("cut").asBoolean()).isFalse();
-    assertThat(healed.path("rttMs").asDouble()).isCloseTo(2 * base, ROUNDING);
-  }
-
-  @Test
-  void shouldShowASwitchWhosePathWasChanged() throws IOException {
-    JsonNode paths = put("/paths/r1/5", "{\"extraMs\": 3}").path("paths");
-
-    assertThat(paths.findValuesAsText("b")).containsExactly("r2", "0000000000000005");
-    assertThat(put("/paths/0000000000000005/r1", "{\"extraMs\": 4}").path("paths")).hasSize(2);
+  void shouldShowASwitchWhosePathWasChanged() {
+    assertThat(wan.changePath("r1", "5", WanChange.delay(3)).paths())
+        .extracting(WanPath::b)
+        .containsExactly("r2", "0000000000000005");
+    assertThat(wan.changePath("0000000000000005", "r1", WanChange.delay(4)).paths()).hasSize(2);
   }
 
   @ParameterizedTest
@@ -92,21 +88,38 @@ class WanEmulatorTest {
       quoteCharacter = '`',
       textBlock =
           """
-          /ends/r7     | {"extraMs": 5}       | 'r7' is neither a replica (r1 to r2) nor a switch
-          /ends/r1     | {"extraMs": -5}      | extraMs: must be a number from 0 to 10000, got -5
-          /ends/r1     | {"extraMs": "a"}     | extraMs: must be a number
-          /ends/r1     | {"extramS": 5}       | extramS: unknown field; did you mean extraMs?
-          /ends/r1     | {"cut": 1}           | cut: must be true or false, got a number
-          /ends/5      | {"extraMs": 5}       | extraMs: applies to replicas only
-          /paths/r1/r1 | {"extraMs": 5}       | there is no path between r1 and r1
-          /paths/5/6   | {"cut": true}        | one must be a replica
-          /paths/r1/r2 | {"mbps": -1}         | mbps: must be a number from 0 to 1000000
+          r7 |    |  5 | 404 | 'r7' is neither a replica (r1 to r2) nor a switch
+          r1 |    | -5 | 400 | extraMs: must be a number from 0 to 10000, got -5
+          5  |    |  5 | 400 | extraMs: applies to replicas only
+          r1 | r1 |  5 | 400 | there is no path between r1 and r1
+          5  | 6  |  5 | 400 | one must be a replica
           """)
-  void shouldNameWhatIsWrong(String path, String body, String rule) {
-    assertThatThrownBy(() -> put(path, body))
-        .isInstanceOf(CliException.class)
+  void shouldNameWhatIsWrong(String a, String b, double millis, int status, String rule) {
+    WanChange delay = WanChange.delay(millis);
+
+    assertThatThrownBy(
+            () ->
+                Objects.requireNonNull(
+                    b == null ? wan.changeEndpoint(a, delay) : wan.changePath(a, b, delay)))
         .hasMessageContaining(rule)
-        .extracting(e -> ((CliException) e).exitCode())
-        .isIn(ExitCode.USAGE, ExitCode.NOT_FOUND);
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(status));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://127.0.0.2:8181,200",
+    "http://localhost:8181,200",
+    "http://127.0.0.1:80,403",
+    "http://example.org:8181,403"
+  })
+  void shouldLetOnlyTheLocalWebUiChangeTheNetwork(String origin, int status) throws Exception {
+    HttpRequest heal =
+        HttpRequest.newBuilder(URI.create(RelayAddresses.CONTROL_URL + "/api/v1/wan/disturbances"))
+            .header("Origin", origin)
+            .DELETE()
+            .build();
+
+    assertThat(HttpClient.newHttpClient().send(heal, BodyHandlers.discarding()).statusCode())
+        .isEqualTo(status);
   }
 }

@@ -113,7 +113,7 @@ public final class Peers {
       return Optional.of(local + " was removed from the cluster. Stop it and delete its data");
     }
     if (now.voters().isEmpty() || now.membership().find(local).isEmpty()) {
-      return Optional.of(local + " is not a member yet. It is waiting for \"vantage member add\"");
+      return Optional.of(local + " is not a member yet. It is waiting for \"vantage replica add\"");
     }
     if (2 * now.voters().stream().filter(foreign::contains).count() > now.voters().size()) {
       return Optional.of("its data belongs to another cluster than the data of " + foreign);

@@ -86,7 +86,7 @@ public final class Voters {
         && !(configured.containsAll(stored.ids()) && stored.ids().containsAll(configured))) {
       LOG.warn(
           "the setting \"members\" lists {}, but the cluster has {}. Change members"
-              + " with \"vantage member\". The setting only gives their addresses",
+              + " with \"vantage replica\". The setting only gives their addresses",
           configured,
           stored.ids());
     }

@@ -124,13 +124,13 @@ class InstalledAppTest {
         onPacket(
             "try { Thread.sleep(3_600_000); } catch (InterruptedException e) { return false; }"
                 + " return false;"),
-        neighbour -> total(neighbour, "passedBy") > 0);
+        neighbour -> total(neighbour, "skippedPackets") > 0);
     endure(
         lab,
         "takes memory without end, until it is stopped",
         "java.util.List<byte[]> kept = new java.util.ArrayList<>();"
             + "context.every(java.time.Duration.ofMillis(50), () -> kept.add(new byte[4 << 20]));",
-        neighbour -> neighbour.path("wanted").asText().equals("stopped"));
+        neighbour -> neighbour.path("desiredState").asText().equals("stopped"));
   }
 
   /**

@@ -82,11 +82,11 @@ final class SharedReplicas {
     boolean none = intents.isEmpty();
     for (JsonNode app : list(cluster, "apps")) {
       String name = app.path("name").asText();
-      if (!app.path("broughtAlong").asBoolean()) {
+      if (!app.path("builtIn").asBoolean()) {
         cluster.rest().delete(0, path(name));
         none = false;
       } else if (!name.equals(FRAGMENTS) && !isEverywhere(app, "stopped")) {
-        if (app.path("wanted").asText().equals("running")) {
+        if (app.path("desiredState").asText().equals("running")) {
           ask(name, "stopped");
         }
         none = false;

@@ -1,0 +1,122 @@
+package io.vantage.server.admin;
+
+import com.google.common.collect.Streams;
+import io.vantage.apps.statistics.Alarm;
+import io.vantage.apps.statistics.Statistics;
+import io.vantage.cluster.PartitionAlarm;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.network.DampedPort;
+import io.vantage.network.StateEntry;
+import io.vantage.network.StateKey;
+import io.vantage.server.api.AlarmApi.AlarmKind;
+import io.vantage.server.api.AlarmApi.AlarmResponse;
+import io.vantage.server.api.PortNumber;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Collects the active alarms of the cluster, its switches and their ports.
+ *
+ * @param isUnreachable whether a replica does not respond to this one
+ */
+public record Alarms(
+    ReplicatedState state,
+    ClusterHealth health,
+    SwitchAccess access,
+    Predicate<ReplicaId> isUnreachable) {
+
+  /** Returns all alarms, or only those of one switch. */
+  public List<AlarmResponse> list(Optional<DatapathId> only) {
+    List<DatapathId> switches = state.switches(only);
+    return Streams.concat(
+            only.isEmpty() ? ofCluster().stream() : Stream.empty(),
+            switches.stream().flatMap(this::ofSwitch),
+            ofPorts().filter(alarm -> switches.contains(alarm.dpid().orElseThrow())))
+        .toList();
+  }
+
+  private List<AlarmResponse> ofCluster() {
+    List<AlarmResponse> alarms = new ArrayList<>();
+    health
+        .outage()
+        .ifPresent(why -> alarms.add(alarm(Optional.empty(), AlarmKind.NO_MAJORITY, why)));
+    state.cluster().others().stream()
+        .filter(isUnreachable)
+        .forEach(
+            id ->
+                alarms.add(
+                    alarm(Optional.empty(), AlarmKind.UNREACHABLE, id + " does not answer")));
+    for (PartitionLog log : state.cluster().partitions().values()) {
+      for (PartitionAlarm alarm : log.alarms()) {
+        AlarmKind kind = AlarmKind.valueOf(alarm.kind().name());
+        String message = "partition " + log.id() + ": " + alarm.what();
+        alarms.add(
+            new AlarmResponse(
+                Optional.empty(), Optional.empty(), kind, Optional.of(alarm.since()), message));
+      }
+    }
+    return alarms;
+  }
+
+  private Stream<AlarmResponse> ofSwitch(DatapathId dpid) {
+    Optional<String> unreachable =
+        Optional.ofNullable(state.topology().switches().get(dpid))
+            .flatMap(
+                known ->
+                    access
+                        .loss(dpid)
+                        .or(
+                            () ->
+                                Optional.of("not connected to any replica")
+                                    .filter(text -> !known.connected())));
+    return Stream.concat(
+        unreachable.stream().map(why -> alarm(Optional.of(dpid), AlarmKind.UNREACHABLE, why)),
+        access.of(dpid).duplicate().stream()
+            .map(why -> alarm(Optional.of(dpid), AlarmKind.DUPLICATE_ID, why)));
+  }
+
+  private Stream<AlarmResponse> ofPorts() {
+    String flaps =
+        "the port or its link flaps, and is not used until it is stable; check the cable";
+    return Stream.concat(
+        DampedPort.all(state.view(), System.currentTimeMillis()).stream()
+            .map(damped -> alarm(damped.port(), AlarmKind.DAMPED, damped.sinceMillis(), flaps)),
+        state.view().states(Statistics.NAME, StateKey.ofMap(Statistics.MAP)).values().stream()
+            .flatMap(entry -> ofStatisticsApp(entry).stream()));
+  }
+
+  private static Optional<AlarmResponse> ofStatisticsApp(StateEntry entry) {
+    String key = entry.key().key();
+    return Alarm.kindOf(key)
+        .map(
+            kind -> {
+              Alarm stored = Alarm.parse(entry.value());
+              return alarm(
+                  Alarm.portOf(key),
+                  AlarmKind.valueOf(kind.name()),
+                  stored.sinceMillis(),
+                  stored.what());
+            });
+  }
+
+  private static AlarmResponse alarm(Optional<DatapathId> dpid, AlarmKind kind, String message) {
+    return new AlarmResponse(dpid, Optional.empty(), kind, Optional.empty(), message);
+  }
+
+  private static AlarmResponse alarm(
+      ConnectPoint port, AlarmKind kind, long sinceMillis, String message) {
+    return new AlarmResponse(
+        Optional.of(port.dpid()),
+        Optional.of(new PortNumber(port.port())),
+        kind,
+        Optional.of(Instant.ofEpochMilli(sinceMillis)),
+        message);
+  }
+}

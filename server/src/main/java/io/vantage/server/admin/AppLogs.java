@@ -1,0 +1,68 @@
+package io.vantage.server.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppApi.AppLogResponse;
+import io.vantage.server.api.LogEntry;
+import io.vantage.server.apps.AppLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Collects the log of an app from all replicas. Thread-safe. */
+public final class AppLogs {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** Asks for the messages after a position, which differs for each replica. */
+  private record LogQuery(String app, Map<String, Long> after) {}
+
+  private record LogPart(List<LogEntry> entries) {}
+
+  private final Cluster cluster;
+  private final ReplicaQuery<LogQuery, LogPart> query;
+
+  /** Starts to answer the other replicas. */
+  public AppLogs(Cluster cluster) {
+    this.cluster = cluster;
+    this.query =
+        new ReplicaQuery<>(
+            cluster, "admin/app-log", LogQuery.class, LogPart.class, this::readLocal);
+  }
+
+  private CompletableFuture<LogPart> readLocal(LogQuery request) {
+    long after = request.after.getOrDefault(cluster.local().name(), 0L);
+    return completedFuture(new LogPart(AppLog.read(request.app, after)));
+  }
+
+  /** Returns the first messages, or those that follow an earlier response. */
+  public AppLogResponse read(String app, Optional<String> after) {
+    Map<String, Long> positions = after.map(AppLogs::parsePositions).orElseGet(TreeMap::new);
+    Map<ReplicaId, LogPart> parts = query.askAll(new LogQuery(app, positions), TIMEOUT);
+    Map<String, List<LogEntry>> entries = new TreeMap<>();
+    for (ReplicaId id : cluster.ids()) {
+      entries.put(id.name(), parts.getOrDefault(id, new LogPart(List.of())).entries);
+      positions.putIfAbsent(id.name(), 0L);
+      entries.get(id.name()).forEach(entry -> positions.put(id.name(), entry.number()));
+    }
+    return new AppLogResponse(entries, Joiner.on(',').withKeyValueSeparator(':').join(positions));
+  }
+
+  private static Map<String, Long> parsePositions(String text) {
+    try {
+      return new TreeMap<>(
+          Maps.transformValues(
+              Splitter.on(',').withKeyValueSeparator(':').split(text), Long::valueOf));
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest("after", "must be the value of next in a response, like r1:17");
+    }
+  }
+}

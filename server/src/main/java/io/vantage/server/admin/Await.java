@@ -1,0 +1,120 @@
+package io.vantage.server.admin;
+
+import com.google.common.collect.Maps;
+import io.vantage.cluster.LevelTooLowException;
+import io.vantage.cluster.MemberChangeException;
+import io.vantage.cluster.OverloadedException;
+import io.vantage.network.CommandRejectedException;
+import io.vantage.network.StaleVersionException;
+import io.vantage.network.UnknownSwitchException;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.apps.TooFewReplicasException;
+import io.vantage.server.switches.RefusedException;
+import io.vantage.southbound.SwitchGoneException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** Waits for results, and turns their failures into {@link ApiException}s. */
+public final class Await {
+  /** This is longer than the cluster's own deadlines, because their error messages are better. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String UNCONFIRMED =
+      "the switch has not responded; a change may still happen";
+
+  private Await() {}
+
+  /** Waits for a commit. */
+  public static <T> T commit(CompletableFuture<T> pending) {
+    return result(
+        pending, WRITE_TIMEOUT, "not committed by the deadline; the change may still happen");
+  }
+
+  /** Waits until a switch has responded to a request that bypasses the replicated log. */
+  public static <T> T switchReply(CompletableFuture<T> pending) {
+    try {
+      return result(pending, WRITE_TIMEOUT, UNCONFIRMED);
+    } catch (IllegalStateException connectionLost) {
+      throw ApiException.timeout(UNCONFIRMED + " (" + connectionLost.getCause().getMessage() + ")");
+    }
+  }
+
+  /** Waits for a result. After the timeout, it fails with status 504 and the given message. */
+  public static <T> T result(CompletableFuture<T> future, Duration timeout, String timeoutMessage) {
+    try {
+      return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw ApiException.timeout(timeoutMessage);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ApiException.unavailable("the replica is stopping");
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof TimeoutException
+          ? ApiException.timeout(timeoutMessage)
+          : translate(e.getCause());
+    }
+  }
+
+  /** Waits until {@link System#nanoTime} has reached a value. */
+  public static void time(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos - System.nanoTime());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ApiException.unavailable("the replica is stopping");
+    }
+  }
+
+  /**
+   * Sends a request to several switches or replicas at once, and returns the responses that arrive
+   * in time. Failed and late ones are left out.
+   */
+  public static <K extends Comparable<K>, V> SortedMap<K, V> all(
+      Collection<K> targets, Function<K, CompletableFuture<V>> request, Duration timeout) {
+    Map<K, CompletableFuture<Optional<V>>> pending =
+        Maps.toMap(
+            targets,
+            target ->
+                request
+                    .apply(target)
+                    .thenApply(Optional::of)
+                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(failure -> Optional.empty()));
+    SortedMap<K, V> responses = new TreeMap<>();
+    pending.forEach(
+        (target, response) -> response.join().ifPresent(value -> responses.put(target, value)));
+    return responses;
+  }
+
+  private static RuntimeException translate(Throwable cause) {
+    String message = String.valueOf(cause.getMessage());
+    if (cause instanceof ApiException known) {
+      return known;
+    } else if (cause instanceof UnknownSwitchException) {
+      return ApiException.notFound(message);
+    } else if (cause instanceof StaleVersionException) {
+      return ApiException.preconditionFailed(message);
+    } else if (cause instanceof CommandRejectedException
+        || cause instanceof RefusedException
+        || cause instanceof MemberChangeException
+        || cause instanceof LevelTooLowException) {
+      return ApiException.conflict(message);
+    } else if (cause instanceof OverloadedException
+        || cause instanceof TooFewReplicasException
+        || cause instanceof SwitchGoneException) {
+      return ApiException.unavailable(message);
+    } else if (cause instanceof IllegalArgumentException) {
+      return ApiException.badRequest("body", message);
+    }
+    return new IllegalStateException(cause);
+  }
+}

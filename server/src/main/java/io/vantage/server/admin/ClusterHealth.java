@@ -1,0 +1,98 @@
+package io.vantage.server.admin;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.ReplicaApi.ReplicaHealth;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Reports the health of this replica, and asks the others for theirs. */
+public final class ClusterHealth {
+  private static final String SUBJECT = "admin/health";
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /** This is generous, so that a slow replica is not reported as the cause of an outage. */
+  private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(3);
+
+  private record Report(boolean ready, String url, List<String> reasons) {}
+
+  private final Cluster cluster;
+  private final Supplier<Health> own;
+  private final SwitchAccess switches;
+  private final ReplicaQuery<String, Report> query;
+
+  /**
+   * Starts to answer the other replicas.
+   *
+   * @param url completes with the URL of this replica's API, once that is served
+   */
+  public ClusterHealth(
+      Cluster cluster, Supplier<Health> own, SwitchAccess switches, CompletableFuture<String> url) {
+    this.cluster = cluster;
+    this.own = own;
+    this.switches = switches;
+    this.query =
+        new ReplicaQuery<>(
+            cluster, SUBJECT, String.class, Report.class, none -> url.thenApply(this::report));
+  }
+
+  private Report report(String url) {
+    Health health = own.get();
+    return new Report(health.ready(), url, health.reasons());
+  }
+
+  /** Returns the health of this replica, without waiting for anything. */
+  public HealthResponse local() {
+    Health health = own.get();
+    List<String> warnings = new ArrayList<>(switches.warning().stream().toList());
+    if (cluster.membership().isChanging()) {
+      warnings.add("members are changing: " + cluster.membership().change());
+    }
+    return new HealthResponse(health.ready(), cluster.local(), health.reasons(), warnings);
+  }
+
+  /** Asks all replicas for their health. */
+  public List<ReplicaHealth> ofAll() {
+    Map<ReplicaId, Report> reports = query.askAll("", TIMEOUT);
+    return cluster.ids().stream()
+        .map(
+            id ->
+                Optional.ofNullable(reports.get(id))
+                    .map(
+                        its ->
+                            new ReplicaHealth(
+                                id, true, its.ready, its.reasons, Optional.of(its.url)))
+                    .orElse(
+                        new ReplicaHealth(
+                            id, false, false, List.of("not responding"), Optional.empty())))
+        .toList();
+  }
+
+  /**
+   * Returns why no change can be committed, if a majority of the replicas is unreachable. It asks
+   * them only while a partition has no leader.
+   */
+  public Optional<String> outage() {
+    if (cluster.exclusion().isPresent()
+        || cluster.partitions().values().stream()
+            .allMatch(log -> log.leadership().leader().isPresent())) {
+      return cluster.exclusion();
+    }
+    Map<ReplicaId, Boolean> responded =
+        cluster.askMajority(SUBJECT, Json.write(""), OUTAGE_TIMEOUT).join();
+    List<ReplicaId> silent =
+        cluster.others().stream().filter(id -> !responded.getOrDefault(id, true)).toList();
+    return 2 * silent.size() < cluster.members().size()
+        ? Optional.empty()
+        : Optional.of(
+            "changes need a majority of the replicas, but %s %s not answer"
+                .formatted(SwitchAccess.names(silent), silent.size() == 1 ? "does" : "do"));
+  }
+}

@@ -1,0 +1,136 @@
+package io.vantage.server.admin;
+
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.text.MatchText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Waits until switches have confirmed rules, or refused one of them; for one request. Events are
+ * handled on the thread that applies commits, so each one checks only its own rule; all rules are
+ * checked only at the start and after a snapshot has replaced the state.
+ */
+final class FlowConfirmation {
+  private final NetworkView view;
+  private final List<FlowKey> keys;
+  private final Set<FlowKey> outstanding = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Optional<FlowEntry>> outcome = new CompletableFuture<>();
+
+  /**
+   * @param keys the rules, each once; at least one
+   */
+  FlowConfirmation(NetworkView view, List<FlowKey> keys) {
+    this.view = view;
+    this.keys = keys;
+    outstanding.addAll(keys);
+  }
+
+  /**
+   * Blocks until every rule has been confirmed. Fails with a {@link ApiException} if a switch
+   * refuses a rule or time runs out.
+   *
+   * @param commits the last commit of the rules in each partition
+   */
+  void await(ReplicatedState state, List<Commit> commits, Duration timeout) {
+    long start = System.nanoTime();
+    CompletableFuture<?>[] applied =
+        commits.stream()
+            .map(commit -> state.applied(commit, timeout))
+            .toArray(CompletableFuture<?>[]::new);
+    awaitOrExplain(CompletableFuture.allOf(applied), timeout, timeout);
+    Duration left = timeout.minusNanos(System.nanoTime() - start);
+    Duration rest = left.isNegative() ? Duration.ZERO : left;
+    Optional<FlowEntry> refused = awaitOrExplain(added(rest), rest.plusSeconds(1), timeout);
+    refused.ifPresent(
+        entry -> {
+          FlowRule rule = entry.rule();
+          throw ApiException.conflict(
+              "switch %s refused the rule with priority %s and match '%s': %s%s"
+                  .formatted(
+                      rule.dpid(),
+                      rule.priority(),
+                      MatchText.text(rule.match()),
+                      new MissingTargets(view).reason(entry),
+                      rule.hasTimeout() ? "" : "; " + remedy(rule)));
+        });
+  }
+
+  private static String remedy(FlowRule rule) {
+    return "it stays listed as FAILED until you remove it: vantage flow remove %s%s --priority %d --match '%s'"
+        .formatted(
+            rule.dpid(),
+            rule.table() == 0 ? "" : " --table " + rule.table(),
+            rule.priority(),
+            MatchText.text(rule.match()));
+  }
+
+  private <T> T awaitOrExplain(CompletableFuture<T> future, Duration deadline, Duration timeout) {
+    try {
+      return Await.result(future, deadline, "");
+    } catch (ApiException problem) {
+      throw problem.status() == ApiException.TIMEOUT
+          ? ApiException.timeout(timeoutMessage(timeout))
+          : problem;
+    }
+  }
+
+  /** Returns the error for a timeout, which names a switch that has not confirmed. */
+  private String timeoutMessage(Duration timeout) {
+    List<FlowKey> missing = keys.stream().filter(key -> !isAdded(key)).toList();
+    FlowKey first = missing.isEmpty() ? keys.get(0) : missing.get(0);
+    return "committed, but not confirmed by switch %s within %d ms; %d of %d rules are missing"
+        .formatted(first.dpid(), timeout.toMillis(), missing.size(), keys.size());
+  }
+
+  private boolean isAdded(FlowKey key) {
+    return view.flow(key).filter(entry -> entry.state() == FlowState.ADDED).isPresent();
+  }
+
+  /**
+   * Completes with an empty result once all rules are {@code ADDED}, or with the first one that
+   * failed. Fails at the deadline.
+   */
+  CompletableFuture<Optional<FlowEntry>> added(Duration deadline) {
+    NetworkView.Subscription subscription =
+        view.subscribe((partition, index, event) -> onEvent(event));
+    outstanding.forEach(this::check);
+    return outcome
+        .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((result, failure) -> subscription.close());
+  }
+
+  private void onEvent(NetworkEvent event) {
+    if (event instanceof NetworkEvent.FlowChanged flow) {
+      FlowKey key = flow.entry().rule().key();
+      if (outstanding.contains(key)) {
+        check(key);
+      }
+    } else if (event instanceof NetworkEvent.PartitionRestored) {
+      outstanding.forEach(this::check);
+    }
+  }
+
+  private void check(FlowKey key) {
+    Optional<FlowEntry> entry = view.flow(key);
+    if (entry.isPresent() && entry.get().state() == FlowState.FAILED) {
+      outcome.complete(entry);
+    } else if (entry.isPresent() && entry.get().state() == FlowState.ADDED) {
+      outstanding.remove(key);
+      if (outstanding.isEmpty()) {
+        outcome.complete(Optional.empty());
+      }
+    }
+  }
+}

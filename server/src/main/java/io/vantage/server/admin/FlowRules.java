@@ -1,0 +1,146 @@
+package io.vantage.server.admin;
+
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.network.NetworkCommands;
+import io.vantage.network.NetworkView;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.FlowApi.FlowResponse;
+import io.vantage.server.remote.RemoteApps;
+import io.vantage.server.switches.SwitchRequests;
+import io.vantage.server.text.MatchText;
+import io.vantage.southbound.Cookies;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Lists, adds and removes the flow rules of operators. */
+public record FlowRules(
+    ReplicatedState state,
+    RulesOnSwitches onSwitches,
+    SwitchRequests requests,
+    RemoteApps remoteApps) {
+
+  private static final Comparator<FlowResponse> ORDER =
+      Comparator.comparing(FlowResponse::dpid)
+          .thenComparing(flow -> flow.rule().table())
+          .thenComparing(flow -> -flow.rule().priority());
+
+  /** The commits of added rules, and warnings about those rules. */
+  public record Added(List<Commit> commits, List<String> warnings) {}
+
+  /**
+   * Returns the selected rules of some switches, with their counters.
+   *
+   * @param unmanaged whether to include rules that are only on the switches
+   */
+  public List<FlowResponse> list(
+      List<DatapathId> switches, BiPredicate<FlowState, FlowRule> selected, boolean unmanaged) {
+    NetworkView view = state.view();
+    List<FlowEntry> entries =
+        switches.stream()
+            .flatMap(
+                dpid ->
+                    view.flows(dpid, entry -> selected.test(entry.state(), entry.rule())).stream())
+            .toList();
+    RulesOnSwitches.Listing found =
+        onSwitches.read(
+            unmanaged
+                ? Set.copyOf(switches)
+                : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet()));
+    MissingTargets missing = new MissingTargets(view);
+    List<FlowResponse> managed =
+        Lists.transform(
+            entries,
+            entry -> FlowResponse.of(entry, missing.reason(entry), found.get(entry.rule().key())));
+    if (!unmanaged) {
+      return managed;
+    }
+    Stream<FlowResponse> others =
+        switches.stream()
+            .flatMap(found::on)
+            .filter(flow -> !flow.isComplete() || view.flow(flow.rule().key()).isEmpty())
+            .filter(flow -> selected.test(FlowState.ADDED, remoteApps.withOwner(flow.rule())))
+            .map(flow -> FlowResponse.ofUnmanaged(remoteApps.withOwner(flow.rule()), flow));
+    return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
+  }
+
+  /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
+  public Added add(List<FlowRule> rules, Optional<Duration> confirmationTimeout) {
+    List<String> warnings = new ArrayList<>(takeoverWarnings(rules));
+    List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));
+    if (confirmationTimeout.isPresent()) {
+      List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
+      new FlowConfirmation(state.view(), keys).await(state, commits, confirmationTimeout.get());
+    }
+    warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
+    return new Added(commits, warnings);
+  }
+
+  private List<String> takeoverWarnings(List<FlowRule> rules) {
+    return rules.stream()
+        .flatMap(
+            rule ->
+                state.view().flow(rule.key()).stream()
+                    .filter(old -> old.state() != FlowState.PENDING_REMOVE)
+                    .map(old -> old.rule().owner())
+                    .filter(not(rule.owner()::equals)))
+        .distinct()
+        .map(owner -> "replaces a rule of " + owner + " with the same table, priority and match")
+        .toList();
+  }
+
+  /** Returns the keys of an owner's rules, except those that are being removed. */
+  public List<FlowKey> keysOf(String owner) {
+    return state.switches(Optional.empty()).stream()
+        .flatMap(dpid -> state.view().flows(dpid).stream())
+        .filter(
+            entry ->
+                entry.rule().owner().equals(owner) && entry.state() != FlowState.PENDING_REMOVE)
+        .map(entry -> entry.rule().key())
+        .toList();
+  }
+
+  /** Removes rules, including those of other controllers. Fails if one of them does not exist. */
+  public List<Commit> remove(List<FlowKey> keys) {
+    Predicate<FlowKey> isUnmanaged = key -> state.view().flow(key).isEmpty();
+    keys.stream().filter(isUnmanaged).map(FlowKey::dpid).distinct().forEach(state::catchUp);
+    Map<DatapathId, List<FlowKey>> foreign =
+        keys.stream().filter(isUnmanaged).collect(groupingBy(FlowKey::dpid));
+    RulesOnSwitches.Listing found = onSwitches.read(foreign.keySet());
+    Iterables.concat(foreign.values()).forEach(key -> requireForeignRule(key, found));
+    foreign.forEach((dpid, rules) -> Await.switchReply(requests.delete(dpid, rules)));
+    return state.commitAll(NetworkCommands.removeFlows(keys));
+  }
+
+  private static void requireForeignRule(FlowKey key, RulesOnSwitches.Listing found) {
+    if (found.get(key).isEmpty()
+        && found.on(key.dpid()).anyMatch(flow -> flow.rule().key().equals(key))) {
+      throw ApiException.conflict(
+          ("the rule with priority %d on switch %s has parts that Vantage cannot express; delete it with"
+                  + " ovs-ofctl, or through its controller")
+              .formatted(key.priority(), key.dpid()));
+    } else if (found.get(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {
+      throw ApiException.notFound(
+          "switch %s has no rule with table %d, priority %d and match '%s'"
+              .formatted(key.dpid(), key.table(), key.priority(), MatchText.text(key.match())));
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.vantage.server.admin;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The health of this replica.
+ *
+ * @param reasons why it is not ready; empty if it is
+ */
+public record Health(List<String> reasons) {
+  /**
+   * Checks the health. A replica is ready if it knows every leader, listens for switches, has
+   * applied everything committed before it joined and keeps up, so that it can take over from
+   * another.
+   */
+  public static Health of(Cluster cluster, boolean listens) {
+    Optional<String> exclusion = cluster.exclusion();
+    if (exclusion.isPresent()) {
+      return new Health(List.of(exclusion.get()));
+    }
+    List<String> reasons = new ArrayList<>();
+    for (PartitionLog log : cluster.partitions().values()) {
+      // One that was just added would make all replicas unready at once.
+      boolean isNew = cluster.isUpToDate() && log.appliedIndex() == 0;
+      if (log.leadership().leader().isEmpty() && !isNew) {
+        reasons.add("partition " + log.id() + " has no known leader");
+      }
+      log.fault().ifPresent(fault -> reasons.add("partition " + log.id() + ": " + fault));
+      if (log.lags() && cluster.isUpToDate()) {
+        reasons.add("partition " + log.id() + " is far behind its leader");
+      }
+    }
+    if (reasons.isEmpty() && !cluster.isUpToDate()) {
+      reasons.add("has not yet applied everything committed before it joined");
+    }
+    if (!listens) {
+      reasons.add("not listening for switches");
+    }
+    return new Health(List.copyOf(reasons));
+  }
+
+  public boolean ready() {
+    return reasons.isEmpty();
+  }
+}

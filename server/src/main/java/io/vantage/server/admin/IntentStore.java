@@ -1,0 +1,114 @@
+package io.vantage.server.admin;
+
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
+import io.vantage.apps.intent.IntentId;
+import io.vantage.apps.intent.IntentStatus;
+import io.vantage.apps.intent.Intents;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.AddToCounter;
+import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.NetworkCommand.RemoveState;
+import io.vantage.network.StateEntry;
+import io.vantage.network.StateKey;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Stores intents in the replicated state of the intents app, which installs their rules. */
+public record IntentStore(ReplicatedState state) {
+  private static final String MAP = StateKey.ofMap(Intents.MAP);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Returns the stored intents by name. */
+  public Map<String, StateEntry> all() {
+    return state.view().states(Intent.OWNER, MAP);
+  }
+
+  /** Returns a stored intent, or fails with status 404. */
+  public StateEntry get(String name) {
+    return state
+        .view()
+        .state(keyOf(name))
+        .orElseThrow(() -> ApiException.notFound("no intent", name, all().keySet()));
+  }
+
+  /** Returns the status that the app has reported for exactly this version of an intent. */
+  public IntentStatus statusOf(StateEntry intent) {
+    return state
+        .view()
+        .state(new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), intent.key().key()))
+        .flatMap(stored -> IntentCodec.decodeStatus(stored.value()))
+        .filter(status -> status.version() == intent.version())
+        .orElseGet(() -> IntentStatus.unknown(intent.version()));
+  }
+
+  /** Adds an intent, or replaces the one with this name and keeps its number. */
+  public StateEntry put(String name, Function<IntentId, Intent> definition) {
+    Optional<StateEntry> before = state.view().state(keyOf(name));
+    Optional<Intent> current =
+        before.flatMap(stored -> IntentCodec.decode(stored.value()).intent());
+    Intent intent = definition.apply(current.map(Intent::id).orElseGet(this::newId));
+    long version = before.map(StateEntry::version).orElse(PutState.ABSENT);
+    if (!current.equals(Optional.of(intent)) && !compareAndSet(name, intent, version)) {
+      throw changedMeanwhile(name);
+    }
+    return state.view().state(keyOf(name)).orElseThrow(() -> changedMeanwhile(name));
+  }
+
+  /** Adds an intent under the name of its number. It skips numbers that are in use as names. */
+  public StateEntry add(Function<IntentId, Intent> definition) {
+    while (true) {
+      IntentId id = newId();
+      String name = id.toString();
+      if (compareAndSet(name, definition.apply(id), PutState.ABSENT)) {
+        return state.view().state(keyOf(name)).orElseThrow(() -> changedMeanwhile(name));
+      }
+    }
+  }
+
+  public Commit remove(String name) {
+    StateKey key = get(name).key();
+    return state.commit(new RemoveState(state.view().partitionOf(key), key, PutState.ANY_VERSION));
+  }
+
+  private IntentId newId() {
+    StateKey counter = new StateKey(Intent.OWNER, StateKey.COUNTERS, Intents.NUMBERS);
+    NetworkCommand increment = new AddToCounter(state.view().partitionOf(counter), counter, 1);
+    return new IntentId(Math.toIntExact(Await.commit(state.network().submit(increment)).value()));
+  }
+
+  /** Stores an intent and waits until this replica has it. Returns false for another version. */
+  private boolean compareAndSet(String name, Intent intent, long expectedVersion) {
+    StateKey key = keyOf(name);
+    try {
+      Commit commit =
+          state.commit(
+              new PutState(
+                  state.view().partitionOf(key), key, IntentCodec.encode(intent), expectedVersion));
+      Await.result(
+          state.applied(commit, APPLY_TIMEOUT),
+          APPLY_TIMEOUT.plusSeconds(1),
+          "stored, but this replica has not applied it yet");
+      return true;
+    } catch (ApiException e) {
+      if (e.status() == ApiException.PRECONDITION_FAILED) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static ApiException changedMeanwhile(String name) {
+    return ApiException.conflict(
+        "intent " + name + " was changed by another request; send it again");
+  }
+
+  /** Returns the key under which an intent is stored. */
+  public static StateKey keyOf(String name) {
+    return new StateKey(Intent.OWNER, MAP, name);
+  }
+}

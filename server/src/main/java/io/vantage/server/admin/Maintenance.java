@@ -1,0 +1,48 @@
+package io.vantage.server.admin;
+
+import io.vantage.cluster.MemberChange;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.network.Drain;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.ReplicaApi.DrainResponse;
+import io.vantage.server.api.ReplicaApi.ReplicaHealth;
+import java.util.List;
+
+/** Drains replicas, and changes the membership of the cluster. */
+public record Maintenance(ReplicatedState state, ClusterHealth health, SwitchAccess switches) {
+  public boolean isDrained(ReplicaId replica) {
+    return !Drain.mayLead(state.cluster(), state.view()).contains(replica);
+  }
+
+  /** Begins to move all leadership away from a replica, and returns the risks of stopping it. */
+  public DrainResponse drain(ReplicaId replica) {
+    Await.commit(Drain.begin(replica, state.cluster(), state.network()));
+    List<ReplicaHealth> all = health.ofAll();
+    List<ReplicaId> down =
+        all.stream()
+            .filter(each -> !each.reachable() || isDrained(each.id()))
+            .map(ReplicaHealth::id)
+            .toList();
+    boolean majorityRemains = 2 * down.size() < all.size();
+    return new DrainResponse(
+        replica, switches.exclusiveTo(replica), majorityRemains ? List.of() : down);
+  }
+
+  public Commit undrain(ReplicaId replica) {
+    return Commit.of(Await.commit(Drain.end(replica, state.network())));
+  }
+
+  /** Begins a membership change. It refuses to remove the only replica that a switch knows. */
+  public void changeMembers(MemberChange change) {
+    List<DatapathId> stranded = change.leaving().map(switches::exclusiveTo).orElse(List.of());
+    if (!stranded.isEmpty()) {
+      throw ApiException.conflict(
+          ("switch %s is connected only to %s. First connect it to another replica with 'ovs-vsctl"
+                  + " set-controller'. If there is none yet, add one, connect the switch, then remove %2$s")
+              .formatted(stranded.get(0), change.leaving().get()));
+    }
+    Await.commit(state.cluster().changeMembers(change));
+  }
+}

@@ -1,0 +1,136 @@
+package io.vantage.server.admin;
+
+import com.google.common.collect.Maps;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Receipt;
+import io.vantage.network.Topology;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.ETag;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Reads and changes the replicated state on behalf of an operator. */
+public record ReplicatedState(Cluster cluster, Network network) {
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(1);
+
+  public NetworkView view() {
+    return network.view();
+  }
+
+  public Topology topology() {
+    return view().topology();
+  }
+
+  /** Returns the given switch, or else all switches in order. */
+  public List<DatapathId> switches(Optional<DatapathId> only) {
+    Set<DatapathId> all = new TreeSet<>(view().assignments().keySet());
+    all.addAll(topology().switches().keySet());
+    return only.map(List::of).orElseGet(() -> List.copyOf(all));
+  }
+
+  /** Returns the leader of a switch's partition, which is the switch's master. */
+  public Optional<ReplicaId> masterOf(DatapathId dpid) {
+    return view().partitionOf(dpid).flatMap(id -> cluster.partition(id).leadership().leader());
+  }
+
+  /** Returns about how many rules, hosts and ports one switch has, or the whole network. */
+  public long size(Optional<DatapathId> dpid) {
+    return switches(dpid).stream().mapToLong(view()::flowCount).sum()
+        + (dpid.isPresent() ? 0 : topology().hosts().size() + topology().ports().size());
+  }
+
+  /** Fails with status 404 if the argument names an unknown switch, partition or replica. */
+  public void requireKnown(Object argument) {
+    if (argument instanceof Optional<?> optional) {
+      optional.ifPresent(this::requireKnown);
+    } else if (argument instanceof DatapathId dpid
+        && !topology().switches().containsKey(dpid)
+        && view().partitionOf(dpid).isEmpty()) {
+      String name = dpid + (dpid.value() > 9 ? ", decimal " + dpid.value() : "");
+      throw ApiException.notFound("no switch", name, topology().switches().keySet());
+    } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
+      throw ApiException.notFound("no partition", id, cluster.partitions().keySet());
+    } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
+      throw ApiException.notFound("no replica", id, cluster.ids());
+    }
+  }
+
+  public Commit commit(NetworkCommand command) {
+    return Commit.of(Await.commit(network.submit(command)));
+  }
+
+  /** Commits a command about a group or meter. With a version, the object must still have it. */
+  public Commit commit(Optional<ETag> version, NetworkCommand.ForSwitch command) {
+    return commit(
+        version.isEmpty()
+            ? command
+            : new NetworkCommand.IfRevision(version.get().revision(), command));
+  }
+
+  /** Commits commands in order. It submits all of them before it waits for the first. */
+  public List<Commit> commitAll(List<? extends NetworkCommand> commands) {
+    List<CompletableFuture<Receipt>> pending = commands.stream().map(network::submit).toList();
+    return pending.stream().map(Await::commit).map(Commit::of).toList();
+  }
+
+  /** Waits until this replica has applied these commits. */
+  public void awaitApplied(List<Commit> commits, Duration timeout) {
+    commits.forEach(commit -> requireKnown(commit.partition()));
+    Maps.toMap(commits, commit -> applied(commit, timeout))
+        .forEach(
+            (commit, applied) ->
+                Await.result(
+                    applied,
+                    timeout.plusSeconds(1),
+                    "this replica has not applied %s within %d ms"
+                        .formatted(commit, timeout.toMillis())));
+  }
+
+  CompletableFuture<Void> applied(Commit commit, Duration timeout) {
+    return network.await(new Receipt(commit.partition(), commit.index()), timeout);
+  }
+
+  /**
+   * Waits until this replica has applied all earlier changes of a switch, because a client may have
+   * made the last one through another replica.
+   */
+  public void catchUp(DatapathId dpid) {
+    Commit barrier = commit(new NetworkCommand.RemoveFlows(dpid, List.of()));
+    Await.result(
+        applied(barrier, CATCH_UP_TIMEOUT),
+        CATCH_UP_TIMEOUT,
+        "this replica lags behind the cluster");
+  }
+
+  /**
+   * Returns warnings about ports, groups, meters and tables that a change names, but that do not
+   * exist. Before it warns, this replica catches up, because the client may just have added them.
+   */
+  public List<String> warnings(
+      List<Commit> commits, Function<MissingTargets, List<String>> finder) {
+    if (finder.apply(new MissingTargets(view())).isEmpty()) {
+      return List.of();
+    }
+    commits.forEach(commit -> applied(commit, CATCH_UP_TIMEOUT).exceptionally(e -> null).join());
+    return finder.apply(new MissingTargets(view()));
+  }
+
+  /** Removes a switch, and the links to it, which belong to the partitions of its neighbours. */
+  public Commit forgetSwitch(DatapathId dpid) {
+    Commit commit = commit(new NetworkCommand.RemoveSwitch(dpid));
+    commitAll(topology().linksTo(dpid).stream().map(NetworkCommand.RemoveLink::new).toList());
+    return commit;
+  }
+}

@@ -1,0 +1,62 @@
+package io.vantage.server.admin;
+
+import static java.util.stream.Collectors.toMap;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Asks the masters which rules they have last found on their switches.
+ *
+ * @param reader returns the rules of one switch, including those of other controllers
+ */
+public record RulesOnSwitches(
+    ReplicatedState state, Function<DatapathId, CompletableFuture<List<FlowCounters>>> reader) {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /** Limits the rules from other replicas, because Raft's messages wait behind the responses. */
+  private static final int MAX_REMOTE_RULES = 10_000;
+
+  /** The rules that were found. A switch whose master did not respond in time has none. */
+  record Listing(Map<DatapathId, List<FlowCounters>> bySwitch, Map<FlowKey, FlowCounters> byKey) {
+    Stream<FlowCounters> on(DatapathId dpid) {
+      return bySwitch.getOrDefault(dpid, List.of()).stream();
+    }
+
+    /** Returns a rule, unless it has parts that Vantage cannot express. */
+    Optional<FlowCounters> get(FlowKey key) {
+      return Optional.ofNullable(byKey.get(key));
+    }
+  }
+
+  Listing read(Set<DatapathId> switches) {
+    List<DatapathId> asked = new ArrayList<>();
+    int remoteRules = 0;
+    for (DatapathId dpid : new TreeSet<>(switches)) {
+      boolean isLocal = state.masterOf(dpid).equals(Optional.of(state.cluster().local()));
+      remoteRules += isLocal ? 0 : state.view().flowCount(dpid);
+      if (isLocal || remoteRules <= MAX_REMOTE_RULES) {
+        asked.add(dpid);
+      }
+    }
+    Map<DatapathId, List<FlowCounters>> found = Await.all(asked, reader, TIMEOUT);
+    return new Listing(
+        found,
+        found.values().stream()
+            .flatMap(List::stream)
+            .filter(FlowCounters::isComplete)
+            .collect(toMap(flow -> flow.rule().key(), flow -> flow, (first, second) -> first)));
+  }
+}

@@ -1,0 +1,140 @@
+package io.vantage.server.admin;
+
+import com.google.common.collect.Maps;
+import io.vantage.seer.elector.SeerStatus;
+import io.vantage.seer.placement.Candidate;
+import io.vantage.seer.placement.Decision;
+import io.vantage.seer.placement.Explanation;
+import io.vantage.seer.placement.Observation;
+import io.vantage.seer.placement.TrackRecord;
+import io.vantage.server.api.SeerApi.CandidateResponse;
+import io.vantage.server.api.SeerApi.DecisionKind;
+import io.vantage.server.api.SeerApi.DecisionResponse;
+import io.vantage.server.api.SeerApi.ExplanationResponse;
+import io.vantage.server.api.SeerApi.PastMove;
+import io.vantage.server.api.SeerApi.PlacementSummary;
+import io.vantage.server.api.SeerApi.ReplicaMeasurements;
+import io.vantage.server.api.SeerApi.SeerResponse;
+import io.vantage.server.api.SeerApi.TrackRecordResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Converts SEER's status to the responses of the API, and rounds its measurements. */
+final class SeerMapper {
+  private SeerMapper() {}
+
+  static SeerResponse status(
+      SeerStatus status, Optional<String> configured, List<String> strategies) {
+    return new SeerResponse(
+        status.strategy(),
+        Optional.of(status.replica()).filter(replica -> status.deciding()),
+        status.electorTerm(),
+        status.replica(),
+        status.observations().stream().map(each -> measurements(each, status)).toList(),
+        status.partitions().values().stream()
+            .map(each -> summary(each, status.nowMillis()))
+            .toList(),
+        status.trackRecord().map(SeerMapper::trackRecord),
+        status.vantage().sites().stream().map(site -> site.stream().sorted().toList()).toList(),
+        rounded(status.vantage().tailMillis()),
+        status.counters(),
+        configured,
+        strategies);
+  }
+
+  static ExplanationResponse explanation(Explanation explanation, double nowMillis) {
+    return new ExplanationResponse(
+        summary(explanation, nowMillis),
+        explanation.candidates().stream().map(SeerMapper::candidate).toList(),
+        explanation.moves().stream()
+            .map(
+                move ->
+                    new PastMove(
+                        rounded(nowMillis - move.atMillis()),
+                        decision(move.decision()),
+                        rounded(move.pauseMillis())))
+            .toList());
+  }
+
+  private static PlacementSummary summary(Explanation explanation, double nowMillis) {
+    return new PlacementSummary(
+        explanation.decision().partition(),
+        explanation.leader(),
+        explanation.stayed(),
+        decision(explanation.decision()),
+        rounded(nowMillis - explanation.atMillis()),
+        rounded(explanation.measuredMillis()),
+        rounded(explanation.predictedMillis()),
+        rounded(explanation.medianErrorPercent()));
+  }
+
+  private static DecisionResponse decision(Decision decision) {
+    String reason = decision.reason();
+    if (decision instanceof Decision.Move move) {
+      return new DecisionResponse(
+          DecisionKind.MOVE,
+          Optional.of(move.from()),
+          Optional.of(move.to()),
+          rounded(move.expectedGainMillis()),
+          reason);
+    } else if (decision instanceof Decision.Explore explore) {
+      return new DecisionResponse(
+          DecisionKind.EXPLORE,
+          Optional.of(explore.from()),
+          Optional.of(explore.to()),
+          Optional.empty(),
+          reason);
+    }
+    return new DecisionResponse(
+        DecisionKind.STAY, Optional.empty(), Optional.empty(), Optional.empty(), reason);
+  }
+
+  private static CandidateResponse candidate(Candidate candidate) {
+    return new CandidateResponse(
+        candidate.replica(),
+        rounded(candidate.score()),
+        Maps.transformValues(candidate.parts(), SeerMapper::rounded),
+        candidate.note());
+  }
+
+  private static ReplicaMeasurements measurements(Observation observation, SeerStatus status) {
+    return new ReplicaMeasurements(
+        status.silent().contains(observation.replica()),
+        observation.replica(),
+        rounded(status.nowMillis() - observation.atMillis()),
+        rounded(observation.load().cpu()),
+        rounded(observation.load().memory()),
+        byName(
+            Maps.transformEntries(
+                observation.replicaRtts(),
+                (other, rtt) -> observation.reaches(other) ? rtt : Double.NaN)),
+        byName(observation.switchRtts()),
+        byName(observation.commandRates()),
+        byName(observation.commitRates()),
+        byName(observation.packetInRates()));
+  }
+
+  private static TrackRecordResponse trackRecord(TrackRecord record) {
+    Optional<Double> error = rounded(record.savedPercentError());
+    return new TrackRecordResponse(
+        Math.round(record.ageMillis()),
+        record.moves(),
+        record.failedMoves(),
+        error.flatMap(known -> rounded(record.savedPercent())),
+        error);
+  }
+
+  private static Map<String, Optional<Double>> byName(Map<?, Double> values) {
+    Map<String, Optional<Double>> sorted = new TreeMap<>();
+    values.forEach((key, value) -> sorted.put(key.toString(), rounded(value)));
+    return sorted;
+  }
+
+  private static Optional<Double> rounded(double value) {
+    return Double.isFinite(value)
+        ? Optional.of(Math.round(value * 1_000) / 1_000.0)
+        : Optional.empty();
+  }
+}

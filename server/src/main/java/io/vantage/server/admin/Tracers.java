@@ -1,0 +1,83 @@
+package io.vantage.server.admin;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.apps.segments.Segments;
+import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.verification.PacketTracer;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRule;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.BuiltInApps;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** Creates the packet tracers for traces and for tests of policies. */
+public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches onSwitches) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration ROLLOUT_TIMEOUT = Duration.ofSeconds(8);
+
+  public PacketTracer ofDesiredRules() {
+    return PacketTracer.ofDesiredRules(state.view(), anAppForwards());
+  }
+
+  public PacketTracer ofRulesOnSwitches() {
+    return PacketTracer.ofSwitches(
+        state.view(),
+        anAppForwards(),
+        dpid ->
+            onSwitches
+                .read(Set.of(dpid))
+                .on(dpid)
+                .filter(FlowCounters::isComplete)
+                .map(flow -> apps.remote.withOwner(flow.rule())));
+  }
+
+  /** Returns whether a running app may forward the packets that miss all rules. */
+  private boolean anAppForwards() {
+    return !remoteForwarders().isEmpty()
+        || apps.list().entrySet().stream()
+            .filter(app -> app.getValue().run())
+            .anyMatch(
+                app ->
+                    !app.getValue().isBuiltIn()
+                        || BuiltInApps.create(app.getKey()).takesAllPackets());
+  }
+
+  /** Returns the remote apps that receive packets. A trace cannot follow what they do. */
+  public List<String> remoteForwarders() {
+    return apps.remote.takingPackets();
+  }
+
+  /** Returns a tracer for the policies, once a change of segments in progress has finished. */
+  public PacketTracer ofPolicies() {
+    long deadline = System.nanoTime() + ROLLOUT_TIMEOUT.toNanos();
+    while (Segments.isChanging(state.view()) && apps.list().get(Segments.NAME).run()) {
+      if (System.nanoTime() - deadline >= 0) {
+        throw ApiException.timeout(
+            "the switches have not confirmed a change of segments yet; try again");
+      }
+      Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
+    }
+    return PacketTracer.ofPolicies(state.view());
+  }
+
+  /** Returns a warning for each stopped app whose rules are still in force. */
+  public List<String> stoppedAppWarnings() {
+    Set<String> owners =
+        state.topology().switches().keySet().stream()
+            .flatMap(dpid -> DesiredRules.rulesOn(state.view(), dpid))
+            .filter(rule -> !rule.hasTimeout())
+            .map(FlowRule::owner)
+            .collect(toSet());
+    return Maps.filterValues(apps.list(), app -> !app.run()).keySet().stream()
+        .filter(owners::contains)
+        .map(
+            app -> "app " + app + " is stopped; the rules that it has left apply, not its settings")
+        .toList();
+  }
+}

@@ -1,0 +1,25 @@
+package io.vantage.server.api;
+
+import io.vantage.model.DesiredEntry;
+import io.vantage.model.FlowState;
+import io.vantage.server.api.schema.Description;
+
+/** The state of a flow rule, group or meter on its switch. */
+public record EntryStatus(
+    FlowState state,
+    @Description(
+            "Why it has FAILED, or why it has no effect although it is ADDED. Otherwise empty.")
+        String reason,
+    @Description("Revision number, which grows with every change to a definition in the partition.")
+        long revision) {
+
+  public static EntryStatus of(DesiredEntry entry) {
+    return new EntryStatus(entry.state(), entry.reason(), entry.revision());
+  }
+
+  /** Returns the state, followed by the reason in brackets if there is one. */
+  @Override
+  public String toString() {
+    return reason.isEmpty() ? state.name() : state + " (" + reason + ")";
+  }
+}

@@ -1,0 +1,236 @@
+package io.vantage.server.api;
+
+import static io.vantage.model.InvalidFieldException.checkField;
+import static java.util.function.Predicate.not;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.cluster.PartitionId;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.model.Match;
+import io.vantage.server.api.schema.Body;
+import io.vantage.server.api.schema.Bounds;
+import io.vantage.server.api.schema.Default;
+import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.OneOrMany;
+import io.vantage.server.api.schema.QueryParameters;
+import io.vantage.server.api.schema.RequestBody;
+import io.vantage.server.api.schema.Route;
+import io.vantage.southbound.Cookies;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists, adds and removes flow rules. */
+@Description("Flow rules and their state on the switches.")
+public interface FlowApi {
+  int MAX_RULES = 10_000;
+  String DPID = "Switch of the rule. May be omitted if the path names it.";
+
+  /** The states of a rule that a request can wait for. */
+  enum Wait {
+    ADDED
+  }
+
+  @Description("A flow rule to install. Replaces the rule with the same table, priority and match.")
+  @RequestBody(
+      response = FlowResponse.class,
+      examples = {
+        """
+        {"table": 0, "priority": 200,
+         "match": {"in_port": 1, "eth_type": "0x0800", "ip_dst": "10.0.0.0/24"},
+         "actions": ["set_field:eth_dst=00:00:00:00:00:02", "output:2"],
+         "cookie": "0x1f", "idleTimeoutSeconds": 10, "owner": "me"}
+        """,
+        "{\"dpid\": \"1\", \"match\": \"in_port=1\", \"actions\": \"output:2\"}"
+      })
+  record FlowRequest(
+      @Description(DPID) Optional<DatapathId> dpid,
+      @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
+      @Description("The matching rule with the highest priority wins.")
+          @Bounds(max = 0xffff)
+          @Default("100")
+          int priority,
+      @Default("{}") Match match,
+      @Description("Actions in order. Without any, the packet is dropped.") List<Action> actions,
+      @Description("Next table for the packet. It must be a later one.") @Bounds(min = 1, max = 254)
+          Optional<Integer> gotoTable,
+      @Description("Meter that packets pass first.") @Bounds(min = 1, max = Integer.MAX_VALUE)
+          Optional<Integer> meter,
+      @Description(
+              "A 48-bit value of your choice, for example 0x1f. On the switch, 0x5641 precedes it.")
+          @Default("0")
+          Cookie cookie,
+      @Description("Time without a packet after which the switch removes the rule, or 0 for never.")
+          @Bounds(max = 0xffff)
+          @Default("0")
+          int idleTimeoutSeconds,
+      @Description("Time after which the switch removes the rule, or 0 for never.")
+          @Bounds(max = 0xffff)
+          @Default("0")
+          int hardTimeoutSeconds,
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {
+
+    public FlowRequest {
+      checkField(
+          gotoTable.isEmpty() || gotoTable.get() > table,
+          "gotoTable",
+          "must be greater than table %s",
+          table);
+    }
+
+    public static FlowRequest of(FlowRule rule) {
+      return of(rule, rule.cookie());
+    }
+
+    /** Returns the request for a rule, but with another cookie. */
+    public static FlowRequest of(FlowRule rule, long cookie) {
+      return new FlowRequest(
+          Optional.of(rule.dpid()),
+          rule.table(),
+          rule.priority(),
+          rule.match(),
+          rule.actions(),
+          rule.gotoTable().stream().boxed().findFirst(),
+          rule.meter().stream().boxed().findFirst(),
+          new Cookie(cookie),
+          rule.idleTimeoutSeconds(),
+          rule.hardTimeoutSeconds(),
+          rule.owner());
+    }
+
+    public FlowRule toRule(DatapathId id) {
+      FlowRule.Builder rule = FlowRule.on(id).table(table).priority(priority).match(match);
+      gotoTable.ifPresent(rule::gotoTable);
+      meter.ifPresent(rule::meter);
+      rule.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
+      return rule.actions(actions).cookie(cookie.value()).owner(owner).build();
+    }
+  }
+
+  @Description("Identifies a flow rule on its switch.")
+  @RequestBody(examples = "{\"table\": 0, \"priority\": 200, \"match\": {\"in_port\": 1}}")
+  record FlowKeyRequest(
+      @Description(DPID) Optional<DatapathId> dpid,
+      @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
+      @Description("Priority of the rule.") @Bounds(max = 0xffff) int priority,
+      @Default("{}") Match match) {
+
+    public FlowKey toKey(DatapathId id) {
+      return new FlowKey(id, table, priority, match);
+    }
+  }
+
+  @Description("A flow rule and its state on the switch.")
+  record FlowResponse(
+      @JsonUnwrapped FlowRequest rule,
+      @JsonUnwrapped EntryStatus status,
+      @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
+      @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
+      @Description("True if its cookie shows that Vantage has not written it.")
+          Optional<Boolean> foreign,
+      @Description("Match fields of a foreign rule that Vantage cannot express, and leaves out.")
+          Optional<List<String>> unknownFields,
+      @Description("Instructions and actions of a foreign rule that Vantage cannot express.")
+          Optional<List<String>> unknownActions) {
+
+    /** Returns the response for a rule of the replicated state. */
+    public static FlowResponse of(FlowEntry entry, String reason, Optional<FlowCounters> counters) {
+      return new FlowResponse(
+          FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
+          new EntryStatus(entry.state(), reason, entry.revision()),
+          counters.map(FlowCounters::packets),
+          counters.map(FlowCounters::bytes),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /** Returns the response for a rule that is on a switch, but not in the replicated state. */
+    public static FlowResponse ofUnmanaged(FlowRule rule, FlowCounters found) {
+      return new FlowResponse(
+          FlowRequest.of(rule, found.rule().cookie()),
+          new EntryStatus(FlowState.ADDED, "", 0),
+          Optional.of(found.packets()),
+          Optional.of(found.bytes()),
+          Optional.of(Cookies.isForeign(found.rule().cookie())),
+          Optional.of(found.unknownFields()).filter(not(List::isEmpty)),
+          Optional.of(found.unknownActions()).filter(not(List::isEmpty)));
+    }
+
+    public DatapathId dpid() {
+      return rule.dpid.orElseThrow();
+    }
+  }
+
+  @Description("Result of a change to flow rules.")
+  record FlowChangeResponse(
+      @Description("Partition of the last commit, if the request names one switch.")
+          Optional<PartitionId> partition,
+      @Description("Log index of the last commit, if the request names one switch.")
+          Optional<Long> index,
+      @Description("Number of changed rules.") int rules,
+      @Description("The last commit in each partition.") List<Commit> commits,
+      @Description("ADDED if the request waited for it.") Optional<Wait> state,
+      @Description(Json.WARNINGS) List<String> warnings) {}
+
+  @Route(
+      value = {"GET flows", "GET switches/{dpid}/flows"},
+      large = true,
+      notes = "Sorted by switch, table and priority, highest priority first.")
+  @Description("Lists the flow rules of all switches or one")
+  List<FlowResponse> listFlows(
+      Optional<DatapathId> dpid,
+      @QueryParameters EntryFilter filter,
+      @Description("Only rules of this table.") @Bounds(max = 254) Optional<Integer> table,
+      @Description(
+              "Also lists rules that are only on the switches: those of other controllers, and"
+                  + " ephemeral rules of apps.")
+          @Default("false")
+          boolean all);
+
+  @Route(
+      value = {"POST flows", "POST switches/{dpid}/flows"},
+      notes =
+          "The rules of a switch are added at once if they fit into 48 kB. Longer lists are added in"
+              + " parts. After an error, send all rules again.")
+  @Description("Adds flow rules to one or more switches")
+  FlowChangeResponse addFlows(
+      Optional<DatapathId> dpid,
+      @Description("Wait until the switches have confirmed every rule.") Optional<Wait> wait,
+      @Description("How long to wait, in milliseconds. The default is 10 s.")
+          @Bounds(min = 1, max = 120_000)
+          Optional<Integer> timeoutMs,
+      @Body @Description("Rules.") @Bounds(min = 1, max = MAX_RULES) OneOrMany<FlowRequest> rules);
+
+  @Route(
+      value = "DELETE flows",
+      notes =
+          "Deletes the rules in the body, which must all exist, or all rules of an owner that this"
+              + " replica knows.")
+  @Description("Deletes flow rules from one or more switches")
+  FlowChangeResponse removeFlows(
+      @Description("Owner of the rules.") @Bounds(min = 1, max = Json.MAX_OWNER)
+          Optional<String> owner,
+      @Body @Description("Rules.") @Bounds(min = 1, max = MAX_RULES)
+          Optional<OneOrMany<FlowKeyRequest>> rules);
+
+  @Route(
+      value = "DELETE switches/{dpid}/flows",
+      notes =
+          "Deletes the rules in the body, or the one in the query. They must all exist. They may"
+              + " belong to other controllers.")
+  @Description("Deletes flow rules from a switch")
+  FlowChangeResponse removeFlowsOfSwitch(
+      DatapathId dpid,
+      @Description("Table of the rule.") @Bounds(max = 254) Optional<Integer> table,
+      @Description("Priority of the rule.") @Bounds(max = 0xffff) Optional<Integer> priority,
+      @Description("Match of the rule, for example in_port=1. The default matches all packets.")
+          Optional<Match> match,
+      @Body @Description("Rules.") @Bounds(min = 1, max = MAX_RULES)
+          Optional<OneOrMany<FlowKeyRequest>> rules);
+}

@@ -1,0 +1,137 @@
+package io.vantage.server.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.seer.elector.SeerStatus;
+import io.vantage.server.api.schema.Body;
+import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.RequestBody;
+import io.vantage.server.api.schema.Route;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Shows and controls SEER, which places the leaders. Every replica forwards reads to the elector,
+ * which is the replica that decides.
+ */
+@Description("Leader placement. Unknown measurements are null.")
+public interface SeerApi {
+  /** What a strategy can decide about a leader. */
+  enum DecisionKind {
+    MOVE,
+    EXPLORE,
+    STAY
+  }
+
+  @Description("The strategy that places leaders in the whole cluster.")
+  @RequestBody(examples = "{\"strategy\": \"native\"}")
+  record StrategyRequest(
+      @Description("Name of a built-in or installed strategy, or off for none.") String strategy) {}
+
+  @Description("The new strategy and the position of its commit.")
+  record StrategyResponse(
+      @JsonUnwrapped Commit commit, @Description("Name of the strategy.") String strategy) {}
+
+  @Description("A decision of the strategy.")
+  record DecisionResponse(
+      @Description("Whether to move the leader, to move it in order to explore, or to stay.")
+          DecisionKind kind,
+      Optional<ReplicaId> from,
+      Optional<ReplicaId> to,
+      Optional<Double> expectedGainMs,
+      @Description("The reason, in words.") String reason) {}
+
+  @Description("A partition and the latest decision about it.")
+  record PlacementSummary(
+      PartitionId id,
+      @JsonInclude Optional<ReplicaId> leader,
+      @JsonInclude @Description("Replica that would lead if SEER had moved nothing.")
+          Optional<ReplicaId> baselineLeader,
+      DecisionResponse decision,
+      @JsonInclude Optional<Double> decidedMsAgo,
+      @JsonInclude @Description("Measured commit delay.") Optional<Double> measuredMs,
+      @JsonInclude @Description("Predicted commit delay.") Optional<Double> predictedMs,
+      @JsonInclude @Description("Median error of the predictions.")
+          Optional<Double> medianErrorPercent) {}
+
+  @Description("A replica that could lead.")
+  record CandidateResponse(
+      ReplicaId replica,
+      @JsonInclude @Description("Predicted commit delay.") Optional<Double> scoreMs,
+      @Description("Components of the score, by name.") Map<String, Optional<Double>> partsMs,
+      @Description("A remark, for example why it is not a candidate.") String note) {}
+
+  @Description("A past leadership move.")
+  record PastMove(
+      @JsonInclude Optional<Double> msAgo,
+      DecisionResponse decision,
+      @JsonInclude Optional<Double> pauseMs) {}
+
+  @Description("Explains the placement of a partition's leader.")
+  record ExplanationResponse(
+      @JsonUnwrapped PlacementSummary summary,
+      @Description("Replicas that could lead.") List<CandidateResponse> candidates,
+      @Description("The latest moves.") List<PastMove> moves) {}
+
+  @Description("Measurements of a replica.")
+  record ReplicaMeasurements(
+      @Description("Whether the replica has stopped reporting.") boolean silent,
+      ReplicaId id,
+      @JsonInclude Optional<Double> ageMs,
+      @JsonInclude @Description("CPU load, 0 to 1.") Optional<Double> cpu,
+      @JsonInclude @Description("Memory use, 0 to 1.") Optional<Double> memory,
+      @Description("Round-trip time to each other replica, or null if that is unreachable.")
+          Map<String, Optional<Double>> replicaRttMs,
+      Map<String, Optional<Double>> switchRttMs,
+      Map<String, Optional<Double>> commandsPerSecond,
+      Map<String, Optional<Double>> commitsPerSecond,
+      Map<String, Optional<Double>> packetInsPerSecond) {}
+
+  @Description("Effect of moving leaders, compared with leaving each where it was elected.")
+  record TrackRecordResponse(
+      @Description("Age of the record.") long sinceMsAgo,
+      @Description("Number of leadership moves.") long moves,
+      @Description("Number of failed moves.") long failedMoves,
+      @JsonInclude
+          @Description(
+              "How much the moves have lowered the predicted response time. It is null in the first"
+                  + " five minutes with requests.")
+          Optional<Double> savedPercent,
+      @JsonInclude @Description("Half-width of the 95 % confidence interval of savedPercent.")
+          Optional<Double> savedPercentError) {}
+
+  @Description("SEER's measurements and decisions.")
+  record SeerResponse(
+      @Description("Active strategy.") String strategy,
+      @JsonInclude Optional<ReplicaId> elector,
+      @Description("Term of the elector.") long term,
+      ReplicaId answeredBy,
+      @Description("Latest measurements.") List<ReplicaMeasurements> replicas,
+      @Description("Latest decisions.") List<PlacementSummary> partitions,
+      @JsonInclude Optional<TrackRecordResponse> trackRecord,
+      @Description("The setting seer.sites, for strategy vantage.") List<List<ReplicaId>> sites,
+      @JsonInclude
+          @Description("The setting seer.p99-bound, for strategy vantage. Null for no bound.")
+          Optional<Double> p99BoundMs,
+      @Description("Counters since the elector started.") SeerStatus.Counters counters,
+      @JsonInclude @Description("Strategy set for the cluster, or null if none was set.")
+          Optional<String> configured,
+      @Description("Available strategies.") List<String> strategies) {}
+
+  @Route(
+      value = "GET seer",
+      notes = "Comes from the elector. Without one, elector is null and partitions is empty.")
+  @Description("Returns SEER's measurements and decisions")
+  SeerResponse getSeer();
+
+  @Route("GET seer/partitions/{partition}")
+  @Description("Explains the placement of a partition's leader")
+  ExplanationResponse explainPartition(PartitionId partition);
+
+  @Route("PUT seer/strategy")
+  @Description("Sets the strategy that places leaders")
+  StrategyResponse chooseStrategy(@Body StrategyRequest strategy);
+}

@@ -1,0 +1,16 @@
+package io.vantage.server.api;
+
+/** Says how a token was created. */
+public enum TokenKind {
+  /** The administrator's token, from a replica's file. */
+  FILE,
+
+  /** A token that an administrator has created. */
+  ISSUED,
+
+  /** The token in a login link. It can only be exchanged for a session, once. */
+  LINK,
+
+  /** The token of a browser. */
+  SESSION
+}

@@ -1,0 +1,85 @@
+package io.vantage.server.api;
+
+import com.google.common.net.InetAddresses;
+import io.vantage.apps.policy.Endpoint;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
+import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.schema.Bounds;
+import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.Route;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists links and hosts, and finds paths. */
+@Description("Links, hosts and paths.")
+public interface TopologyApi {
+  String ENDPOINT = "MAC or IP address of a host, or the datapath ID of a switch.";
+
+  @Description("A host seen on the network.")
+  record HostResponse(
+      @Description("Name in traces and policies. As in Mininet, h1 is 10.0.0.1.")
+          Optional<String> name,
+      MacAddress mac,
+      @Description("VLAN ID, or 0 for untagged.") @Bounds(max = 4095) int vlan,
+      @Description("Known IP addresses of the host.") List<String> addresses,
+      ConnectPoint location,
+      @Description("When the host was learned at this location, for example 2026-01-31T12:00:00Z.")
+          Instant since) {
+
+    public static HostResponse of(Host host) {
+      return new HostResponse(
+          Endpoint.nameOf(host),
+          host.mac(),
+          host.vlan(),
+          host.addresses().stream().map(InetAddresses::toAddrString).sorted().toList(),
+          host.location(),
+          Instant.ofEpochMilli(host.sinceMillis()));
+    }
+  }
+
+  @Description("A consistent view of the network.")
+  record TopologyResponse(
+      @Description("Version number, which grows with every change.") long version,
+      @Description("Switches, sorted by ID.") List<SwitchResponse> switches,
+      @Description("Links, one per direction, sorted by source.") List<Link> links,
+      @Description("Hosts, sorted by MAC address.") List<HostResponse> hosts) {}
+
+  @Description("An endpoint of a path. It has a port only if it is a host.")
+  record PathEndpoint(Optional<MacAddress> host, DatapathId dpid, Optional<PortNumber> port) {}
+
+  @Description("A path with the fewest links, the same on every replica.")
+  record PathResponse(
+      PathEndpoint from,
+      PathEndpoint to,
+      @Description("Number of links, or 0 if both endpoints are on the same switch.") int hops,
+      @Description("Links of the path, in order.") List<Link> links) {}
+
+  @Route({"GET links", "GET switches/{dpid}/links"})
+  @Description("Lists the links of all switches or one")
+  List<Link> listLinks(Optional<DatapathId> dpid);
+
+  @Route({"GET hosts", "GET switches/{dpid}/hosts"})
+  @Description("Lists the hosts of all switches or one")
+  List<HostResponse> listHosts(Optional<DatapathId> dpid);
+
+  @Route("GET hosts/{mac}")
+  @Description("Returns a host")
+  HostResponse getHost(
+      MacAddress mac,
+      @Description("VLAN of the host, or 0 for untagged. It is required if the host is on several.")
+          @Bounds(max = 4094)
+          Optional<Integer> vlan);
+
+  @Route(value = "GET topology", large = true)
+  @Description("Returns all switches, links and hosts in one response")
+  TopologyResponse getTopology();
+
+  @Route(value = "GET paths", notes = "Paths use only connected switches.")
+  @Description("Returns the shortest path between two hosts or switches")
+  PathResponse getPath(@Description(ENDPOINT) String from, @Description(ENDPOINT) String to);
+}

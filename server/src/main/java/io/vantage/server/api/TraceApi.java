@@ -1,0 +1,95 @@
+package io.vantage.server.api;
+
+import io.vantage.apps.verification.Trace;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.schema.Body;
+import io.vantage.server.api.schema.Bounds;
+import io.vantage.server.api.schema.Default;
+import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.RequestBody;
+import io.vantage.server.api.schema.RequiresRole;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.api.schema.Route;
+import java.util.List;
+import java.util.Optional;
+
+/** Follows packets through the flow rules, without sending any. */
+@Description("Traces of packets, and tests of what the policies allow.")
+public interface TraceApi {
+  String HOST = "IP address, MAC address, or name in Mininet, such as h1.";
+
+  @Description("A flow rule, as text.")
+  record TracedRule(
+      @Description("Flow table.") int table,
+      @Description("Priority.") int priority,
+      @Description("The match, or any.") String match,
+      @Description("Actions and instructions, or drop.") String actions,
+      @Description("The owner, or empty for a rule that is only on the switch.") String owner,
+      @Description("Why the switch has refused the rule.") Optional<String> refusal) {}
+
+  @Description("A rule that the packet matches.")
+  record TraceStep(
+      DatapathId dpid,
+      @Description("Port by which the packet has entered the switch.") long port,
+      TracedRule rule,
+      @Description("Rules that match too, but were refused or have a lower priority.")
+          List<TracedRule> skipped) {}
+
+  @Description("The path of one packet.")
+  record TracedPacket(
+      @Description("Whether it arrives.") boolean arrives,
+      @Description("Where it arrives, or why it does not.") String reason,
+      @Description("The ports by which it and its copies enter switches, in order.")
+          List<ConnectPoint> hops,
+      @Description("The rules that it matches, without those that only pass it on.")
+          List<TraceStep> steps) {}
+
+  @Description("The paths of a packet and its reply through one set of rules.")
+  record TracedExchange(
+      @Description("Whether both arrive.") boolean works,
+      TracedPacket packet,
+      Optional<TracedPacket> reply) {}
+
+  @Description("A trace through the desired rules, and one through those on the switches.")
+  record TraceResponse(TracedExchange desired, TracedExchange onSwitches) {}
+
+  @Description("Expectations to check.")
+  @RequestBody(examples = "{\"tests\": [\"h1 to h5 tcp/80: denied\"]}")
+  record PolicyTestRequest(
+      @Description("Lines of the form FROM to TO [PROTOCOL[/PORT]]: allowed|denied.")
+          @Bounds(min = 1, max = 10_000)
+          List<String> tests) {}
+
+  @Description("The result of one test.")
+  record PolicyTestResult(
+      @Description("The line.") String test,
+      @Description("Whether the outcome is the expected one.") boolean passed,
+      @Description(
+              "What happens to the packets. It is unknown if a host is unknown or unreachable.")
+          Trace.Outcome outcome,
+      @Description("Where they arrive, or what drops them.") String reason) {}
+
+  @Description("The results of tests.")
+  record PolicyTestResponse(
+      @Description("Number of tests that have failed.") long failed,
+      @Description("In the order of the tests.") List<PolicyTestResult> results,
+      @Description("Why the rules may differ from the settings.") List<String> warnings) {}
+
+  @Route(
+      value = "GET trace",
+      notes = "Sends no packet. The masters read the rules on the switches every 5 s.")
+  @Description("Follows a packet and its reply, rule by rule")
+  TraceResponse tracePacket(
+      @Description("The sender: " + HOST) String from,
+      @Description("The receiver, or the address of a service: " + HOST) String to,
+      @Description("tcp/PORT, udp/PORT, ip/NUMBER or ping.") @Default("\"ping\"") String traffic);
+
+  @RequiresRole(Role.VIEWER)
+  @Route(
+      value = "POST policy/tests",
+      notes =
+          "Sends no packet and changes nothing. Waits for a change of segments that is in progress.")
+  @Description("Checks expectations against the desired rules")
+  PolicyTestResponse testPolicy(@Body PolicyTestRequest tests);
+}

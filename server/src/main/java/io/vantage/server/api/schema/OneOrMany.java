@@ -1,0 +1,11 @@
+package io.vantage.server.api.schema;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+
+/** The objects of a request that may send either a list or a single object. */
+public record OneOrMany<T>(@JsonValue List<T> all) {
+  public static <T> OneOrMany<T> of(T one) {
+    return new OneOrMany<>(List.of(one));
+  }
+}

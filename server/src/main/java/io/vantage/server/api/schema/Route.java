@@ -1,0 +1,56 @@
+package io.vantage.server.api.schema;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a method as an operation of the API. The method's name is the ID of the operation, its
+ * {@link Description} is a summary of one line, and its result is the response.
+ *
+ * <p>A parameter is in the path if the path has its name in braces. Otherwise it is in the query,
+ * unless it is marked with {@link Body}, {@link Header} or {@link QueryParameters}.
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface Route {
+  String JSON = "application/json";
+  String EVENT_STREAM = "text/event-stream";
+
+  /**
+   * The HTTP method and the path, for example {@code GET switches/{dpid}}. A second path limits the
+   * operation to one switch.
+   */
+  String[] value();
+
+  /** A longer description. */
+  String notes() default "";
+
+  /** The statuses of error responses, besides those that every operation can have. */
+  int[] errors() default {};
+
+  /** The statuses of all other responses. */
+  int[] statuses() default 200;
+
+  /** The media types that the request's body may have. */
+  String[] consumes() default JSON;
+
+  /** The media type of the response. */
+  String produces() default JSON;
+
+  /** The maximum size of the request's body, in bytes. */
+  int maxBytes() default 4 << 20;
+
+  /** Whether the work for the response grows with the rules, hosts or ports of the network. */
+  boolean large() default false;
+
+  /** Whether a read waits for other replicas or for switches, as every change does. */
+  boolean waits() default false;
+
+  /** Whether the audit log records a read, as it records every change. */
+  boolean audited() default false;
+
+  /** Whether the operation reads or changes the replicated state. */
+  boolean replicated() default true;
+}

@@ -1,0 +1,198 @@
+package io.vantage.server.api.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.vantage.model.Spelling;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The JSON form of a type: its schema (JSON Schema 2020-12), and the reader that enforces it in
+ * requests.
+ */
+record Shape(ObjectNode schema, Reader reader) {
+  static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** Reads a value. Returns null if it is invalid, after adding errors to its at. */
+  @FunctionalInterface
+  interface Reader {
+    Object read(JsonNode value, InputPath at);
+  }
+
+  static Shape of(String type, Reader reader) {
+    return new Shape(JsonNodeFactory.instance.objectNode().put("type", type), reader);
+  }
+
+  /** Returns the shape of a type whose parser throws errors as {@link IllegalArgumentException}. */
+  static Shape parsed(ObjectNode schema, Function<JsonNode, ?> parser) {
+    return new Shape(
+        schema,
+        (value, at) -> {
+          try {
+            return parser.apply(value);
+          } catch (IllegalArgumentException e) {
+            return at.reject(String.valueOf(e.getMessage()));
+          }
+        });
+  }
+
+  /** Returns the shape of a type that a string stands for. */
+  static Shape text(ObjectNode schema, Function<String, ?> parser) {
+    return parsed(
+        schema,
+        value -> {
+          try {
+            return parser.apply(value.asText());
+          } catch (RuntimeException e) {
+            throw value.isTextual()
+                ? e
+                : new IllegalArgumentException("must be a string, got " + Types.kind(value), e);
+          }
+        });
+  }
+
+  static Shape text(long min, long max) {
+    Reader reader =
+        (value, at) -> {
+          int length = value.asText().length();
+          return !value.isTextual()
+              ? at.reject("must be a string, got " + Types.kind(value))
+              : length < min || length > max
+                  ? at.reject("must have %d to %d characters, got %d".formatted(min, max, length))
+                  : value.textValue();
+        };
+    return of("string", reader).limited("minLength", min, "maxLength", max);
+  }
+
+  static Shape flag() {
+    return of(
+        "boolean",
+        (value, at) ->
+            value.isBoolean()
+                ? value.booleanValue()
+                : at.reject("must be true or false, got " + Types.kind(value)));
+  }
+
+  /**
+   * @param isWhole whether it must be an integer
+   * @param as converts the number to the type
+   */
+  static Shape number(boolean isWhole, long min, long max, Function<JsonNode, Object> as) {
+    String kind = isWhole ? "a whole number" : "a number";
+    Reader reader =
+        (value, at) ->
+            (isWhole ? value.isIntegralNumber() && value.canConvertToLong() : value.isNumber())
+                    && value.doubleValue() >= min
+                    && value.doubleValue() <= max
+                ? as.apply(value)
+                : at.reject(
+                    "must be %s from %d to %d, got %s".formatted(kind, min, max, got(value)));
+    return of(isWhole ? "integer" : "number", reader).limited("minimum", min, "maximum", max);
+  }
+
+  /** Returns the shape of a type with few values. Requests may ignore the case of their names. */
+  static Shape choice(Map<String, ?> values) {
+    String names = String.join(", ", values.keySet());
+    String rule = "must be " + (values.size() == 1 ? "" : "one of ") + names;
+    Reader reader =
+        (value, at) -> {
+          for (Map.Entry<String, ?> each : values.entrySet()) {
+            if (each.getKey().equalsIgnoreCase(value.asText())) {
+              return each.getValue();
+            }
+          }
+          String near =
+              Spelling.closest(value.asText(), values.keySet())
+                  .map(name -> "; did you mean " + name + "?")
+                  .orElse("");
+          return at.reject(rule + ", got " + got(value) + near);
+        };
+    Shape choice = of("string", reader);
+    values.keySet().forEach(choice.schema.putArray("enum")::add);
+    return choice;
+  }
+
+  /**
+   * @param naming returns the name of a constant in JSON
+   */
+  static Shape choice(Class<?> type, Function<Enum<?>, String> naming) {
+    List<Enum<?>> constants = List.of((Enum<?>[]) type.getEnumConstants());
+    return choice(Maps.uniqueIndex(constants, naming::apply));
+  }
+
+  static Shape list(Shape item, long min, long max) {
+    Reader reader =
+        (value, at) -> {
+          if (!value.isArray()) {
+            return at.reject("must be a list, got " + Types.kind(value));
+          } else if (value.size() < min || value.size() > max) {
+            return at.reject("must list %d to %d items, got %d".formatted(min, max, value.size()));
+          }
+          List<Object> items = new ArrayList<>();
+          for (JsonNode each : value) {
+            items.add(item.reader.read(each, at.item(items.size())));
+          }
+          return items;
+        };
+    Shape list = of("array", reader).limited("minItems", min, "maxItems", max);
+    list.schema.set("items", item.schema);
+    return list;
+  }
+
+  /** Returns the shape of {@link OneOrMany}. */
+  static Shape oneOrMany(Shape item, long min, long max) {
+    Shape list = list(item, min, max);
+    ObjectNode either = Types.parse("{\"description\": \"A single object or a list.\"}");
+    either.putArray("anyOf").add(item.schema).add(list.schema);
+    return new Shape(
+        either,
+        (value, at) -> {
+          boolean many = value.isArray();
+          Object read = many ? list.reader.read(value, at) : item.reader.read(value, at);
+          if (read == null) {
+            return null;
+          }
+          List<?> all = many ? (List<?>) read : List.of(read);
+          return new OneOrMany<Object>(Collections.unmodifiableList(all));
+        });
+  }
+
+  /** Returns the shape of an object with arbitrary names, for responses only. */
+  static Shape map(Shape value) {
+    Shape map = of("object", (object, at) -> at.reject("is not for requests"));
+    map.schema.set("additionalProperties", value.schema);
+    return map;
+  }
+
+  /** Also allows null. */
+  Shape orNull() {
+    ObjectNode json = schema.deepCopy();
+    if (json.path("type").isTextual()) {
+      json.putArray("type").add(schema.path("type")).add("null");
+      if (json.has("enum")) {
+        json.withArray("/enum").addNull();
+      }
+      return new Shape(json, reader);
+    }
+    ObjectNode either = Types.parse("{\"anyOf\":[{\"type\":\"null\"}]}");
+    either.withArray("/anyOf").insert(0, json);
+    return new Shape(either, reader);
+  }
+
+  private Shape limited(String least, long min, String most, long max) {
+    if (max < UNLIMITED) {
+      schema.put(least, min).put(most, max);
+    }
+    return this;
+  }
+
+  /** Returns a value that is out of range, for an error. */
+  private static Object got(JsonNode value) {
+    return value.isContainerNode() ? Types.kind(value) : value;
+  }
+}

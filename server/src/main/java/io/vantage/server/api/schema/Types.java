@@ -1,0 +1,188 @@
+package io.vantage.server.api.schema;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleDeserializers;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.google.common.base.Suppliers;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Declares the JSON forms of types, once for requests, responses and the OpenAPI document. Basic
+ * types, records and lists need no declaration. Declare all others before the first use.
+ */
+public final class Types {
+  private static final Supplier<JsonMapper> PLAIN = Suppliers.memoize(JsonMapper::new);
+
+  // Schemas are parsed only when they are needed, because a client never needs them.
+  private final Map<Type, Supplier<Shape>> inResponses = new HashMap<>();
+  private final Map<Type, Supplier<Shape>> inRequests = new HashMap<>();
+  private final SimpleModule module = new SimpleModule();
+
+  public Types() {
+    serialize(Enum.class, Types::word);
+    module.setDeserializers(
+        new SimpleDeserializers() {
+          @Override
+          public JsonDeserializer<?> findEnumDeserializer(
+              Class<?> type, DeserializationConfig config, BeanDescription description) {
+            return deserializer(type, node -> constant(type, node.asText()));
+          }
+        });
+  }
+
+  /** Returns the name of an enum constant in JSON, for example {@code fast-failover}. */
+  public static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns the type of a value in words, for an error message. */
+  public static String kind(JsonNode value) {
+    return switch (value.getNodeType()) {
+      case OBJECT -> "an object";
+      case ARRAY -> "a list";
+      case STRING -> "a string";
+      case NUMBER -> "a number";
+      case BOOLEAN -> "a boolean";
+      default -> "nothing";
+    };
+  }
+
+  /** Declares a type that is written as the result of its {@code toString}. */
+  public <T> Types text(Class<T> type, Function<String, T> parser, String what, String example) {
+    String schema =
+        "{\"type\": \"string\", \"description\": \"%s, for example %s.\", \"examples\": [\"%2$s\"]}";
+    deserialize(type, node -> parser.apply(node.asText()));
+    return asString(
+        type,
+        () -> Shape.text(parse(schema.formatted(what, example.replace("\"", "\\\""))), parser));
+  }
+
+  /** Declares an enum whose constants keep their Java names, such as {@code PENDING_ADD}. */
+  public <E extends Enum<E>> Types names(Class<E> type) {
+    return asString(type, () -> Shape.choice(type, Enum::name));
+  }
+
+  private <T> Types asString(Class<T> type, Supplier<Shape> shape) {
+    serialize(type, Object::toString);
+    inResponses.put(type, shape);
+    inRequests.put(type, shape);
+    return this;
+  }
+
+  /**
+   * Declares a type with a JSON form of its own.
+   *
+   * @param writer returns what to write instead of a value
+   * @param parser throws {@link IllegalArgumentException} with the message for the client
+   */
+  public <T> Types custom(
+      Class<T> type, String schema, Function<T, ?> writer, Function<JsonNode, T> parser) {
+    serialize(type, writer);
+    deserialize(type, parser);
+    inResponses.put(type, () -> Shape.parsed(parse(schema), parser));
+    return inRequests(type, schema, parser);
+  }
+
+  /** Declares the form of a type in requests, if that differs from its form in responses. */
+  public Types inRequests(Type type, String schema, Function<JsonNode, ?> parser) {
+    inRequests.put(type, () -> Shape.parsed(parse(schema), parser));
+    return this;
+  }
+
+  private <T> void serialize(Class<T> type, Function<? super T, ?> writer) {
+    module.addSerializer(
+        new StdSerializer<T>(type) {
+          @Override
+          public void serialize(T value, JsonGenerator json, SerializerProvider all)
+              throws IOException {
+            all.defaultSerializeValue(writer.apply(value), json);
+          }
+        });
+  }
+
+  private <T> void deserialize(Class<T> type, Function<JsonNode, T> parser) {
+    module.addDeserializer(type, deserializer(type, parser));
+  }
+
+  private static <T> JsonDeserializer<T> deserializer(Class<?> type, Function<JsonNode, T> parser) {
+    return new StdDeserializer<T>(type) {
+      @Override
+      public T deserialize(JsonParser json, DeserializationContext context) throws IOException {
+        return parser.apply(context.readTree(json));
+      }
+    };
+  }
+
+  /** Returns the constant of an enum, whether it is written as a word or with its Java name. */
+  private static Object constant(Class<?> type, String text) {
+    return Stream.of((Enum<?>[]) type.getEnumConstants())
+        .filter(constant -> constant.name().equalsIgnoreCase(text.replace('-', '_')))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("unknown value " + text));
+  }
+
+  /** Returns a new copy of the shape that is declared for a type. */
+  Optional<Shape> shape(Type type, boolean inRequest) {
+    return Optional.ofNullable((inRequest ? inRequests : inResponses).get(type)).map(Supplier::get);
+  }
+
+  /**
+   * Returns a function that reads and checks JSON like the body of a request. It adds every error
+   * to the list, which must be empty at first, and returns a value only if there is none.
+   */
+  public <T> BiFunction<JsonNode, List<FieldError>, Optional<T>> reader(Class<T> type) {
+    Shape shape = new Shapes(this, new HashMap<>(), Optional.empty()).forRequests().of(type);
+    return (json, errors) -> {
+      Object value = shape.reader().read(json, InputPath.body(errors));
+      return errors.isEmpty() ? Optional.of(type.cast(value)) : Optional.empty();
+    };
+  }
+
+  /**
+   * Returns a mapper for these types. It omits an empty {@link Optional}, or writes null if the
+   * field is annotated with {@link JsonInclude}. It ignores unknown fields, which a newer version
+   * may have added, and fails on missing ones.
+   */
+  public JsonMapper mapper() {
+    return JsonMapper.builder()
+        .addModules(new Jdk8Module(), module)
+        .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
+        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+        .build();
+  }
+
+  static ObjectNode parse(String json) {
+    try {
+      return (ObjectNode) PLAIN.get().readTree(json);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("not JSON: " + json, e);
+    }
+  }
+}

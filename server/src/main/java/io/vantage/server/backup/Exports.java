@@ -1,0 +1,60 @@
+package io.vantage.server.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.Intents;
+import io.vantage.network.DesiredState;
+import io.vantage.network.StateKey;
+import io.vantage.server.admin.SeerControl;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.BackupApi.ExportFormat;
+import io.vantage.server.api.schema.FieldError;
+import io.vantage.server.apps.DesiredApp;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Exports the desired state as text, and imports such a text. Thread-safe. */
+public record Exports(Backups backups, SeerControl seer) {
+  private static final StateKey INTENT_NUMBERS =
+      new StateKey(Intent.OWNER, StateKey.COUNTERS, Intents.NUMBERS);
+
+  /**
+   * Returns the desired state as text.
+   *
+   * @param stale whether this replica's copy is enough, which needs no majority
+   */
+  public byte[] write(ExportFormat format, boolean stale) {
+    return Notation.valueOf(format.name()).write(current(stale).toJson());
+  }
+
+  /** Changes the desired state to that of a text, unless this is a dry run. */
+  public Difference apply(byte[] text, boolean dryRun) {
+    Notation notation = Notation.of(text);
+    JsonNode document = notation.read(text);
+    Export current = current(false);
+    Import file = new Import(backups.apps(), seer, current, backups.isInternalKey());
+    List<FieldError> errors = file.read(document);
+    if (!errors.isEmpty()) {
+      throw ApiException.badRequest(notation.withLines(text, errors));
+    }
+    long lastNumber =
+        dryRun || file.newIntents() == 0
+            ? Long.parseLong(current.state().entries().getOrDefault(INTENT_NUMBERS, "0"))
+                + file.newIntents()
+            : backups.count(INTENT_NUMBERS, file.newIntents());
+    Difference difference = new Difference(current.state(), file.wanted(lastNumber));
+    if (!dryRun) {
+      backups.apply(difference);
+    }
+    return difference;
+  }
+
+  private Export current(boolean stale) {
+    DesiredState state = backups.read(stale);
+    Map<String, DesiredApp> apps = backups.apps().list();
+    Set<String> remote = backups.apps().remote.names();
+    return new Export(
+        state, apps, backups.isInternalOwner().or(apps::containsKey).or(remote::contains));
+  }
+}

@@ -1,0 +1,111 @@
+package io.vantage.server.cli.apps;
+
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.joining;
+
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppApi.AppResponse;
+import io.vantage.server.api.AppApi.AppStateRequest;
+import io.vantage.server.api.AppApi.InstallResponse;
+import io.vantage.server.api.AppApi.RunState;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.schema.Types;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.InputFiles;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import picocli.CommandLine.Option;
+
+/** The options of a command that changes an app, and waits until all replicas have applied that. */
+final class AppChange extends ApiOptions {
+  /** The additional time for a request, because an installation copies a jar to all replicas. */
+  private static final int EXTRA_SECONDS = 60;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description =
+          "How long to wait for all replicas to apply the change (default: ${DEFAULT-VALUE}).")
+  private int timeoutSeconds = 30;
+
+  /** An app that has reached its desired state, and a line that says so. */
+  record Outcome(AppResponse app, String text) {}
+
+  AppApi apps() {
+    return of(AppApi.class, EXTRA_SECONDS);
+  }
+
+  void print(Outcome outcome) {
+    warn(outcome.app.warnings());
+    print(outcome.app, outcome.text);
+  }
+
+  /** Starts or stops an app, and waits until all replicas have done so. */
+  Outcome setState(String app, RunState state) {
+    apps().setStateOfApp(app, new AppStateRequest(state));
+    return await(app, status -> status.state().name().equals(state.name()), Types.word(state));
+  }
+
+  InstallResponse upload(Path jar) {
+    byte[] bytes = InputFiles.read(jar, AppApi.MAX_JAR_BYTES);
+    return apps().installApp(bytes);
+  }
+
+  /** Waits until all replicas run the uploaded jar. */
+  Outcome awaitInstalled(InstallResponse jar) {
+    return await(
+        jar.name(),
+        status ->
+            status.state() == AppOnReplica.State.RUNNING && status.sha256().equals(jar.sha256()),
+        "running " + jar.version());
+  }
+
+  /** Waits for all reachable replicas. Fails at once if one reports that the app has failed. */
+  private Outcome await(String name, Predicate<AppOnReplica> reached, String state) {
+    String error = name + " is not " + state + " on all replicas: ";
+    AppResponse app =
+        await(
+            () -> apps().getApp(name),
+            timeoutSeconds,
+            now -> missing(now, reached, error),
+            error::concat);
+    String replicas =
+        app.replicas().entrySet().stream()
+            .map(
+                each -> each.getKey() + (isUnreachable(each.getValue()) ? " (not responding)" : ""))
+            .collect(joining(", "));
+    return new Outcome(app, name + " " + state + " on " + replicas);
+  }
+
+  private static boolean isUnreachable(AppOnReplica status) {
+    return status.state() == AppOnReplica.State.UNKNOWN;
+  }
+
+  private static Optional<String> missing(
+      AppResponse app, Predicate<AppOnReplica> reached, String error) {
+    List<String> missing = new ArrayList<>();
+    boolean failed = false;
+    for (Map.Entry<String, AppOnReplica> replica : app.replicas().entrySet()) {
+      AppOnReplica status = replica.getValue();
+      boolean upToDate = status.attempt() == app.attempt();
+      if (!isUnreachable(status) && !(upToDate && reached.test(status))) {
+        String reason = status.reason().isEmpty() ? "" : " (" + status.reason() + ")";
+        missing.add(replica.getKey() + " " + Types.word(status.state()) + reason);
+        failed |=
+            upToDate
+                && (status.state() == AppOnReplica.State.FAILED
+                    || status.state() == AppOnReplica.State.SUSPENDED);
+      }
+    }
+    if (failed) {
+      throw new CliException(ExitCode.FAILED, error + String.join("; ", missing));
+    }
+    return Optional.of(String.join("; ", missing)).filter(not(String::isEmpty));
+  }
+}

@@ -1,0 +1,178 @@
+package io.vantage.server.cli.apps;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.model.FlowState;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppApi.RunState;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.GroupApi;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.MeterApi;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.ReadOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for apps. */
+@Command(
+    name = "app",
+    description = "Lists, creates, installs, starts, stops and configures apps.",
+    subcommands = {AppNewCommand.class, AppDevCommand.class})
+public final class AppCommands {
+  private static final String APP = "Name of the app, as 'vantage app list' shows it.";
+
+  /** The number of characters before a syntax error that its message quotes. */
+  private static final int QUOTED = 30;
+
+  @Command(
+      description = {
+        "Lists the apps and their status on each replica.",
+        "A packet goes to the running apps in their ORDER, until one handles it. If an app has thrown"
+            + " exceptions, the last one is shown below the table."
+      },
+      footer = "  vantage app list")
+  static void list(@Mixin ReadOptions api) {
+    api.list(
+        "apps", () -> api.of(AppApi.class).listApps(), apps -> AppTable.print(apps, api.out()));
+  }
+
+  @Command(
+      description = {
+        "Installs an app from its jar on all replicas, and starts it.",
+        "Replicas that join or restart later install it too. An installed app of the same name is"
+            + " replaced while traffic keeps flowing."
+      },
+      footer = "  vantage app install target/my-app-1.0.jar")
+  static void install(
+      @Mixin AppChange change,
+      @Parameters(paramLabel = "JAR", description = "Jar of the app.") Path jar) {
+    change.print(change.awaitInstalled(change.upload(jar)));
+  }
+
+  @Command(
+      description = {
+        "Stops an app on all replicas and removes it.",
+        "Also deletes its settings, flow rules, groups and meters."
+      },
+      footer = "  vantage app remove my-app")
+  static void remove(
+      @Mixin AppChange change, @Parameters(paramLabel = "APP", description = APP) String app) {
+    change.print(change.apps().removeApp(app), "app " + app + " removed");
+  }
+
+  @Command(
+      description = "Starts an app on all replicas, even if it has failed.",
+      footer = "  vantage app start acl")
+  static void start(
+      @Mixin AppChange change, @Parameters(paramLabel = "APP", description = APP) String app) {
+    change.print(change.setState(app, RunState.RUNNING));
+  }
+
+  @Command(
+      description = "Stops an app on all replicas, and leaves it installed.",
+      footer = "  vantage app stop acl --clear")
+  static void stop(
+      @Mixin AppChange change,
+      @Parameters(paramLabel = "APP", description = APP) String app,
+      @Option(
+              names = "--clear",
+              description =
+                  "Also deletes its flow rules, groups and meters, even if it is stopped already.")
+          boolean clear) {
+    change.print(change.setState(app, RunState.STOPPED));
+    FlowApi flows = change.of(FlowApi.class, 60);
+    EntryFilter owned = EntryFilter.ownedBy(app);
+    if (clear) {
+      flows.removeFlows(
+          Optional.of(app), Optional.empty()); // Rules go first, because they refer to the others.
+      GroupApi groups = change.of(GroupApi.class);
+      groups.listGroups(Optional.empty(), owned).stream()
+          .filter(group -> group.status().state() != FlowState.PENDING_REMOVE)
+          .forEach(group -> groups.removeGroup(group.dpid(), group.id(), Optional.empty()));
+      MeterApi meters = change.of(MeterApi.class);
+      meters.listMeters(Optional.empty(), owned).stream()
+          .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
+          .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
+    } else if (!change.json
+        && !flows.listFlows(Optional.empty(), owned, Optional.empty(), false).isEmpty()) {
+      change.out().println("its flow rules remain on the switches; --clear deletes them");
+    }
+  }
+
+  @Command(
+      description = {
+        "Prints what an installed app has logged since its last start.",
+        "The log of all replicas is merged, and includes stack traces. With --json, it prints one object per"
+            + " message."
+      },
+      footer = "  vantage app log my-app --follow")
+  static void log(
+      @Mixin ApiOptions api,
+      @Parameters(paramLabel = "APP", description = APP) String app,
+      @Option(names = "--follow", description = "Keeps printing new messages until Ctrl-C.")
+          boolean follow)
+      throws InterruptedException {
+    AppLogPrinter log = new AppLogPrinter(api, app);
+    log.printNew();
+    while (follow && !api.out().checkError()) {
+      Thread.sleep(AppLogPrinter.POLL_INTERVAL.toMillis());
+      log.printNew();
+    }
+  }
+
+  @Command(
+      description = {
+        "Shows the settings of an app, or changes some of them.",
+        "The app is not restarted, and need not be running. Settings that do not fit the network cause a"
+            + " warning, or are refused if they can only do harm."
+      },
+      footer = "  vantage app settings my-app priority=20 'hosts=[\"10.0.0.1\"]'")
+  static void settings(
+      @Mixin ApiOptions api,
+      @Parameters(index = "0", paramLabel = "APP", description = APP) String app,
+      @Parameters(
+              index = "1..*",
+              paramLabel = "KEY=VALUE",
+              description = "Setting to change. VALUE is JSON, or a string without quotes.")
+          List<String> changes) {
+    if (changes != null) {
+      ObjectNode changed = Json.MAPPER.createObjectNode();
+      changes.forEach(change -> parseSetting(change, changed));
+      api.warn(api.of(AppApi.class).changeSettingsOfApp(app, changed).warnings());
+    }
+    api.out().println(api.of(AppApi.class).getSettingsOfApp(app).toPrettyString());
+  }
+
+  private static void parseSetting(String change, ObjectNode settings) {
+    int equals = change.indexOf('=');
+    if (equals < 1) {
+      throw CliException.usage("'%s' must be KEY=VALUE", change);
+    }
+    String key = change.substring(0, equals);
+    String value = change.substring(equals + 1);
+    settings.put(key, value);
+    try {
+      if (!value.isBlank()) {
+        settings.set(
+            key,
+            Json.MAPPER.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(value));
+      }
+    } catch (JsonProcessingException e) {
+      if (value.strip().matches("(?s)[\\[{\"].*")) { // Anything else is a string without quotes.
+        int at = (int) Math.max(0, Math.min(value.length(), e.getLocation().getCharOffset()));
+        throw CliException.usage(
+            "%s: invalid JSON after '%s'; write a list as '%1$s=[\"a\", \"b\"]', with both kinds of quotes",
+            key, value.substring(Math.max(0, at - QUOTED), at));
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.vantage.server.cli.apps;
+
+import io.vantage.server.api.AppApi.AppResponse;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.schema.Types;
+import io.vantage.server.cli.base.Columns;
+import io.vantage.server.cli.base.Table;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Prints the list of apps. Replicas on which an app is in the same state share a row. */
+final class AppTable {
+  private AppTable() {}
+
+  static void print(List<AppResponse> apps, PrintWriter out) {
+    Table table =
+        new Table(
+            "APP", "ORDER", "VERSION", "REPLICA", "STATE", "PACKETS", "FAILURES", "LATE", "REASON");
+    for (AppResponse app : apps) {
+      Map<List<Object>, String> replicasByRow = new LinkedHashMap<>();
+      app.replicas()
+          .forEach(
+              (replica, status) ->
+                  replicasByRow.merge(cells(app, status), replica, (a, b) -> a + "," + b));
+      replicasByRow.forEach(
+          (cells, replicas) -> {
+            List<Object> row = new ArrayList<>(cells);
+            row.add(3, replicas);
+            table.row(row.toArray());
+          });
+    }
+    table.print(out);
+    if (apps.stream().anyMatch(app -> !app.warnings().isEmpty())) {
+      out.println();
+      apps.forEach(
+          app ->
+              app.warnings()
+                  .forEach(warning -> out.printf("warning: %s: %s%n", app.name(), warning)));
+    }
+    apps.forEach(
+        app ->
+            app.replicas()
+                .forEach(
+                    (replica, status) -> printFailure(app.name() + " on " + replica, status, out)));
+  }
+
+  private static List<Object> cells(AppResponse app, AppOnReplica status) {
+    return List.of(
+        app.name(),
+        Columns.text(app.order()),
+        app.builtIn() ? "-" : app.sha256().isEmpty() ? app.version() : status.version(),
+        Types.word(status.state()),
+        status.packets().orElse(0L),
+        status.failures().orElse(0L),
+        status.late().orElse(0L),
+        status.reason());
+  }
+
+  private static void printFailure(String subject, AppOnReplica status, PrintWriter out) {
+    status
+        .lastFailure()
+        .ifPresent(
+            last -> {
+              out.printf(
+                  "%n%s has failed %d times, last during %s at %s:%n  %s%n",
+                  subject, status.failures().orElse(0L), last.during(), last.when(), last.error());
+              if (!last.frame().isEmpty()) {
+                out.println("  at " + last.frame());
+              }
+              if (!last.log().isEmpty()) {
+                out.println("Stack trace in the log: " + last.log());
+              }
+            });
+  }
+}

@@ -1,0 +1,179 @@
+package io.vantage.server.cli.apps;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.function.Predicate.not;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
+import io.vantage.model.Match;
+import io.vantage.server.api.HostName;
+import io.vantage.server.api.IntentApi;
+import io.vantage.server.api.IntentApi.IntentResponse;
+import io.vantage.server.api.IntentRequest;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.Key;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Adds an intent, and can wait until its rules are installed. */
+@Command(
+    name = "add",
+    description = {
+      "Adds an intent, or replaces the one with the same name.",
+      "An intent connects two hosts, one port to another, one port to many, or many ports to one."
+    },
+    footer = {
+      "  vantage intent add web --hosts 10.0.0.1,10.0.0.2 --protect",
+      "  vantage intent add tv --from 1/3 --to 4/1,5/1 --match udp,ip_dst=239.1.1.1"
+    })
+final class IntentAddCommand implements Runnable {
+  @Mixin private ApiOptions api;
+
+  @Parameters(paramLabel = "INTENT", description = "A name of your choice.")
+  private Key name;
+
+  @Option(
+      names = "--hosts",
+      split = ",",
+      paramLabel = "HOST",
+      description = "MAC or IP addresses of the two hosts.")
+  private List<HostName> hosts = List.of();
+
+  @Option(names = "--vlan", paramLabel = "ID", description = "VLAN of the hosts (default: none).")
+  private Optional<Integer> vlan = Optional.empty();
+
+  @Option(
+      names = "--from",
+      split = ",",
+      paramLabel = "DPID/PORT",
+      description = "Ingress ports, where packets enter the network.")
+  private List<ConnectPoint> from = List.of();
+
+  @Option(
+      names = "--to",
+      split = ",",
+      paramLabel = "DPID/PORT",
+      description = "Egress ports, where packets leave the network.")
+  private List<ConnectPoint> to = List.of();
+
+  @Option(
+      names = "--match",
+      paramLabel = "FIELD=VALUE,...",
+      description =
+          "Packets to forward between the ports, for example ip,ip_dst=10.0.0.2 (default: all).")
+  private Optional<Match> match = Optional.empty();
+
+  @Option(names = "--protect", description = "Keeps a backup path ready.")
+  private boolean protect;
+
+  @Option(
+      names = "--avoid-switch",
+      split = ",",
+      paramLabel = "SWITCH",
+      description = "Switch that the path must avoid.")
+  private List<DatapathId> avoidedSwitches = List.of();
+
+  @Option(
+      names = "--avoid-link",
+      split = ",",
+      paramLabel = "DPID/PORT-DPID/PORT",
+      description = "Link that the path must avoid in both directions, for example 1/2-2/1.")
+  private List<String> avoidedLinks = List.of();
+
+  @Option(
+      names = "--bandwidth",
+      paramLabel = "MBPS",
+      description = "Bandwidth that each link must have available, in Mbit/s (default: any).")
+  private long bandwidth;
+
+  @Option(
+      names = "--max-latency",
+      paramLabel = "MILLIS",
+      description = "Maximum latency of the path, counting 1 ms per link (default: any).")
+  private Optional<Double> latency = Optional.empty();
+
+  @Option(
+      names = "--wait",
+      description = "Waits until the switches have confirmed the intent's rules.")
+  private boolean wait;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long --wait may take (default: 10).")
+  private int timeoutSeconds = 10;
+
+  @Override
+  public void run() {
+    IntentRequest definition = definition();
+    IntentApi intents = api.of(IntentApi.class);
+    IntentResponse intent = intents.putIntent(name, definition);
+    if (wait) {
+      String error = "intent " + name + " is stored but not installed";
+      intent =
+          api.await(() -> intents.getIntent(name), timeoutSeconds, this::missing, error::concat);
+    }
+    api.print(
+        intent,
+        "intent %s %s (see 'vantage intent show %1$s')"
+            .formatted(name, wait ? "installed" : "stored"));
+  }
+
+  /** Returns why the intent is not installed yet. A failed intent is an error, without waiting. */
+  private Optional<String> missing(IntentResponse intent) {
+    return switch (intent.state()) {
+      case FAILED -> throw CliException.failed("intent %s failed: %s", name, intent.reason());
+      case INSTALLED -> Optional.empty();
+      default -> Optional.of(intent.reason().isEmpty() ? "" : ": " + intent.reason());
+    };
+  }
+
+  private IntentRequest definition() {
+    return new IntentRequest(
+        Optional.of(type()),
+        hosts.stream().findFirst(),
+        hosts.stream().skip(1).findFirst(),
+        vlan,
+        Optional.of(from).filter(not(List::isEmpty)),
+        Optional.of(to).filter(not(List::isEmpty)),
+        match,
+        protect,
+        avoidedSwitches,
+        api.parse(
+            "--avoid-link", () -> avoidedLinks.stream().map(IntentAddCommand::parseLink).toList()),
+        bandwidth,
+        latency);
+  }
+
+  private IntentRequest.Type type() {
+    if (!hosts.isEmpty()) {
+      if (hosts.size() != 2 || !from.isEmpty() || !to.isEmpty()) {
+        throw api.wrongUsage(
+            "--hosts: needs two hosts, and cannot be combined with --from or --to");
+      }
+      return IntentRequest.Type.HOST_TO_HOST;
+    } else if (from.isEmpty() || to.isEmpty()) {
+      throw api.wrongUsage("specify --hosts, or both --from and --to");
+    } else if (vlan.isPresent()) {
+      throw api.wrongUsage(
+          "--vlan: needs --hosts; between ports, use --match vlan_vid=" + vlan.get());
+    }
+    return from.size() == 1 && to.size() == 1
+        ? IntentRequest.Type.POINT_TO_POINT
+        : IntentRequest.Type.MULTI_POINT;
+  }
+
+  private static Link parseLink(String text) {
+    String[] endpoints = text.split("-", -1);
+    checkArgument(
+        endpoints.length == 2, "must be DPID/PORT-DPID/PORT, for example 1/2-2/1, got %s", text);
+    return new Link(Json.connectPoint(endpoints[0]), Json.connectPoint(endpoints[1]));
+  }
+}

@@ -1,0 +1,91 @@
+package io.vantage.server.cli.apps;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.vantage.apps.verification.Expectation;
+import io.vantage.server.api.TraceApi;
+import io.vantage.server.api.TraceApi.PolicyTestRequest;
+import io.vantage.server.api.TraceApi.PolicyTestResponse;
+import io.vantage.server.api.TraceApi.PolicyTestResult;
+import io.vantage.server.api.schema.Types;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.InputFiles;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The commands for policies. */
+@Command(name = "policy", description = "Tests what the policies allow.")
+public final class PolicyCommands {
+  private static final int MAX_FILE_BYTES = 4 << 20;
+
+  /** The additional time for the request, because it waits for a change of segments. */
+  private static final int EXTRA_SECONDS = 10;
+
+  @Command(
+      description = {
+        "Checks expectations against the rules, without sending a packet.",
+        "Each line is FROM to TO [PROTOCOL[/PORT]]: allowed|denied, and # begins a comment. As in Mininet,"
+            + " h5 is the host with the address 10.0.0.5. Such a name or a MAC address stands for all"
+            + " addresses of the host. Without a protocol, the line is about ping. Exits with 1 if a test"
+            + " fails."
+      },
+      footer = "  vantage policy test - <<< 'h1 to h5 tcp/80: denied'")
+  static int test(
+      @Mixin ApiOptions api,
+      @Parameters(
+              paramLabel = "FILE",
+              description = "File with the expectations, or - for standard input.")
+          Path file) {
+    SortedMap<Integer, String> tests = readTests(file);
+    PolicyTestResponse response =
+        api.of(TraceApi.class, EXTRA_SECONDS)
+            .testPolicy(new PolicyTestRequest(List.copyOf(tests.values())));
+    StringBuilder text = new StringBuilder();
+    Iterator<Integer> lineNumbers = tests.keySet().iterator();
+    for (PolicyTestResult result : response.results()) {
+      int line = lineNumbers.next();
+      text.append(
+          result.passed()
+              ? "ok    %s%n".formatted(result.test())
+              : "FAIL  %s%n      line %d is %s: %s%n"
+                  .formatted(result.test(), line, Types.word(result.outcome()), result.reason()));
+    }
+    api.warn(response.warnings());
+    api.print(
+        response,
+        text
+            + "%d passed, %d failed"
+                .formatted(tests.size() - response.failed(), response.failed()));
+    return response.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** Returns the tests in a file by their line numbers. */
+  private static SortedMap<Integer, String> readTests(Path file) {
+    List<String> lines = new String(InputFiles.read(file, MAX_FILE_BYTES), UTF_8).lines().toList();
+    SortedMap<Integer, String> tests = new TreeMap<>();
+    for (int number = 1; number <= lines.size(); number++) {
+      String line = lines.get(number - 1).split("#", 2)[0].strip();
+      try {
+        if (!line.isEmpty()) {
+          Expectation.parse(line);
+          tests.put(number, line);
+        }
+      } catch (IllegalArgumentException e) {
+        throw CliException.usage("%s:%d: '%s': %s", file, number, line, e.getMessage());
+      }
+    }
+    if (tests.isEmpty()) {
+      throw CliException.usage(
+          "%s has no test; write lines such as 'h1 to h5 tcp/80: denied'", file);
+    }
+    return tests;
+  }
+}

@@ -1,0 +1,29 @@
+package io.vantage.server.cli.backup;
+
+import io.vantage.server.api.BackupApi;
+import io.vantage.server.cli.base.LocalCommand;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Applies an export, which the user may have edited. */
+@Command(
+    name = "import",
+    description = {
+      "Applies a file that 'vantage export' has written.",
+      "Each section of the file replaces the current one, except that apps are never removed. "
+          + Upload.REPEATABLE
+    },
+    footer = "  vantage import network.yaml --dry-run")
+public final class ImportCommand extends LocalCommand {
+  @Mixin private Upload upload;
+
+  @Parameters(paramLabel = "FILE", description = "YAML or JSON.")
+  private Path file;
+
+  @Override
+  public Integer call() {
+    return upload.send(file, BackupApi.MAX_EXPORT_BYTES, upload.backups()::importState);
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands for backups and exports. */
+package io.vantage.server.cli.backup;

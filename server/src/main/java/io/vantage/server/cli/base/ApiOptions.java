@@ -1,0 +1,174 @@
+package io.vantage.server.cli.base;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.api.Json;
+import io.vantage.server.client.ApiClient;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalReplica;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Gives a command the options {@code --url} and {@code --json}, a client, and its output. */
+public class ApiOptions {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** After this time without a result, a command says what it is waiting for. */
+  private static final Duration PROGRESS_DELAY = Duration.ofSeconds(2);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description =
+          "URL of a replica's API (default: the first replica on this machine that responds).")
+  private Optional<String> url = Optional.empty();
+
+  @Option(names = "--json", description = "Prints JSON.")
+  public boolean json;
+
+  /** All requests of a command go to the same replica, so that it reads what it has written. */
+  private final Supplier<ApiClient> client =
+      Suppliers.memoize(
+          () ->
+              new ApiClient(
+                  url.map(given -> List.of(baseUrl(given)))
+                      .orElseGet(() -> readyFirst(localUrls())),
+                  TIMEOUT));
+
+  /** Completes a URL whose scheme or port the user has omitted. */
+  public static String baseUrl(String url) {
+    if (url.matches("[^:/]+|\\[.*]")) {
+      return baseUrl(url + ":" + LocalReplica.HTTP_PORT);
+    }
+    boolean local = url.matches("(localhost|127\\.[0-9.]+|\\[::1])([:/].*)?");
+    String whole = url.matches("https?://.*") ? url : (local ? "http://" : "https://") + url;
+    return whole.replaceAll("/+$", "");
+  }
+
+  /**
+   * Returns the URLs where replicas on this machine may serve their API, in order of preference.
+   */
+  public static List<String> localUrls() {
+    return IntStream.rangeClosed(1, LocalCluster.MAX_REPLICAS)
+        .mapToObj(number -> "http://127.0.0." + number + ":" + LocalReplica.HTTP_PORT)
+        .toList();
+  }
+
+  /** Moves the first ready replica to the front, because one that has just started knows little. */
+  static List<String> readyFirst(List<String> urls) {
+    Stream<String> ready =
+        urls.stream()
+            .filter(each -> ApiClient.health(each).filter(HealthResponse::ready).isPresent())
+            .limit(1);
+    return Stream.concat(ready, urls.stream()).distinct().toList();
+  }
+
+  public ApiClient client() {
+    return client.get();
+  }
+
+  /** Returns a part of the API. */
+  public <T> T of(Class<T> api) {
+    return client().of(api);
+  }
+
+  /** Returns a part of the API, for an operation that may take so many seconds more than others. */
+  public <T> T of(Class<T> api, long extraSeconds) {
+    return client().withExtraTime(Duration.ofSeconds(extraSeconds)).of(api);
+  }
+
+  /**
+   * Repeats a read until nothing is missing, and returns the last response.
+   *
+   * @param missing returns what a response still lacks, if anything
+   * @param message turns that into the error after the timeout, and earlier into a progress note
+   */
+  public <T> T await(
+      Supplier<T> read,
+      int seconds,
+      Function<T, Optional<String>> missing,
+      UnaryOperator<String> message) {
+    long start = System.nanoTime();
+    boolean noted = false;
+    while (true) {
+      T response = read.get();
+      Optional<String> lacking = missing.apply(response);
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+      if (lacking.isEmpty()) {
+        return response;
+      } else if (elapsed.toSeconds() >= seconds) {
+        throw new CliException(ExitCode.TIMEOUT, message.apply(lacking.get()));
+      } else if (!noted && elapsed.compareTo(PROGRESS_DELAY) >= 0) {
+        note("waiting: " + message.apply(lacking.get()));
+        noted = true;
+      }
+      Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
+    }
+  }
+
+  public PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  /** Prints a text, or with {@code --json} the response. */
+  public void print(Object response, String text) {
+    out().println(json ? toJson(response) : text);
+  }
+
+  /** Prints what has been done, and the position of its commit. */
+  public void printCommit(Commit commit, String done) {
+    print(commit, done + " (" + commit + ")");
+  }
+
+  /** Returns the indented JSON of a value. */
+  public static String toJson(Object value) {
+    return Json.MAPPER.valueToTree(value).toPrettyString();
+  }
+
+  /** Returns a list in the form of the API, with its name and its length. */
+  public static Map<String, ?> asListResponse(String name, List<?> items) {
+    return ImmutableMap.of(name, items, "total", items.size());
+  }
+
+  public void warn(List<String> warnings) {
+    warnings.forEach(warning -> note("warning: " + warning));
+  }
+
+  /** Prints a line to standard error, for example about progress. */
+  public void note(String text) {
+    spec.commandLine().getErr().println(text);
+  }
+
+  /** Returns the error for an invalid command line. */
+  public ParameterException wrongUsage(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  /** Parses an argument. An {@link IllegalArgumentException} becomes an error that names it. */
+  public <T> T parse(String name, Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw wrongUsage(name + ": " + e.getMessage());
+    }
+  }
+}

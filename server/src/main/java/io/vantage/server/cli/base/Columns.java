@@ -1,0 +1,54 @@
+package io.vantage.server.cli.base;
+
+import static java.util.stream.Collectors.joining;
+
+import io.vantage.server.api.Json;
+import java.io.PrintWriter;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Prints a list as a table, with one row for each item.
+ *
+ * @param <T> the type of the items
+ */
+public final class Columns<T> {
+  private final Map<String, Function<T, ?>> columns = new LinkedHashMap<>();
+
+  /** Adds a column. Its values are formatted by {@link #text}. */
+  public Columns<T> add(String title, Function<T, ?> value) {
+    columns.put(title, value);
+    return this;
+  }
+
+  public void print(Iterable<T> items, PrintWriter out) {
+    Table table = new Table(columns.keySet().toArray(String[]::new));
+    items.forEach(
+        item ->
+            table.row(columns.values().stream().map(value -> text(value.apply(item))).toArray()));
+    table.print(out);
+  }
+
+  /** Formats a value for people: yes or no, a list with commas, and a dash for a missing value. */
+  public static String text(Object value) {
+    if (value instanceof Optional<?> optional) {
+      return optional.map(Columns::text).orElse("-");
+    } else if (value instanceof Boolean flag) {
+      return flag ? "yes" : "no";
+    } else if (value instanceof Collection<?> items) {
+      return text(items.stream().map(Columns::text).collect(joining(", ")));
+    } else if (value instanceof Enum<?>) {
+      return Json.MAPPER.valueToTree(value).asText();
+    }
+    return value.toString().isEmpty() ? "-" : value.toString();
+  }
+
+  /** Formats a number with so many decimal places, or a dash if it is missing. */
+  public static String decimal(Optional<Double> number, int places) {
+    return text(number.map(value -> String.format(Locale.ROOT, "%." + places + "f", value)));
+  }
+}

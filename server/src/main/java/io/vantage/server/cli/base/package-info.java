@@ -1,0 +1,2 @@
+/** What all commands share: options, tables, errors and exit codes. */
+package io.vantage.server.cli.base;

@@ -1,0 +1,245 @@
+package io.vantage.server.cli.cluster;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.base.Ascii;
+import io.vantage.server.api.AccessApi;
+import io.vantage.server.api.AccessApi.AuditEntry;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PartitionApi.ComparisonResponse;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.Columns;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.cli.base.ReadOptions;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalReplica;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs replicas on this machine. */
+@Command(
+    name = "cluster",
+    description = {
+      "Starts, stops and checks a cluster of replicas.",
+      "On this machine, replica i is named r<i> and listens on 127.0.0.<i>. It uses port 6653 for switches, 8181"
+          + " for the REST API and 5679 for the other replicas.",
+      "",
+      "All commands use the cluster that runs on this machine, whoever started it. If none is running, the"
+          + " commands below use the one that you last started and have not stopped, or else the one in"
+          + " ~/.vantage/cluster. --dir selects another."
+    },
+    subcommands = {
+      ClusterStartCommand.class,
+      ClusterCommands.Stop.class,
+      ClusterStatusCommand.class,
+      InitCommand.class,
+      UpgradeCommands.class
+    })
+public final class ClusterCommands {
+  private static final int VERIFY_SECONDS = 100;
+
+  @Command(
+      description = {
+        "Compares the states of all replicas by their hashes.",
+        "It fails if they differ, or if no other replica gives a hash. A replica that differs from the majority"
+            + " replaces its state, and raises an alarm."
+      },
+      footer = "  vantage cluster verify")
+  static int verify(@Mixin ApiOptions api) {
+    List<ComparisonResponse> comparisons =
+        api.of(PartitionApi.class, VERIFY_SECONDS).compareStates();
+    List<String> lines = new ArrayList<>();
+    boolean sound = true;
+    for (ComparisonResponse each : comparisons) {
+      long hashes = each.replicas().stream().filter(replica -> replica.hash().isPresent()).count();
+      boolean compared = hashes > 1 || each.replicas().size() == 1;
+      sound &= compared && each.equal();
+      lines.add(
+          "%s at %d: %s; %s"
+              .formatted(
+                  each.partition(),
+                  each.index(),
+                  !compared ? "not compared" : each.equal() ? "equal" : "DIFFERENT",
+                  each.replicas().stream()
+                      .map(replica -> replica.id() + " " + replica.hash().orElse("no answer"))
+                      .collect(joining(", "))));
+    }
+    api.print(ApiOptions.asListResponse("comparisons", comparisons), String.join("\n", lines));
+    return sound ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  @Command(
+      description = {
+        "Lists who has changed what, and the refused requests.",
+        "Each replica keeps its part in the file audit.jsonl in its data directory."
+      },
+      footer = "  vantage cluster audit --user grafana")
+  static void audit(
+      @Mixin ReadOptions api,
+      @Option(
+              names = "--limit",
+              paramLabel = "N",
+              defaultValue = "100",
+              description = "Number of entries, the latest ones (default: 100).")
+          int limit,
+      @Option(names = "--user", paramLabel = "NAME", description = "Only requests with this token.")
+          Optional<String> user) {
+    api.show(
+        () -> api.of(AccessApi.class).getAudit(limit, user),
+        audit -> {
+          api.warn(audit.warnings());
+          new Columns<AuditEntry>()
+              .add("TIME", AuditEntry::time)
+              .add("REPLICA", AuditEntry::replica)
+              .add("USER", AuditEntry::user)
+              .add("FROM", AuditEntry::from)
+              .add("STATUS", AuditEntry::status)
+              .add("REQUEST", ClusterCommands::request)
+              .print(audit.entries(), api.out());
+        });
+  }
+
+  /** Returns a request on one line, without characters that would control the terminal. */
+  private static String request(AuditEntry entry) {
+    String text =
+        entry.method() + " " + entry.path() + entry.body().map(body -> " " + body).orElse("");
+    return Ascii.truncate(text.replaceAll("[\\s\\p{C}]+", " "), 200, "...");
+  }
+
+  @Command(
+      description = "Kills one replica with SIGKILL to simulate a crash.",
+      footer = "  vantage cluster kill r2")
+  static void kill(
+      @Mixin DirectoryOption directory,
+      @Parameters(paramLabel = "REPLICA", description = ReplicaCommands.REPLICA) String id) {
+    if (!directory.replica(directory.toChange(), id).kill()) {
+      throw new CliException(ExitCode.FAILED, "replica " + id + " is not running");
+    }
+    directory.out().println(id + " killed");
+  }
+
+  @Command(
+      description = {
+        "Restarts one replica, or starts it if it is not running.",
+        "It waits until the replica is ready, unless most replicas are down."
+      },
+      footer = "  vantage cluster restart r2")
+  static void restart(
+      @Mixin DirectoryOption directory,
+      @Parameters(paramLabel = "REPLICA", description = ReplicaCommands.REPLICA) String id,
+      @Option(
+              names = "--timeout",
+              paramLabel = "SECONDS",
+              defaultValue = "60",
+              description = "How long to wait until the replica is ready (default: 60).")
+          int timeoutSeconds)
+      throws Exception {
+    LocalCluster cluster = directory.toStart();
+    LocalReplica replica = directory.replica(cluster, id);
+    PrintWriter out = directory.out();
+    cluster.exclusively(
+        () -> {
+          replica.stop(Duration.ofSeconds(10));
+          return replica.start(NodeProcess.command(replica));
+        });
+    if (2 * cluster.running().size() > cluster.replicas().size()) {
+      ClusterStartCommand.awaitReady(List.of(replica), timeoutSeconds, out);
+    } else {
+      out.printf(
+          "%s started; it becomes ready once most of the %d replicas run ('vantage cluster start'"
+              + " starts the others)%n",
+          id, cluster.replicas().size());
+    }
+  }
+
+  /** Stops all replicas of a local cluster. */
+  @Command(
+      name = "stop",
+      description = {
+        "Stops all replicas on this machine.",
+        "It kills those that do not stop within 10 s. The replicas of a running Mininet session are stopped only"
+            + " if --dir names their cluster."
+      },
+      footer = "  vantage cluster stop --clean")
+  static final class Stop extends LocalCommand {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    @Mixin private DirectoryOption directory;
+
+    @Option(names = "--clean", description = "Then deletes the data.")
+    private boolean clean;
+
+    @Override
+    public Integer call() throws Exception {
+      LocalCluster cluster = directory.toChange();
+      Optional<ProcessHandle> owner = cluster.owner();
+      if (owner.isPresent() && !directory.isGiven()) {
+        throw CliException.failed(
+            "the cluster in %s belongs to Mininet (process %d) and stops with it; to stop it now,"
+                + " type 'vantage cluster stop --dir %1$s'",
+            cluster.directory(), owner.get().pid());
+      }
+      List<RunningReplica> foreignReplicas = directory.foreignReplicas(cluster);
+      if (cluster.replicas().isEmpty()
+          && directory.answering().stream().noneMatch(replica -> replica.isOf(cluster))) {
+        cluster.clearCurrent();
+        out().println("no cluster in " + cluster.directory()); // and write nothing there
+        return ExitCode.OK;
+      }
+      cluster.exclusively(() -> stop(cluster, clean && foreignReplicas.isEmpty()));
+      if (!foreignReplicas.isEmpty()) {
+        throw foreignReplicas.get(0).notOurs();
+      }
+      return ExitCode.OK;
+    }
+
+    private int stop(LocalCluster cluster, boolean delete) throws IOException {
+      PrintWriter out = out();
+      List<LocalReplica> running = new ArrayList<>(cluster.running());
+      running.addAll(withoutFiles(cluster));
+      if (running.isEmpty()) {
+        out.println("no replica is running in " + cluster.directory());
+      }
+      running.forEach(replica -> replica.process().ifPresent(ProcessHandle::destroy));
+      for (LocalReplica replica : running) {
+        boolean orderly = replica.stop(STOP_TIMEOUT);
+        out.println(replica.id() + (orderly ? " stopped" : " killed: it did not stop in time"));
+      }
+      if (delete) {
+        cluster.clean();
+      }
+      cluster.clearCurrent();
+      return ExitCode.OK;
+    }
+
+    /** Returns the replicas that run although somebody has deleted their files. */
+    private List<LocalReplica> withoutFiles(LocalCluster cluster) throws IOException {
+      List<LocalReplica> found = new ArrayList<>();
+      for (RunningReplica running : directory.answering()) {
+        Optional<LocalReplica> replica =
+            cluster.replicaWith(running.data()).filter(each -> !Files.exists(each.configFile()));
+        Optional<ProcessHandle> process = ProcessHandle.of(running.process());
+        // In a container, the process may have another number.
+        if (replica.isPresent()
+            && process.isPresent()
+            && PortUserFinder.command(process.get())
+                .contains(replica.get().configFile().toString())) {
+          replica.get().adopt(process.get());
+          found.add(replica.get());
+        }
+      }
+      return found;
+    }
+  }
+}

@@ -1,0 +1,261 @@
+package io.vantage.server.cli.cluster;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.cli.backup.RestoreCommand;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.Columns;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.client.ApiClient;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.LocalReplica;
+import io.vantage.server.local.RelayAddresses;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Starts a cluster and waits until it is ready. */
+@Command(
+    name = "start",
+    description = {
+      "Starts replicas on this machine, and waits until all are ready.",
+      "It keeps the data of an earlier start in the same directory. Without options, it restarts crashed replicas"
+          + " with the configuration that they had."
+    },
+    footer = "  vantage cluster start --replicas 5 --clean")
+final class ClusterStartCommand extends LocalCommand {
+  static final int POLL_MILLIS = 150;
+
+  @Mixin private DirectoryOption directory;
+
+  @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas (default: 3).")
+  private int replicas = 3;
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description = "Number of data partitions (default: one per replica).")
+  private Optional<Integer> partitions = Optional.empty();
+
+  @Option(
+      names = "--apps",
+      split = ",",
+      paramLabel = "APP",
+      description =
+          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents).")
+  private List<String> apps = LocalCluster.DEFAULT_APPS;
+
+  @Option(names = "--log-format", paramLabel = "FORMAT", description = "text (default) or json.")
+  private String logFormat = "text";
+
+  @Option(names = "--clean", description = "First deletes the data of an earlier start.")
+  private boolean clean;
+
+  @Option(
+      names = "--restore",
+      paramLabel = "FILE",
+      description = "Restores this backup before the replicas accept any switch.")
+  private Optional<Path> backup = Optional.empty();
+
+  @Option(
+      names = "--over-wan",
+      description = {
+        "Connects the replicas through the network that 'vantage wan run' emulates, with timers for"
+            + " a wide-area network."
+      })
+  private boolean overWan;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long to wait until the replicas are ready (default: 60).")
+  private int timeoutSeconds = 60;
+
+  @Option(
+      names = "--for",
+      paramLabel = "PID",
+      hidden = true,
+      description = "Process that stops the replicas when it ends; 'stop' leaves that to it.")
+  private Optional<Long> user = Optional.empty();
+
+  @Override
+  public Integer call() throws Exception {
+    LocalClusterPlan plan = checked(this::plan);
+    LocalCluster cluster = directory.toStart();
+    RunningReplica.requireNone(
+        directory.answering().stream().filter(replica -> !replica.isOf(cluster)).toList());
+    List<LocalReplica> started = new CopyOnWriteArrayList<>();
+    Thread undo = new Thread(() -> started.forEach(LocalReplica::kill), "undo-start");
+    Runtime.getRuntime().addShutdownHook(undo);
+    try {
+      cluster.exclusively(() -> launch(cluster, plan, started));
+      awaitReady(started, timeoutSeconds, out());
+      int restored = backup.map(file -> restore(file, started.get(0))).orElse(ExitCode.OK);
+      if (restored != ExitCode.OK) {
+        return restored;
+      }
+      if (!cluster.makeCurrent()) {
+        err().println("no home directory: pass --dir to later commands");
+      }
+      started.clear();
+    } finally {
+      started.forEach(LocalReplica::kill);
+    }
+    cluster.running().stream()
+        .findFirst()
+        .ifPresent(first -> out().println("web UI: " + ApiClient.webUiOf(first.url())));
+    return ExitCode.OK;
+  }
+
+  private LocalClusterPlan plan() {
+    LocalClusterPlan plan =
+        new LocalClusterPlan(replicas, partitions.orElse(replicas), apps, logFormat);
+    plan.check();
+    if (backup.isPresent()) {
+      checkArgument(Files.isReadable(backup.get()), "--restore: cannot read %s", backup.get());
+      plan = plan.awaitingRestore();
+    }
+    return overWan ? plan.throughRelay() : plan;
+  }
+
+  /** Runs {@code vantage restore}, which prints its own result, and returns its exit code. */
+  private int restore(Path file, LocalReplica at) {
+    return new CommandLine(new RestoreCommand())
+        .setOut(out())
+        .setErr(err())
+        .setExecutionExceptionHandler(spec.commandLine().getExecutionExceptionHandler())
+        .execute("--url", at.url(), file.toString());
+  }
+
+  private int launch(LocalCluster cluster, LocalClusterPlan plan, List<LocalReplica> started)
+      throws IOException {
+    boolean crashed = hasCrashed(cluster);
+    boolean needsRelay = crashed ? cluster.isOverWan() : overWan;
+    if (needsRelay && !isWanEmulatorRunning()) {
+      throw new CliException(
+          ExitCode.UNREACHABLE,
+          "the emulated network for --over-wan is not running; start it with 'vantage wan run'");
+    }
+    for (LocalReplica replica : crashed ? cluster.stopped() : setUp(cluster, plan)) {
+      replica.start(NodeProcess.command(replica));
+      started.add(replica);
+    }
+    Optional<ProcessHandle> owner = user.flatMap(ProcessHandle::of);
+    if (owner.isPresent()) {
+      cluster.setOwner(owner.get());
+    }
+    return started.size();
+  }
+
+  /**
+   * Returns whether replicas have ended without being stopped, or members have changed, and no
+   * option asks for a new start.
+   */
+  private boolean hasCrashed(LocalCluster cluster) throws IOException {
+    return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "restore", "over-wan")
+            .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption)
+        && !cluster.stopped().isEmpty()
+        && (cluster.isCurrent() || cluster.hasChanged() || !cluster.running().isEmpty());
+  }
+
+  private static boolean isWanEmulatorRunning() {
+    try (Socket probe = new Socket(RelayAddresses.CONTROL_HOST, RelayAddresses.CONTROL_PORT)) {
+      return probe.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private List<LocalReplica> setUp(LocalCluster cluster, LocalClusterPlan plan) throws IOException {
+    String running =
+        cluster.running().stream().map(LocalReplica::id).collect(Collectors.joining(", "));
+    if (!running.isEmpty()) {
+      throw CliException.failed(
+          "a cluster is already running in %s: %s; stop it with 'vantage cluster stop'",
+          cluster.directory(), running);
+    }
+    for (int i = 1; i <= plan.replicas(); i++) {
+      PortUserFinder.requireFree(cluster.replica(i));
+    }
+    if (clean) {
+      cluster.clean();
+    }
+    Optional<String> shape = cluster.shape();
+    if (shape.isPresent() && !plan.shape().equals(shape.get())) {
+      throw CliException.failed(
+          "%s holds data of a cluster that began with %s; start it %s, or delete its data with --clean",
+          cluster.directory(),
+          shape.get(),
+          cluster.hasChanged() ? "without options" : "with the same numbers");
+    } else if (shape.isPresent()) {
+      out()
+          .printf(
+              "continuing with the data of the last start in %s; --clean starts empty%n",
+              cluster.directory());
+    }
+    return cluster.setUp(plan);
+  }
+
+  /** Waits until all replicas report that they are ready, and prints each one that is. */
+  static void awaitReady(List<LocalReplica> replicas, int seconds, PrintWriter out)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    List<LocalReplica> waiting = new ArrayList<>(replicas);
+    while (true) {
+      List<String> missing = new ArrayList<>();
+      for (LocalReplica replica : List.copyOf(waiting)) {
+        Optional<HealthResponse> health = ApiClient.health(replica.url());
+        if (health.filter(HealthResponse::ready).isPresent()) {
+          waiting.remove(replica);
+          out.printf(
+              "%s ready after %.1f s: API %s, OpenFlow %s:%d%n",
+              replica.id(),
+              (System.nanoTime() - start) / 1e9,
+              replica.url(),
+              replica.host(),
+              LocalReplica.OPENFLOW_PORT);
+        } else if (replica.process().isEmpty()) {
+          throw new CliException(
+              ExitCode.FAILED, "replica " + replica.id() + " exited: " + lastOutput(replica));
+        } else {
+          String reasons = health.map(known -> Columns.text(known.reasons())).orElse("no answer");
+          missing.add("%s (%s, log %s)".formatted(replica.id(), reasons, replica.logFile()));
+        }
+      }
+      if (missing.isEmpty()) {
+        return;
+      } else if ((System.nanoTime() - start) / 1e9 > seconds) {
+        throw new CliException(
+            ExitCode.TIMEOUT,
+            "not ready after %d s: %s".formatted(seconds, String.join("; ", missing)));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static String lastOutput(LocalReplica replica) {
+    String seeLog = "see " + replica.logFile();
+    try {
+      return Files.readAllLines(replica.outputFile()).stream()
+          .filter(line -> !line.isBlank())
+          .reduce(seeLog, (before, line) -> line);
+    } catch (IOException e) {
+      return seeLog;
+    }
+  }
+}

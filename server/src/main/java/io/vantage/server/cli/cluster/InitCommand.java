@@ -1,0 +1,276 @@
+package io.vantage.server.cli.cluster;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.net.InetAddresses;
+import com.google.common.net.InternetDomainName;
+import com.typesafe.config.ConfigUtil;
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalReplica;
+import io.vantage.server.security.Authority;
+import io.vantage.server.security.Credentials;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes the configuration and the credentials of a cluster on several machines. */
+@Command(
+    name = "init",
+    description = {
+      "Writes the files for a cluster on several machines.",
+      "These are a certificate authority, the administrator's token, and a configuration, certificate and key for"
+          + " each replica. It prints what to do next, and never overwrites a file."
+    },
+    footer = "  vantage cluster init r1=192.0.2.1 r2=192.0.2.2 r3=192.0.2.3")
+public final class InitCommand extends LocalCommand {
+  /** HOST or HOST:PORT, with an IPv6 address in brackets. */
+  private static final Pattern PLACE = Pattern.compile("(\\[.+]|[A-Za-z0-9.-]+)(?::([0-9]{1,9}))?");
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "NAME=HOST[:PORT]",
+      description =
+          "Name of each replica, and the address or host name where the others reach it (default"
+              + " port: 5679).")
+  private List<String> words;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Directory for the files (default: the current one).")
+  private Path directory = Path.of(".");
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Data directory of each replica on its machine (default: ${DEFAULT-VALUE}).")
+  private String data = "/var/lib/vantage";
+
+  @Option(
+      names = "--remote-api",
+      description = {
+        "Also serves the REST API and the web UI to other machines, over HTTPS.",
+        "Commands with --url then find the token in this directory, through ~/.vantage/hosts."
+      })
+  private boolean remoteApi;
+
+  @Option(
+      names = "--insecure-switches",
+      description = "Accepts switches without TLS, and anything that pretends to be one.")
+  private boolean insecureSwitches;
+
+  @Option(names = "--json", description = "Prints the replicas and their files as JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    List<Replica> members = members();
+    if (data.isBlank()) {
+      throw new CliException(ExitCode.USAGE, "--data must not be empty");
+    }
+    List<Path> planned = new ArrayList<>(members.stream().map(this::file).toList());
+    Stream.concat(
+            Stream.of(Credentials.AUTHORITY), members.stream().map(member -> member.id().name()))
+        .forEach(name -> planned.addAll(List.of(files().certificate(name), files().key(name))));
+    planned.add(files().tokenFile());
+    for (Path file : planned) {
+      if (Files.exists(file)) {
+        throw CliException.usage(
+            "%s already exists; edit it (for --remote-api, set http.bind = 0.0.0.0), or choose another --dir for a new cluster",
+            file);
+      }
+    }
+    Files.createDirectories(directory);
+    Authority authority = Authority.create(files());
+    files().createToken();
+    for (Replica member : members) {
+      authority.issueToReplica(member.id().name(), List.of(member.host()), Authority.DAYS);
+      Files.writeString(file(member), text(member, members), StandardOpenOption.CREATE_NEW);
+      if (remoteApi) {
+        remember(member.host());
+      }
+    }
+    if (json) {
+      out().println(ApiOptions.toJson(members.stream().map(this::written).toList()));
+    } else {
+      members.forEach(member -> out().println(file(member) + "  for " + member.host()));
+      out()
+          .printf(
+              """
+              next: copy to /etc/vantage on each machine: NAME.conf as vantage.conf, NAME.crt, NAME.key,
+                    ca.crt and admin.token, owned by the replica's user. Keep ca.key here. Then run there
+                    vantage replica run --config /etc/vantage/vantage.conf
+                    (or, with the Debian package: sudo systemctl enable --now vantage)
+              %s
+              The cluster works as long as %d of %d replicas run. See docs/several-machines.md
+              """,
+              insecureSwitches
+                  ? "Switches connect without TLS."
+                  : "Each switch needs a certificate: vantage certificate switch NAME",
+              members.size() / 2 + 1,
+              members.size());
+    }
+    return ExitCode.OK;
+  }
+
+  private Credentials files() {
+    return new Credentials(directory);
+  }
+
+  /** Lets this user's commands find the authority and the token for a host. */
+  private void remember(String host) {
+    Path link = LocalCluster.credentialsFor(host);
+    try {
+      Files.createDirectories(link.getParent());
+      Files.deleteIfExists(link);
+      Files.createSymbolicLink(link, directory.toAbsolutePath().normalize());
+    } catch (IOException e) {
+      err().println("cannot write " + link + ": commands need VANTAGE_TOKEN and VANTAGE_CA");
+    }
+  }
+
+  private Path file(Replica member) {
+    return directory.resolve(member.id() + ".conf");
+  }
+
+  private List<Replica> members() {
+    List<Replica> members = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
+    for (String word : words) {
+      try {
+        Replica member = member(word);
+        checkArgument(
+            !isOfOneMachine(member.host()),
+            "other machines cannot reach this address; 'vantage cluster start' runs all replicas on one"
+                + " machine");
+        checkArgument(seen.add(member.id().name()), "two replicas are named %s", member.id());
+        checkArgument(
+            seen.add(member.host() + " " + member.port()), "another replica has this address");
+        members.add(member);
+      } catch (IllegalArgumentException e) {
+        throw CliException.usage("%s: %s", word, e.getMessage());
+      }
+    }
+    return members;
+  }
+
+  /** Reads NAME=HOST[:PORT]; throws {@link CliException} with the rule that it breaks. */
+  public static Replica parse(String word) {
+    try {
+      return member(word);
+    } catch (IllegalArgumentException e) {
+      throw CliException.usage("%s: %s", word, e.getMessage());
+    }
+  }
+
+  private static Replica member(String word) {
+    int equals = word.indexOf('=');
+    checkArgument(equals >= 0, "must be NAME=HOST, for example r1=192.0.2.1");
+    Matcher place = PLACE.matcher(word.substring(equals + 1));
+    String host = place.matches() ? place.group(1).replaceAll("[\\[\\]]", "") : "";
+    checkArgument(
+        InetAddresses.isInetAddress(host) || InternetDomainName.isValid(host),
+        "HOST must be an IP address or a host name, for example 192.0.2.1, [2001:db8::1] or"
+            + " c1.example.org");
+    checkArgument(
+        !word.startsWith(Credentials.AUTHORITY + "="),
+        "this name is that of the authority's files");
+    int port = place.group(2) == null ? LocalReplica.RAFT_PORT : Integer.parseInt(place.group(2));
+    return new Replica(new ReplicaId(word.substring(0, equals)), host, port);
+  }
+
+  private static boolean isOfOneMachine(String host) {
+    if (!InetAddresses.isInetAddress(host)) {
+      return host.equals("localhost");
+    }
+    InetAddress address = InetAddresses.forString(host);
+    return address.isLoopbackAddress() || address.isAnyLocalAddress();
+  }
+
+  private String text(Replica member, List<Replica> members) {
+    return """
+        # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/vantage.conf
+        # `replica` and the names of its files differ between replicas; all else must be the same on all of them.
+        # Beside this file belong ca.crt, admin.token, and this replica's certificate and key.
+        vantage {
+          replica = %s
+          members = [
+        %s
+          ]
+
+          # Used by this replica only. If it is lost, see docs/several-machines.md.
+          data-directory = %s
+
+          # %s
+          openflow { bind = 0.0.0.0, port = %d, %s }
+
+          # %s
+          http { bind = "%s", port = %d }
+
+          apps = %s
+
+          # For one data centre. On a WAN: an election timeout of at least ten round-trip times.
+          cluster { election-timeout = 400ms, heartbeat = 80ms }
+        }
+        """
+        .formatted(
+            member.id(),
+            members.size(),
+            member.id(),
+            members.stream()
+                .map(
+                    m ->
+                        "    { id = %s, host = \"%s\", port = %d }"
+                            .formatted(m.id(), m.host(), m.port()))
+                .collect(Collectors.joining("\n")),
+            ConfigUtil.quoteString(data),
+            insecureSwitches
+                ? "Anything that reaches this port can act as a switch."
+                : "Switches need a certificate from 'vantage certificate switch'.",
+            LocalReplica.OPENFLOW_PORT,
+            insecureSwitches
+                ? "insecure = true"
+                : "tls { certificate = %s.crt, key = %1$s.key, trusted = ca.crt }"
+                    .formatted(member.id()),
+            remoteApi
+                ? "Other machines reach the API and the web UI over HTTPS."
+                : "Only this machine reaches the API and the web UI.",
+            remoteApi ? "0.0.0.0" : "127.0.0.1",
+            LocalReplica.HTTP_PORT,
+            LocalCluster.DEFAULT_APPS);
+  }
+
+  /** A replica and its files, for {@code --json}. */
+  private record Written(
+      ReplicaId replica, String host, int port, String file, String certificate, String key) {}
+
+  private Written written(Replica replica) {
+    String name = replica.id().name();
+    return new Written(
+        replica.id(),
+        replica.host(),
+        replica.port(),
+        file(replica).toString(),
+        files().certificate(name).toString(),
+        files().key(name).toString());
+  }
+}

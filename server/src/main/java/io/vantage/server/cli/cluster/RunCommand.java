@@ -1,0 +1,187 @@
+package io.vantage.server.cli.cluster;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.vantage.server.Node;
+import io.vantage.server.Restart;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.client.ApiClient;
+import io.vantage.server.config.LoggingSetup;
+import io.vantage.server.config.NodeSettings;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.LocalReplica;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs a cluster of a single replica in this process. */
+@Command(
+    name = "run",
+    sortOptions = false,
+    description = {
+      "Runs a controller with one replica until Ctrl-C.",
+      "It logs to the screen. It starts without the hosts, rules and settings of the last run, unless --keep is"
+          + " given. For three replicas, use 'vantage cluster start'."
+    },
+    footer = "  vantage run --apps learning-switch")
+public final class RunCommand extends LocalCommand {
+  private static final String THIS_MACHINE = "127.0.0.1";
+  private static final String DEBIAN_HOME = "/usr/share/vantage";
+
+  @Option(
+      names = "--apps",
+      split = ",",
+      paramLabel = "APP",
+      description =
+          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents); 'vantage app list' lists"
+              + " all available ones.")
+  private List<String> apps = LocalCluster.DEFAULT_APPS;
+
+  @Option(names = "--port", paramLabel = "PORT", description = "Port for switches (default: 6653).")
+  private int port = LocalReplica.OPENFLOW_PORT;
+
+  @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS",
+      description =
+          "Address for switches (default: 127.0.0.1, for this machine only). Another one,"
+              + " such as 0.0.0.0, needs --insecure; for TLS, see 'vantage cluster init'.")
+  private String bind = THIS_MACHINE;
+
+  @Option(
+      names = "--insecure",
+      description =
+          "Accepts switches from other machines without TLS, and anything that pretends to be one.")
+  private boolean insecure;
+
+  @Option(
+      names = "--http",
+      paramLabel = "PORT",
+      description = "Port of the web UI and the REST API (default: 8181).")
+  private int http = LocalReplica.HTTP_PORT;
+
+  @Option(names = "--keep", description = "Keeps the state of the last run.")
+  private boolean keep;
+
+  @Option(
+      names = {"-v", "--verbose"},
+      description = "Logs debug messages.")
+  private boolean verbose;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (!insecure && !NodeSettings.isLoopback(bind)) {
+      throw CliException.usage(
+          "anything that reaches --bind %s could act as a switch; add --insecure to accept that, or see 'vantage cluster init' for TLS",
+          bind);
+    }
+    PortUserFinder.requireFree(bind, port, "--port");
+    PortUserFinder.requireFree(THIS_MACHINE, http, "--http");
+    NodeSettings settings = settings(directory());
+    LoggingSetup.apply(settings.replica(), settings.logging(), true);
+    RunningReplica.requireNoTakeover(settings);
+    Node.run(settings, this::greet);
+    return ExitCode.OK;
+  }
+
+  /** Returns the data directory; each port has its own, so that several controllers can run. */
+  private Path directory() throws IOException {
+    Path runs = LocalCluster.defaultDirectory().resolveSibling("run");
+    Path mine = runs.resolve(Integer.toString(port));
+    if (Restart.ofThisProcess().count() > 0) {
+      return mine;
+    } else if (!keep && Files.exists(mine)) {
+      clear(mine);
+    }
+    return Files.createDirectories(mine);
+  }
+
+  /** Deletes the state of the last run, unless a controller at another address still uses it. */
+  public static void clear(Path run) throws IOException {
+    Path lock = run.resolve("data").resolve("lock");
+    if (Files.exists(lock)) {
+      try (FileChannel file = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+        if (file.tryLock() == null) {
+          throw CliException.failed(
+              "another 'vantage run' uses %s; choose another port with --port", run);
+        }
+      }
+    }
+    MoreFiles.deleteRecursively(run, RecursiveDeleteOption.ALLOW_INSECURE);
+  }
+
+  private NodeSettings settings(Path directory) {
+    Map<String, Object> own =
+        Map.of(
+            "openflow.bind",
+            bind,
+            "openflow.insecure",
+            insecure,
+            "openflow.port",
+            port,
+            "http.bind",
+            THIS_MACHINE,
+            "http.port",
+            http,
+            "apps",
+            LocalClusterPlan.names(apps),
+            "seer.period",
+            "400ms", // it has nothing to move, and only measures for the page
+            "logging.level",
+            verbose ? "debug" : "info",
+            "logging.directory",
+            LocalCluster.logs().map(Path::toString).orElse(""));
+    return checked(() -> SingleReplica.settings(directory, own));
+  }
+
+  private void greet(Node node) {
+    node.ready().join();
+    double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
+    String page = "http://%s:%d".formatted(THIS_MACHINE, node.httpPort());
+    out()
+        .printf(
+            """
+
+            ready after %.1f s; press Ctrl-C to stop. Switches connect to %s:%d%s.
+            Next, in another terminal:
+            %s
+            Map of the network: %s
+
+            """,
+            seconds,
+            bind,
+            node.openflowPort(),
+            bind.equals(THIS_MACHINE) ? " (from this machine only, see --bind)" : "",
+            next(node.openflowPort(), page).indent(2).stripTrailing(),
+            ApiClient.webUiOf(page));
+  }
+
+  /** Returns commands that connect a network. */
+  private String next(int openflow, String page) {
+    String home = System.getProperty("vantage.home", "");
+    String switches =
+        "vantage switch list" + (http == LocalReplica.HTTP_PORT ? "" : " --url " + page);
+    String controller =
+        openflow == LocalReplica.OPENFLOW_PORT ? "remote" : "remote,port=" + openflow;
+    String mn =
+        PortUserFinder.asRoot("mn %s --controller " + controller + " --topo linear,3 --mac");
+    if (home.equals(DEBIAN_HOME)) {
+      return mn.formatted("--switch vantage") + "\n" + switches;
+    }
+    return "cd %s\n%s\n./%s"
+        .formatted(
+            home.matches("[\\w./-]+") ? home : "'" + home + "'",
+            mn.formatted("--custom mininet-topologies/vantage.py"),
+            switches);
+  }
+}

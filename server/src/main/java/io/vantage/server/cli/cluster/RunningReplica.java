@@ -1,0 +1,158 @@
+package io.vantage.server.cli.cluster;
+
+import io.vantage.cluster.Replica;
+import io.vantage.server.api.AccessApi;
+import io.vantage.server.api.AccessApi.LocalResponse;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.HealthApi;
+import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.api.ReplicaApi;
+import io.vantage.server.api.ReplicaApi.ClusterResponse;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
+import io.vantage.server.client.ApiClient;
+import io.vantage.server.config.NodeSettings;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalReplica;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A replica that runs on this machine, whoever started it and however. Commands use its cluster by
+ * default.
+ *
+ * @param process its process ID
+ * @param data its data directory
+ * @param members the replicas of its cluster
+ */
+public record RunningReplica(
+    String url, long process, Path data, List<Replica> members, HealthResponse health) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** Returns all replicas that answer within two seconds. */
+  public static List<RunningReplica> here() {
+    return at(ApiOptions.localUrls());
+  }
+
+  /** Returns the replicas at these URLs; one that listens on several of them appears once. */
+  public static List<RunningReplica> at(List<String> urls) {
+    Map<Path, RunningReplica> found = new LinkedHashMap<>();
+    for (String url : urls) {
+      try {
+        RunningReplica replica = ask(url);
+        found.putIfAbsent(replica.data, replica);
+      } catch (ApiException noReplicaThere) {
+        continue;
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  /** Asks a replica about itself. One on this machine answers even a user without a token. */
+  private static RunningReplica ask(String url) {
+    ApiClient client = new ApiClient(List.of(url), TIMEOUT);
+    if (url.startsWith("https")) {
+      ClusterResponse cluster = client.of(ReplicaApi.class).getCluster();
+      List<Replica> members =
+          cluster.replicas().stream()
+              .map(each -> new Replica(each.id(), each.host(), each.port()))
+              .toList();
+      return new RunningReplica(
+          url, cluster.process(), Path.of(cluster.data()), members, cluster.health());
+    }
+    LocalResponse local = client.of(AccessApi.class).getLocal("");
+    return new RunningReplica(
+        url,
+        local.process(),
+        Path.of(local.data()),
+        local.replicas(),
+        client.of(HealthApi.class).getHealth());
+  }
+
+  public String id() {
+    return health.replica().name();
+  }
+
+  /** Returns its cluster; empty if 'vantage cluster' did not set it up. */
+  public Optional<LocalCluster> cluster() {
+    return LocalCluster.containing(data);
+  }
+
+  boolean isOf(LocalCluster other) {
+    return cluster().equals(Optional.of(other));
+  }
+
+  /**
+   * Fails if a new replica would take over switches of another cluster on this machine, by
+   * listening on the address of a dead member.
+   */
+  static void requireNoTakeover(NodeSettings newcomer) {
+    Set<String> own =
+        newcomer.members().stream().map(member -> member.id().name()).collect(Collectors.toSet());
+    String bind = newcomer.openflow().bind();
+    for (RunningReplica replica : here()) {
+      boolean sameSwitches =
+          newcomer.openflow().port() == LocalReplica.OPENFLOW_PORT
+              && (bind.equals("0.0.0.0")
+                  || replica.members.stream().map(Replica::host).anyMatch(bind::equals));
+      List<String> live = replica.members.stream().map(member -> member.id().name()).toList();
+      // Its file may be older than the last change of members.
+      boolean isMember = own.size() > 1 && live.contains(newcomer.replica().name());
+      boolean sameCluster =
+          newcomer.joins()
+              || isMember
+              || LocalCluster.containing(newcomer.dataDirectory())
+                  .filter(replica::isOf)
+                  .isPresent();
+      if (sameSwitches && !sameCluster && !Set.copyOf(live).equals(own)) {
+        throw conflictError(List.of(replica));
+      }
+    }
+  }
+
+  /** Returns the error for a command that would stop this replica but did not start it. */
+  CliException notOurs() {
+    return CliException.failed(
+        "%s (data in %s) was not started by 'vantage cluster'; stop it %s",
+        id(),
+        data,
+        PortUserFinder.stopOfService(process)
+            .map(stop -> "with " + stop)
+            .orElse("where it was started, or with 'kill %d'".formatted(process)));
+  }
+
+  /** Fails if there are replicas of another cluster, which would lose its switches to a new one. */
+  public static void requireNone(List<RunningReplica> others) {
+    if (!others.isEmpty()) {
+      throw conflictError(others);
+    }
+  }
+
+  private static CliException conflictError(List<RunningReplica> others) {
+    Map<Path, List<String>> names = new LinkedHashMap<>();
+    String how = "'vantage cluster stop'";
+    for (RunningReplica each : others) {
+      if (each.cluster().isEmpty()) {
+        how =
+            PortUserFinder.stopOfService(each.process())
+                .orElse("Ctrl-C where it was started, or 'kill %d'".formatted(each.process()));
+      }
+      Path place = each.cluster().map(LocalCluster::directory).orElse(each.data());
+      names.computeIfAbsent(place, directory -> new ArrayList<>()).add(each.id());
+    }
+    return CliException.failed(
+        "another cluster is running on this machine and would lose its switches: %s; stop it with"
+            + " %s",
+        names.entrySet().stream()
+            .map(each -> String.join(", ", each.getValue()) + " in " + each.getKey())
+            .collect(Collectors.joining("; ")),
+        how);
+  }
+}

@@ -1,0 +1,96 @@
+package io.vantage.server.cli.cluster;
+
+import io.vantage.server.Node;
+import io.vantage.server.config.LoggingSetup;
+import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.SettingsReader;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.Scratch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** A single-replica cluster that runs briefly in this process, for example to read its API. */
+public final class SingleReplica implements AutoCloseable {
+  public final Node node;
+  private final Scratch scratch;
+
+  private SingleReplica(Node node, Scratch scratch) {
+    this.node = node;
+    this.scratch = scratch;
+  }
+
+  /**
+   * Starts a replica on free ports, in a temporary directory.
+   *
+   * @throws CompletionException if it is not ready within 30 s
+   */
+  public static SingleReplica start(List<String> apps) throws IOException {
+    Scratch scratch = Scratch.inMemory("vantage-lone");
+    NodeSettings settings =
+        settings(
+            scratch.path(),
+            Map.of(
+                "openflow.port", "0",
+                "http.port", "0",
+                "credentials", "credentials",
+                "apps", apps,
+                "logging.level", "error",
+                "logging.directory", "."));
+    LoggingSetup.apply(settings.replica(), settings.logging(), false);
+    SingleReplica replica = new SingleReplica(new Node(settings), scratch);
+    try {
+      replica.node.start();
+      replica.node.ready().orTimeout(30, TimeUnit.SECONDS).join();
+      return replica;
+    } catch (RuntimeException e) {
+      replica.close();
+      throw e;
+    }
+  }
+
+  /** Starts a replica with the default apps, calls {@code questions}, and removes it. */
+  public static <T> T ask(Function<Node, T> questions) throws IOException {
+    try (SingleReplica replica = start(LocalCluster.DEFAULT_APPS)) {
+      return questions.apply(replica.node);
+    }
+  }
+
+  @Override
+  public void close() {
+    node.close();
+    scratch.close();
+  }
+
+  /**
+   * Returns settings of a single replica, with short timers since there are no other votes to wait
+   * for.
+   *
+   * @param directory for its data
+   * @param more values by their keys, such as {@code http.port}
+   */
+  static NodeSettings settings(Path directory, Map<String, ?> more) {
+    Map<String, Object> values = new HashMap<>(more);
+    values.put("members", List.of(Map.of("id", "r1", "host", "127.0.0.1", "port", freePort())));
+    values.put("cluster.election-timeout", "50ms");
+    values.put("cluster.heartbeat", "15ms");
+    return SettingsReader.read(values, directory);
+  }
+
+  /** Returns a port of the loopback address that is free right now. */
+  public static int freePort() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new UncheckedIOException("there is no free port: " + e.getMessage(), e);
+    }
+  }
+}

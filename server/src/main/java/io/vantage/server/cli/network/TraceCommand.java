@@ -1,0 +1,105 @@
+package io.vantage.server.cli.network;
+
+import io.vantage.apps.verification.TestTraffic;
+import io.vantage.server.api.TraceApi;
+import io.vantage.server.api.TraceApi.TraceResponse;
+import io.vantage.server.api.TraceApi.TraceStep;
+import io.vantage.server.api.TraceApi.TracedExchange;
+import io.vantage.server.api.TraceApi.TracedPacket;
+import io.vantage.server.api.TraceApi.TracedRule;
+import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.cli.base.Table;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Prints the path of a packet through the flow rules. */
+@Command(
+    name = "trace",
+    description = {
+      "Shows why a packet arrives or not, rule by rule.",
+      "Follows the packet and its reply through the desired rules, without sending anything. If the rules"
+          + " on the switches give another result, it shows that too. Exits with 1 unless both arrive."
+    },
+    footer = "  vantage trace h1 h2 tcp,80")
+public final class TraceCommand extends LocalCommand {
+  @Mixin private ApiOptions api;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      description = "IP or MAC address of the sender, or h1 for 10.0.0.1.")
+  private String from;
+
+  @Parameters(index = "1", paramLabel = "TO", description = "The receiver, or a service.")
+  private String to;
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "TRAFFIC",
+      description = "tcp,PORT, udp,PORT, ip,NUMBER or ping (default).")
+  private String traffic = "ping";
+
+  @Option(
+      names = "--switches",
+      description =
+          "Always shows the path through the rules on the switches, as read in the last 5 s.")
+  private boolean onSwitches;
+
+  @Override
+  public Integer call() {
+    checked(() -> TestTraffic.parse(from, to, traffic));
+    TraceResponse trace = api.of(TraceApi.class).tracePacket(from, to, traffic);
+    if (api.json) {
+      out().println(ApiOptions.toJson(trace));
+    } else {
+      print(trace.desired());
+      if (onSwitches || trace.desired().works() != trace.onSwitches().works()) {
+        out().printf("%nWith the rules on the switches, as read in the last 5 s:%n");
+        print(trace.onSwitches());
+      }
+    }
+    return trace.desired().works() && trace.onSwitches().works() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** Prints the path of the packet. The path of the reply is printed only if the reply is lost. */
+  private void print(TracedExchange exchange) {
+    print(exchange.packet(), "The packet");
+    if (exchange.reply().filter(TracedPacket::arrives).isPresent()) {
+      out().println("So does the answer.");
+    } else if (exchange.reply().isPresent()) {
+      out().println();
+      print(exchange.reply().get(), "The answer");
+    }
+  }
+
+  private void print(TracedPacket packet, String subject) {
+    Table table = new Table("SWITCH/PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH");
+    for (TraceStep step : packet.steps()) {
+      addRow(table, step.dpid() + "/" + step.port(), step.rule());
+      step.skipped()
+          .forEach(
+              rule ->
+                  addRow(table, rule.refusal().isPresent() ? "  refused:" : "  shadows:", rule));
+    }
+    if (!packet.steps().isEmpty()) {
+      table.print(out());
+    }
+    out()
+        .println(subject + (packet.arrives() ? " gets through. " : " is lost. ") + packet.reason());
+  }
+
+  private static void addRow(Table table, String label, TracedRule rule) {
+    table.row(
+        label,
+        rule.table(),
+        rule.priority(),
+        rule.owner().isEmpty() ? "unknown" : rule.owner(),
+        rule.actions(),
+        rule.match() + rule.refusal().map(why -> " (" + why + ")").orElse(""));
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands for switches, ports, links, hosts and flow rules. */
+package io.vantage.server.cli.network;

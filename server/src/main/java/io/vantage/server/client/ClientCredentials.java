@@ -1,0 +1,127 @@
+package io.vantage.server.client;
+
+import io.vantage.cluster.tls.Tls;
+import io.vantage.server.api.AccessApi;
+import io.vantage.server.api.AccessApi.LocalResponse;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.security.Credentials;
+import io.vantage.server.security.Pem;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/**
+ * How a client finds the token for a replica, and the authority for its HTTPS. The variables {@code
+ * VANTAGE_TOKEN} and {@code VANTAGE_CA} come first. Otherwise, a replica on this machine tells
+ * where its token is, and others have a directory in {@code ~/.vantage/hosts}.
+ */
+public final class ClientCredentials {
+  private ClientCredentials() {}
+
+  /**
+   * Returns the token for a replica; empty if this user has none, or others could read it on its
+   * way.
+   *
+   * @param timeout for the replica's answer
+   * @throws IOException if a replica on this machine does not answer
+   */
+  public static Optional<String> token(String url, Duration timeout) throws IOException {
+    URI uri = URI.create(url);
+    Optional<String> given = variable("VANTAGE_TOKEN");
+    if (uri.getScheme().equals("https")) {
+      return given.or(() -> readable(ofHost(uri).tokenFile()));
+    }
+    InetAddress address = InetAddress.getByName(uri.getHost());
+    if (!address.isLoopbackAddress()) {
+      return Optional.empty();
+    } else if (given.isPresent()) {
+      return given;
+    }
+    String challenge = UUID.randomUUID().toString();
+    LocalResponse local;
+    try {
+      local = new ApiClient(List.of(url), timeout).of(AccessApi.class).getLocal(challenge);
+    } catch (ApiException e) {
+      if (e.status() == ApiException.TIMEOUT) {
+        throw new SocketTimeoutException("Read timed out");
+      }
+      return Optional.empty(); // The request itself will report that no replica runs there.
+    }
+    InetSocketAddress replica =
+        new InetSocketAddress(address, uri.getPort() < 0 ? 80 : uri.getPort());
+    return local.tokenFiles().stream()
+        .flatMap(file -> readable(Path.of(file)).stream())
+        .filter(token -> Credentials.proof(token, challenge, replica).equals(local.proof()))
+        .findFirst();
+  }
+
+  /** An empty one counts: else a failed 'token create' would make a script the administrator. */
+  private static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name)).map(String::strip);
+  }
+
+  private static Optional<String> readable(Path file) {
+    try {
+      boolean plausible = Files.isRegularFile(file) && Files.size(file) <= 1024;
+      return plausible ? Optional.of(Credentials.tokenIn(file)) : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Credentials ofHost(URI uri) {
+    return new Credentials(LocalCluster.credentialsFor(uri.getHost().replaceAll("[\\[\\]]", "")));
+  }
+
+  /** Makes a connection trust the cluster's authority, if one is known, and else the system's. */
+  static void trust(HttpsURLConnection connection) throws IOException {
+    Path known =
+        ofHost(URI.create(connection.getURL().toString())).certificate(Credentials.AUTHORITY);
+    Optional<Path> file =
+        variable("VANTAGE_CA")
+            .filter(name -> !name.isEmpty())
+            .map(Path::of)
+            .or(() -> Optional.of(known).filter(Files::exists));
+    if (file.isPresent()) {
+      try {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, new TrustManager[] {Tls.trusting(Pem.certificates(file.get()))}, null);
+        connection.setSSLSocketFactory(tls.getSocketFactory());
+      } catch (GeneralSecurityException | IOException e) {
+        throw ApiException.forbidden("the authority cannot be used: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Returns the error for a replica whose certificate has been rejected. */
+  static ApiException untrusted(String url, IOException cause) {
+    String why =
+        String.valueOf(cause.getMessage()).contains("PKIX")
+            ? "its authority is unknown, or its certificate has expired; VANTAGE_CA must name the cluster's ca.crt"
+            : "its certificate is not for this host; 'vantage certificate issue' adds one";
+    return ApiException.forbidden("cannot trust " + url + ": " + why);
+  }
+
+  /** Returns the error for a replica that has refused a request for its token. */
+  static ApiException refusedBy(String url) {
+    String how = url.startsWith("https") ? "set" : "use sudo, or set";
+    return ApiException.unauthorized(
+        variable("VANTAGE_TOKEN").isPresent()
+            ? url + " refuses the token in VANTAGE_TOKEN: it is empty, unknown, revoked or expired"
+            : "this user has no valid token for %s; %s VANTAGE_TOKEN (see 'vantage token --help')"
+                .formatted(url, how));
+  }
+}

@@ -1,0 +1,184 @@
+package io.vantage.server.events;
+
+import static java.util.function.Predicate.not;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.javalin.http.Context;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionCount;
+import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.EventApi;
+import io.vantage.server.api.EventType;
+import io.vantage.server.http.Authenticator;
+import io.vantage.server.http.ConcurrencyLimit;
+import io.vantage.server.http.HttpServer;
+import jakarta.servlet.ServletOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Serves all subscribers of the event stream on one daemon thread.
+ *
+ * <p>That thread formats each event once, for all subscribers. One thread is enough because it
+ * never waits for a socket: every {@link EventStream} uses the servlet's asynchronous output.
+ */
+public final class Subscribers implements AutoCloseable {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  /** When nothing is left to write, events gather for this long, so that they are sent together. */
+  private static final Duration BATCH_DELAY = Duration.ofMillis(2);
+
+  /**
+   * The limits of the event stream.
+   *
+   * @param subscribers the maximum number of concurrent subscribers
+   * @param behind the number of unread events at which a slow subscriber is disconnected. It is
+   *     less than {@link RecentEvents#KEPT}, so that the subscriber can reconnect without a gap.
+   * @param heartbeat the maximum time between two writes
+   */
+  public record Limits(int subscribers, int behind, Duration heartbeat) {
+    public static final Limits DEFAULTS =
+        new Limits(64, RecentEvents.KEPT * 4 / 5, Duration.ofSeconds(15));
+  }
+
+  private final RecentEvents recent;
+  private final Cluster cluster;
+  private final Limits limits;
+  private final ConcurrencyLimit permits;
+  private final List<EventStream> streams = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean wakeUpPending = new AtomicBoolean();
+  private volatile PartitionCount partitions = PartitionCount.of(0);
+
+  /** Discards tasks after its shutdown, because the partition threads must not get exceptions. */
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(1, task -> Async.daemon("events", task), new DiscardPolicy());
+
+  public Subscribers(RecentEvents recent, Cluster cluster, Limits limits) {
+    this.recent = recent;
+    this.cluster = cluster;
+    this.limits = limits;
+    this.permits =
+        ConcurrencyLimit.fair(limits.subscribers(), "subscribers already follow the events");
+    cluster.onPartitionCount(count -> partitions = count);
+    long check = limits.heartbeat().toMillis() / 8;
+    thread.scheduleWithFixedDelay(this::wakeUp, check, check, TimeUnit.MILLISECONDS);
+    recent.wake(this::wakeUp);
+  }
+
+  /** Returns the API for one request. It responds to that request with an endless stream. */
+  public EventApi serve(Context context) {
+    return (types, partition, dpid, from, last) -> {
+      Set<PartitionId> known = cluster.partitions().keySet();
+      if (partition.isPresent() && !known.contains(partition.get())) {
+        throw ApiException.badRequest(
+            "partition",
+            "no partition '%s'; %s".formatted(partition.get(), ApiException.listExisting(known)));
+      }
+      EventCursor.Filter filter =
+          new EventCursor.Filter(
+              types.map(Set::copyOf).orElse(EnumSet.allOf(EventType.class)),
+              partition.map(Set::of).orElse(known),
+              dpid);
+      Map<PartitionId, EventPosition> start = from.map(id -> parseId("from", id)).orElse(Map.of());
+      Map<PartitionId, EventPosition> seen =
+          last.filter(not(String::isEmpty)).map(id -> parseId("Last-Event-ID", id)).orElse(start);
+      ServletOutputStream out = outputOf(context);
+      context.future(
+          () -> open(context, out, new EventCursor(recent, filter, seen, limits.behind())));
+      return InputStream.nullInputStream();
+    };
+  }
+
+  private static ServletOutputStream outputOf(Context context) {
+    try {
+      return context.res().getOutputStream();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the number of subscribers. */
+  public int count() {
+    return streams.size();
+  }
+
+  private Map<PartitionId, EventPosition> parseId(String parameter, String id) {
+    try {
+      Map<PartitionId, EventPosition> seen =
+          EventPosition.parseId(id, cluster.partitions().keySet());
+      PartitionCount count = partitions;
+      // An ID that names all original partitions is older than those added since, and their events.
+      if (seen.size() > count.initial() && seen.containsKey(PartitionId.SYSTEM)) {
+        count.ids().stream()
+            .skip(count.initial())
+            .forEach(added -> seen.putIfAbsent(added, EventPosition.START));
+      }
+      return seen;
+    } catch (IllegalArgumentException e) {
+      throw cluster.isUpToDate() // Otherwise, this replica may not know all partitions yet.
+          ? ApiException.badRequest(parameter, String.valueOf(e.getMessage()))
+          : ApiException.unavailable(parameter + " " + e.getMessage());
+    }
+  }
+
+  /** Starts a stream. The result completes when the stream ends. */
+  private synchronized CompletableFuture<Void> open(
+      Context context, ServletOutputStream out, EventCursor cursor) {
+    if (thread.isShutdown()) {
+      throw ApiException.unavailable("the replica is stopping");
+    }
+    Runnable release = permits.acquire(Authenticator.caller(context));
+    EventStream stream = new EventStream(cursor, cluster, limits.heartbeat(), out, this::wakeUp);
+    streams.add(stream);
+    stream.end.whenComplete(
+        (end, failure) -> {
+          release.run();
+          streams.remove(stream);
+        });
+    HttpServer.beginEventStream(context);
+    out.setWriteListener(stream);
+    return stream.end;
+  }
+
+  /** Makes the thread serve the streams soon. Many calls in a row cause only one pass. */
+  private void wakeUp() {
+    if (!streams.isEmpty() && !wakeUpPending.getAndSet(true)) {
+      thread.execute(this::advanceAll);
+    }
+  }
+
+  private void advanceAll() {
+    wakeUpPending.set(false);
+    boolean more = false;
+    for (EventStream stream : streams) {
+      more |= stream.advance(System.nanoTime());
+    }
+    if (more) {
+      wakeUp();
+    } else {
+      LockSupport.parkNanos(BATCH_DELAY.toNanos());
+    }
+  }
+
+  /** Ends all streams, and waits at most two seconds for that. */
+  @Override
+  public void close() {
+    thread.execute(() -> streams.forEach(EventStream::close));
+    MoreExecutors.shutdownAndAwaitTermination(thread, STOP_TIMEOUT);
+  }
+}

@@ -1,0 +1,98 @@
+package io.vantage.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import com.google.common.hash.Hashing;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.server.admin.AuditLog;
+import io.vantage.server.api.AccessApi.AuditEntry;
+import io.vantage.server.security.Token;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+
+/** Writes HTTP requests to the audit log. Thread-safe. */
+public final class Auditor {
+  private static final int QUOTED_BYTES = 1000;
+
+  /** Refusals are rate-limited, so that strangers cannot push changes out of the log. */
+  private static final int REFUSALS_PER_MINUTE = 10;
+
+  private final AuditLog log;
+  private final ReplicaId local;
+  private long minute;
+  private int refusals;
+
+  public Auditor(AuditLog log, ReplicaId local) {
+    this.log = log;
+    this.local = local;
+  }
+
+  /**
+   * Returns a function that records the request, given its status. The request is read now, because
+   * the client may have disconnected by then.
+   */
+  public IntConsumer begin(Context context, byte[] body) {
+    Optional<Token> caller = Authenticator.caller(context);
+    String from = context.req().getRemoteAddr();
+    String method = context.method().name();
+    String query = context.queryString() == null ? "" : "?" + context.queryString();
+    String path =
+        Ascii.truncate(context.path() + query, QUOTED_BYTES / (caller.isPresent() ? 1 : 10), "...");
+    Optional<String> quoted = quote(String.valueOf(context.contentType()), body);
+    return status ->
+        log.append(
+            new AuditEntry(
+                Instant.ofEpochMilli(System.currentTimeMillis()),
+                local,
+                caller.map(Token::name),
+                caller.map(Token::role),
+                from,
+                method,
+                path,
+                quoted,
+                status));
+  }
+
+  /** Records a refused request, unless it is a mere read without a token. */
+  public void refused(Context context, int status) {
+    boolean notable =
+        context.method() != HandlerType.GET || context.header(Authenticator.AUTHORIZATION) != null;
+    if (notable && mayRecordRefusal()) {
+      begin(context, new byte[0]).accept(status);
+    }
+  }
+
+  private synchronized boolean mayRecordRefusal() {
+    long now = TimeUnit.MILLISECONDS.toMinutes(System.currentTimeMillis());
+    refusals = now == minute ? refusals + 1 : 1;
+    minute = now;
+    return refusals <= REFUSALS_PER_MINUTE;
+  }
+
+  private static Optional<String> quote(String mediaType, byte[] body) {
+    if (body.length == 0) {
+      return Optional.empty();
+    }
+    StringBuilder text = new StringBuilder();
+    int read = 0;
+    boolean isText = mediaType.contains("json") || mediaType.contains("yaml");
+    while (isText && read < body.length && text.length() < QUOTED_BYTES) {
+      int next = body[read++];
+      if (next < 0 || next > ' ') {
+        text.append((char) (next & 0xff));
+      } else if (text.length() > 0 && text.charAt(text.length() - 1) != ' ') {
+        text.append(
+            ' '); // White space is collapsed, because it could push the rest out of the quote.
+      }
+    }
+    String quoted = new String(text.toString().getBytes(StandardCharsets.ISO_8859_1), UTF_8);
+    return Optional.of(
+        read == body.length ? quoted : quoted + "... sha256:" + Hashing.sha256().hashBytes(body));
+  }
+}

@@ -1,0 +1,132 @@
+package io.vantage.server.http;
+
+import com.google.common.base.Strings;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.javalin.security.RouteRole;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.TokenKind;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.security.Token;
+import io.vantage.server.security.Tokens;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/**
+ * Admits a request only with a bearer token (RFC 6750) whose role its route allows. A route without
+ * a role is for administrators. Thread-safe.
+ */
+public final class Authenticator {
+  static final String AUTHORIZATION = "Authorization";
+  private static final String SCHEME = "Bearer ";
+  private static final String CALLER = Authenticator.class.getName();
+
+  /** The least role for a route. */
+  public record MinimumRole(Role role) implements RouteRole {}
+
+  private final Tokens tokens;
+  private final Auditor audit;
+  private final BooleanSupplier isUpToDate;
+
+  /**
+   * @param isUpToDate whether this replica knows which tokens have been revoked
+   */
+  public Authenticator(Tokens tokens, Auditor audit, BooleanSupplier isUpToDate) {
+    this.tokens = tokens;
+    this.audit = audit;
+    this.isUpToDate = isUpToDate;
+  }
+
+  public Tokens tokens() {
+    return tokens;
+  }
+
+  public void register(RoutesConfig routes) {
+    routes.beforeMatched(context -> check(context, minimumRole(context)));
+    routes.after(
+        context -> {
+          if (caller(context).isEmpty()) { // else a stranger could send work for minutes ahead
+            context.header("Connection", "close");
+          }
+        });
+    routes.wsBeforeUpgrade(
+        context -> {
+          check(context, Role.OPERATOR);
+          audit.begin(context, new byte[0]).accept(HttpStatus.SWITCHING_PROTOCOLS.getCode());
+        });
+  }
+
+  private static Role minimumRole(Context context) {
+    return context.routeRoles().stream()
+        .map(role -> ((MinimumRole) role).role)
+        .findFirst()
+        .orElse(Role.ADMINISTRATOR);
+  }
+
+  /** Returns the token of a request; empty if it has none, or needs none. */
+  public static Optional<Token> caller(Context context) {
+    return Optional.ofNullable(context.attribute(CALLER));
+  }
+
+  /** Runs an action for the login link that is the bearer token of a request, and audits that. */
+  public <T> T withLoginLink(Context context, Function<Token, T> action) {
+    try {
+      Token link = identify(context);
+      if (link.kind() != TokenKind.LINK) {
+        throw ApiException.unauthorized("the token is not that of a login link");
+      }
+      IntConsumer auditEntry = audit.begin(context, new byte[0]);
+      T result = action.apply(link);
+      auditEntry.accept(HttpStatus.OK.getCode());
+      return result;
+    } catch (ApiException refusal) {
+      audit.refused(context, refusal.status());
+      throw refusal;
+    }
+  }
+
+  private void check(Context context, Role minimumRole) {
+    if (minimumRole == Role.ANYONE) {
+      return;
+    }
+    try {
+      Token token = identify(context);
+      if (token.kind() == TokenKind.LINK) {
+        throw ApiException.unauthorized(
+            "this token is part of a login link; open that in a browser");
+      } else if (!token.role().includes(minimumRole)) {
+        throw ApiException.forbidden(
+            "this needs the role %s, but the token %s has the role %s"
+                .formatted(minimumRole, token.name(), token.role()));
+      }
+      DirectConnector.clientOf(context)
+          .admit(token.name(), () -> tokens.find(token.hash()).isPresent());
+    } catch (ApiException refusal) {
+      audit.refused(context, refusal.status());
+      throw refusal;
+    }
+  }
+
+  /** Returns the valid token of a request, which is its {@link #caller} from now on. */
+  private Token identify(Context context) {
+    String header = Strings.nullToEmpty(context.header(AUTHORIZATION));
+    if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      throw ApiException.unauthorized(
+          "this needs the header 'Authorization: Bearer TOKEN'; 'vantage token' prints a token");
+    }
+    Optional<Token> found = tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip()));
+    if (found.filter(token -> token.kind() == TokenKind.FILE).isEmpty()
+        && !isUpToDate.getAsBoolean()) {
+      throw ApiException.unavailable(
+          "this replica admits only the administrator's token until it is up to date");
+    }
+    Token token =
+        found.orElseThrow(
+            () -> ApiException.unauthorized("the token is unknown, revoked or expired"));
+    context.attribute(CALLER, token);
+    return token;
+  }
+}

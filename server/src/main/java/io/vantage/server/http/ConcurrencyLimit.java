@@ -1,0 +1,65 @@
+package io.vantage.server.http;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.security.Token;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Limits the number of concurrent requests of one kind, and refuses the rest. Thread-safe. */
+public final class ConcurrencyLimit {
+  private final int limit;
+  private final int limitPerToken;
+  private final String activity;
+  private final Multiset<String> holders = HashMultiset.create();
+
+  private ConcurrencyLimit(int limit, int limitPerToken, String activity) {
+    this.limit = limit;
+    this.limitPerToken = limitPerToken;
+    this.activity = activity;
+  }
+
+  /**
+   * Returns a limit that one caller may use up.
+   *
+   * @param activity follows the limit in the error message, for example {@code backups are running}
+   */
+  public static ConcurrencyLimit of(int limit, String activity) {
+    return new ConcurrencyLimit(limit, limit, activity);
+  }
+
+  /** Returns a limit of which one token gets only a quarter, unless it is an administrator's. */
+  public static ConcurrencyLimit fair(int limit, String activity) {
+    return new ConcurrencyLimit(limit, limit / 4, activity);
+  }
+
+  /** Takes a permit, or fails with status 503. Run the result once to release the permit. */
+  public synchronized Runnable acquire(Optional<Token> caller) {
+    String name =
+        caller.filter(token -> token.role() != Role.ADMINISTRATOR).map(Token::name).orElse("");
+    if (holders.size() >= limit) {
+      throw ApiException.unavailable(limit + " " + activity + " at this replica");
+    } else if (!name.isEmpty() && holders.count(name) >= limitPerToken) {
+      throw ApiException.unavailable(
+          limitPerToken + " " + activity + " with this token at this replica");
+    }
+    holders.add(name);
+    return () -> release(name);
+  }
+
+  /** Runs a task with a permit. */
+  public <T> T call(Supplier<T> task) {
+    Runnable release = acquire(Optional.empty());
+    try {
+      return task.get();
+    } finally {
+      release.run();
+    }
+  }
+
+  private synchronized void release(String name) {
+    holders.remove(name);
+  }
+}

@@ -1,0 +1,79 @@
+package io.vantage.server.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.javalin.http.Context;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.Operation;
+import io.vantage.server.api.schema.Route;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A request whose body has arrived completely. */
+public record HttpRequest(Context context, byte[] bytes, Route route) implements Operation.Request {
+  /** Enough for 10,000 rules. A JSON tree takes up to 50 bytes for each token. */
+  private static final int MAX_JSON_TOKENS = 1_000_000;
+
+  /** Parses the JSON of clients. It is strict, and limits the size of the tree. */
+  public static final JsonMapper STRICT_JSON =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxTokenCount(MAX_JSON_TOKENS).build())
+                  .build())
+          .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  @Override
+  public Set<String> queryNames() {
+    return context.queryParamMap().keySet();
+  }
+
+  @Override
+  public List<String> values(Operation.In in, String name) {
+    return switch (in) {
+      case PATH -> List.of(context.pathParam(name));
+      case QUERY -> context.queryParams(name);
+      case HEADER -> Optional.ofNullable(context.header(name)).stream().toList();
+    };
+  }
+
+  @Override
+  public JsonNode body() {
+    return parse(rawBody());
+  }
+
+  @Override
+  public byte[] rawBody() {
+    String type = String.valueOf(context.contentType());
+    if (bytes.length > 0 && Stream.of(route.consumes()).noneMatch(type::startsWith)) {
+      throw new ApiException(415, "Content-Type must be " + String.join(" or ", route.consumes()));
+    }
+    return bytes;
+  }
+
+  /** Parses a body. Fails with status 400 and the position of the error if it is not JSON. */
+  public static JsonNode parse(byte[] json) {
+    try {
+      return STRICT_JSON.readTree(json);
+    } catch (JsonProcessingException e) {
+      String position =
+          Optional.ofNullable(e.getLocation())
+              .map(at -> " at line " + at.getLineNr() + ", column " + at.getColumnNr())
+              .orElse("");
+      String reason = e.getOriginalMessage().replaceFirst(" \\(start marker at .*", "");
+      throw ApiException.badRequest("body", "is not JSON" + position + ": " + reason);
+    } catch (IOException wrongEncoding) {
+      throw ApiException.badRequest("body", "is not JSON: " + wrongEncoding.getMessage());
+    }
+  }
+}

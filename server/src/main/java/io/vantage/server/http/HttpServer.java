@@ -1,0 +1,226 @@
+package io.vantage.server.http;
+
+import static java.util.function.Predicate.not;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import com.google.common.net.InetAddresses;
+import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.HttpStatus;
+import io.javalin.router.InternalRouter;
+import io.vantage.model.InvalidFieldException;
+import io.vantage.model.Spelling;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.ProblemDetails;
+import io.vantage.server.api.schema.Operation;
+import io.vantage.server.api.schema.Route;
+import io.vantage.server.api.schema.TooManyErrorsException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An HTTP server that responds in JSON, and to errors with problem documents (RFC 9457). */
+public final class HttpServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+
+  /**
+   * Maximum number of threads. Waiting requests hold one each, see {@link Router#MAX_WAITING};
+   * others queue.
+   */
+  private static final int MAX_THREADS = 64;
+
+  private static final int MIN_THREADS = 4;
+
+  private final Javalin server;
+
+  /**
+   * Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound.
+   *
+   * @param isOwnName whether a host name, in lower case, is one of this server
+   * @param isTrustedOrigin whether the pages of another origin may send requests (CORS)
+   * @param tls for other machines, which may ask only for {@code /health} without it
+   * @param routes registers the handlers
+   */
+  public HttpServer(
+      String bind,
+      int port,
+      Predicate<String> isOwnName,
+      Predicate<String> isTrustedOrigin,
+      Optional<SslContextFactory.Server> tls,
+      Consumer<RoutesConfig> routes) {
+    QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
+    threads.setName("http");
+    threads.setDaemon(true);
+    server =
+        Javalin.create(
+            config -> {
+              config.startup.showJavalinBanner = false;
+              config.startup.startupWatcherEnabled = false;
+              config.startup.showOldJavalinVersionWarning = false;
+              config.jetty.threadPool = threads;
+              config.jetty.addConnector(
+                  (jetty, http) -> new DirectConnector(jetty, http, bind, port, tls));
+              config.http.prefer405over404 = true;
+              config.router.ignoreTrailingSlashes = true;
+              config.routes.before(context -> checkSource(context, isOwnName, isTrustedOrigin));
+              config.routes.wsBeforeUpgrade(
+                  context -> checkSource(context, isOwnName, isTrustedOrigin));
+              routes.accept(config.routes);
+              config.routes.after(new Transfers()::send);
+              config.routes.exception(Exception.class, (e, context) -> fail(context, e));
+              config.routes.exception(
+                  HttpResponseException.class,
+                  (e, context) ->
+                      fail(context, unrouted(e, context, config.unsafe.internalRouter)));
+            });
+    try {
+      server.start();
+    } catch (RuntimeException e) {
+      server.stop();
+      List<Throwable> causes = Throwables.getCausalChain(e);
+      Throwable reason = Iterables.tryFind(causes, BindException.class::isInstance).or(e);
+      String what = "cannot listen for HTTP at " + bind + ":" + port + ": " + reason.getMessage();
+      throw new UncheckedIOException(what, new IOException(what, e));
+    }
+  }
+
+  /**
+   * Refuses what has come unencrypted from another machine, or from a page of another site. Such a
+   * page may have pointed its own name to this address (DNS rebinding).
+   */
+  private static void checkSource(
+      Context context, Predicate<String> isOwnName, Predicate<String> isTrustedOrigin) {
+    if (context.path().equals("/health")) {
+      return;
+    }
+    String name = Ascii.toLowerCase(context.req().getServerName());
+    String origin = context.header("Origin");
+    if (!context.req().isSecure() && !DirectConnector.clientOf(context).isLoopback()) {
+      throw ApiException.forbidden("other machines must use HTTPS");
+    } else if (!InetAddresses.isUriInetAddress(name)
+        && !name.equals("localhost")
+        && !isOwnName.test(name)) {
+      throw ApiException.forbidden(
+          "the host name " + name + " is neither a member's nor in http.names");
+    } else if (origin != null && isTrustedOrigin.test(origin)) {
+      context.header("Access-Control-Allow-Origin", origin);
+    } else if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {
+      throw ApiException.forbidden("pages of other origins may not send requests");
+    }
+  }
+
+  /** Returns the answer to a request that has failed. */
+  private static ApiException toApiException(Throwable failure, Context context) {
+    if (failure instanceof ApiException known) {
+      return known;
+    } else if (failure instanceof CompletionException) {
+      return toApiException(failure.getCause(), context);
+    } else if (failure instanceof InvalidFieldException invalid) {
+      return ApiException.badRequest(invalid.field(), invalid.getMessage());
+    } else if (failure instanceof TooManyErrorsException many) {
+      return ApiException.badRequest(many.errors);
+    }
+    LOG.error("{} {} failed", context.method(), context.path(), failure);
+    return new ApiException(500, "internal error; see this replica's log");
+  }
+
+  /** Returns the answer to a request that no handler takes; it names what exists instead. */
+  private static ApiException unrouted(
+      HttpResponseException e, Context context, InternalRouter router) {
+    if (e.getStatus() == 404) {
+      return ApiException.notFound(
+          "no such resource: %s %s; %s"
+              .formatted(context.method(), context.path(), nearest(context.path(), router)));
+    }
+    String methods = e.getDetails().get("availableMethods");
+    String detail =
+        methods == null
+            ? String.valueOf(e.getMessage())
+            : "%s is not possible at %s; possible: %s"
+                .formatted(context.method(), context.path(), methods);
+    return new ApiException(e.getStatus(), detail);
+  }
+
+  /** Suggests the most similar path, or else lists all paths without parameters. */
+  private static String nearest(String path, InternalRouter router) {
+    if (withoutPrefix(path).isEmpty()) {
+      return Operation.PREFIX + "docs describes all";
+    }
+    Map<String, String> known = new TreeMap<>();
+    router.allHttpHandlers().stream()
+        .map(each -> each.endpoint)
+        .filter(each -> each.method.isHttpMethod() && !each.path.contains("/devices"))
+        .forEach(each -> known.put(withoutPrefix(each.path), each.path));
+    return Spelling.closest(withoutPrefix(path), known.keySet())
+        .map(near -> "did you mean " + known.get(near) + "?")
+        .orElseGet(
+            () ->
+                known.values().stream()
+                    .filter(each -> !each.contains("{"))
+                    .collect(Collectors.joining(", ", "known: ", "")));
+  }
+
+  private static String withoutPrefix(String path) {
+    return path.replaceFirst("^(" + Operation.PREFIX + "|/)", "");
+  }
+
+  /** Returns the bound port, also if port 0 was requested. */
+  public int port() {
+    return server.port();
+  }
+
+  /** Returns the server's address, if a request has come from the same machine. */
+  public static Optional<InetSocketAddress> loopbackAddress(Context context) {
+    return Optional.of(DirectConnector.clientOf(context))
+        .filter(DirectConnector.Client::isLoopback)
+        .map(DirectConnector.Client::local);
+  }
+
+  /** Sets the headers of server-sent events, which no cache or proxy may hold back. */
+  public static void beginEventStream(Context context) {
+    context.contentType(Route.EVENT_STREAM);
+    context.header("Cache-Control", "no-store");
+    context.header("X-Accel-Buffering", "no");
+  }
+
+  /** Responds to a failed request with a problem document. */
+  static void fail(Context context, Throwable failure) {
+    ApiException error = toApiException(failure, context);
+    int status = error.status();
+    if (status == ApiException.UNAUTHORIZED) {
+      context.header("WWW-Authenticate", "Bearer realm=\"vantage\"");
+    }
+    ProblemDetails problem =
+        new ProblemDetails(
+            "about:blank",
+            HttpStatus.forStatus(status).getMessage(),
+            status,
+            error.getMessage(),
+            context.path(),
+            Optional.of(error.errors()).filter(not(List::isEmpty)));
+    context.status(status).contentType("application/problem+json").result(Json.write(problem));
+  }
+
+  @Override
+  public void close() {
+    server.stop();
+  }
+}

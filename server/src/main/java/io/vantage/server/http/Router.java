@@ -1,0 +1,206 @@
+package io.vantage.server.http;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import io.javalin.http.HandlerType;
+import io.vantage.model.DatapathId;
+import io.vantage.server.admin.ClusterHealth;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.schema.Bounds;
+import io.vantage.server.api.schema.Default;
+import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.Document;
+import io.vantage.server.api.schema.Operation;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.api.schema.Route;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Registers the operations of a replica, and does what all of them have in common. It limits
+ * concurrent requests, writes the audit log, waits for {@code minIndex}, and checks that the named
+ * switches, partitions and replicas exist.
+ *
+ * <p>Add all operations on one thread, before the server starts.
+ */
+public final class Router {
+  /**
+   * The maximum number of requests that wait, each on an HTTP thread. It is lower than the number
+   * of threads, so that health checks and other quick reads are always served.
+   */
+  public static final int MAX_WAITING = 48;
+
+  /**
+   * The maximum number of slow requests, such as those with {@code wait} or {@code minIndex}. It is
+   * lower than {@link #MAX_WAITING}, so that writes are never locked out.
+   */
+  public static final int MAX_SLOW = 32;
+
+  private static final int LARGE_BODY_BYTES = 256 << 10;
+  private static final int LARGE_ITEMS = 10_000;
+
+  /** The commits that a read must include. */
+  private record Freshness(
+      @Description(
+              "Wait until this replica has applied these commits: a comma-separated list of"
+                  + " PARTITION:INDEX as returned by changes, for example p1:123.")
+          @Default("[]")
+          List<Commit> minIndex,
+      @Description("How long the request may wait, in milliseconds.")
+          @Bounds(min = 1, max = 120_000)
+          @Default("5000")
+          int timeoutMs) {}
+
+  private final ConcurrencyLimit waiting =
+      ConcurrencyLimit.of(MAX_WAITING, "requests are already waiting");
+  private final ConcurrencyLimit slow =
+      ConcurrencyLimit.fair(MAX_SLOW, "requests are already waiting");
+  private final LargeRequestQueue largeBodies = new LargeRequestQueue("large bodies");
+  private final LargeRequestQueue largeResponses = new LargeRequestQueue("large responses");
+  private final Transfers transfers = new Transfers();
+  private final RoutesConfig routes;
+  private final Document document;
+  private final ReplicatedState state;
+  private final ClusterHealth health;
+  private final Auditor auditor;
+
+  public Router(
+      RoutesConfig routes,
+      Document document,
+      ReplicatedState state,
+      ClusterHealth health,
+      Auditor auditor) {
+    this.routes = routes;
+    this.document = document;
+    this.state = state;
+    this.health = health;
+    this.auditor = auditor;
+  }
+
+  /** Serves the operations of an API, and documents them under a tag. */
+  public <T> void add(String tag, Class<T> api, T resource) {
+    addPerRequest(tag, api, context -> resource);
+  }
+
+  /** Serves an API whose implementation needs the HTTP request, for example for the caller. */
+  public <T> void addPerRequest(String tag, Class<T> api, Function<Context, T> resource) {
+    document.tag(tag, api.getAnnotation(Description.class).value());
+    for (Operation operation : document.add(tag, api)) {
+      Endpoint endpoint = new Endpoint(operation, resource);
+      boolean reads = operation.method.equals("GET");
+      if (reads && operation.route.replicated()) {
+        operation.with(Freshness.class);
+      }
+      Handler handler = context -> receive(endpoint, context);
+      var role = new Authenticator.MinimumRole(operation.role);
+      // Users of ONOS know switches as devices.
+      for (String path :
+          ImmutableSet.of(operation.path, operation.path.replace("/switches", "/devices"))) {
+        routes.addHttpHandler(HandlerType.findOrCreate(operation.method), path, handler, role);
+        if (reads && !operation.route.produces().equals(Route.EVENT_STREAM)) {
+          routes.head(path, handler, role); // Otherwise, Javalin answers every HEAD with 200.
+        }
+      }
+    }
+  }
+
+  /** Serves a request once its body has arrived. A large request waits in a queue first. */
+  private void receive(Endpoint endpoint, Context context) throws IOException {
+    Route route = endpoint.operation.route;
+    Consumer<byte[]> serve = body -> serveAudited(endpoint, context, body);
+    Optional<byte[]> arrived =
+        endpoint.operation.hasBody() ? Transfers.arrived(context) : Optional.of(new byte[0]);
+    boolean large = route.large() && hasLargeResponse(context);
+    if (arrived.isPresent() && !large) {
+      serve.accept(arrived.get());
+      return;
+    }
+    Function<byte[], CompletableFuture<Void>> serveBody =
+        body ->
+            body.length > LARGE_BODY_BYTES
+                ? largeBodies.run(() -> serve.accept(body))
+                : CompletableFuture.runAsync(() -> serve.accept(body), Runnable::run);
+    context.future(
+        () ->
+            (large
+                    ? largeResponses.run(() -> serve.accept(new byte[0]))
+                    : transfers.receive(context, route.maxBytes()).thenCompose(serveBody))
+                .exceptionally(
+                    failure -> {
+                      HttpServer.fail(context, failure);
+                      return null;
+                    }));
+  }
+
+  private boolean hasLargeResponse(Context context) {
+    String dpid = context.pathParamMap().getOrDefault("dpid", context.queryParam("dpid"));
+    try {
+      return state.size(Optional.ofNullable(dpid).map(DatapathId::parse)) > LARGE_ITEMS;
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
+  }
+
+  private void serveAudited(Endpoint endpoint, Context context, byte[] body) {
+    Operation operation = endpoint.operation;
+    boolean changes = !operation.method.equals("GET");
+    boolean audited = changes ? operation.role.includes(Role.OPERATOR) : operation.route.audited();
+    boolean isSlow =
+        context.queryParam("minIndex") != null
+            || context.queryParam("wait") != null
+            || (changes ? operation.role == Role.VIEWER : operation.route.waits());
+    IntConsumer auditEntry = audited ? auditor.begin(context, body) : status -> {};
+    List<Runnable> permits = new ArrayList<>();
+    try {
+      if (isSlow) {
+        permits.add(slow.acquire(Authenticator.caller(context)));
+      }
+      if (isSlow || changes) {
+        permits.add(waiting.acquire(Optional.empty()));
+      }
+      serve(endpoint, context, endpoint.bind(context, body));
+    } catch (Exception e) {
+      HttpServer.fail(context, e);
+    } finally {
+      permits.forEach(Runnable::run);
+    }
+    auditEntry.accept(context.statusCode());
+  }
+
+  /** Without a majority of the replicas, a change fails at once, before anything is submitted. */
+  private void serve(Endpoint endpoint, Context context, Object[] arguments) throws Exception {
+    boolean replicated = endpoint.operation.route.replicated();
+    boolean changes = replicated && !endpoint.operation.method.equals("GET");
+    Optional<String> outage = changes ? health.outage() : Optional.empty();
+    if (outage.isPresent()) {
+      throw ApiException.unavailable("nothing was changed: " + outage.get());
+    }
+    for (Freshness freshness : Iterables.filter(Arrays.asList(arguments), Freshness.class)) {
+      state.awaitApplied(freshness.minIndex, Duration.ofMillis(freshness.timeoutMs));
+    }
+    if (replicated) {
+      Stream.of(arguments).forEach(state::requireKnown);
+    }
+    try {
+      endpoint.call(context, arguments);
+    } catch (ApiException e) {
+      boolean timedOut = changes && e.status() == ApiException.TIMEOUT;
+      Optional<String> cause = timedOut ? health.outage() : Optional.empty();
+      throw cause.map(why -> ApiException.timeout(e.getMessage() + " (" + why + ")")).orElse(e);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.vantage.server.http;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.ContentType;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.javalin.security.RouteRole;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves the web UI at {@code /} and its files below {@code /page/}. Thread-safe. */
+public final class WebUi {
+  private static final String FOLDER = "/io/vantage/server/page/";
+  private static final Pattern FILE = Pattern.compile("[a-z]+\\.(html|css|json|js|svg)");
+
+  /**
+   * Allows only the page's own scripts, but connections to any address: if its replica does not
+   * answer, the page looks for another one, whose address is not known when the page is served.
+   */
+  private static final String POLICY =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+          + " connect-src 'self' http: https:; base-uri 'none'; form-action 'none';"
+          + " frame-ancestors 'none'";
+
+  private WebUi() {}
+
+  /** Registers the handlers. The files are public: all that they show comes from the API. */
+  public static void register(RoutesConfig routes, RouteRole anyone) {
+    routes.get("/", context -> serve(context, "index.html"), anyone);
+    routes.get("/page/{file}", context -> serve(context, context.pathParam("file")), anyone);
+  }
+
+  private static void serve(Context context, String name) throws IOException {
+    Matcher file = FILE.matcher(name);
+    try (InputStream in = file.matches() ? WebUi.class.getResourceAsStream(FOLDER + name) : null) {
+      if (in == null) {
+        throw new NotFoundResponse();
+      }
+      context.result(in.readAllBytes());
+    }
+    context.contentType(ContentType.mimeTypeByExtension(file.group(1)));
+    context.header("Content-Security-Policy", POLICY);
+    context.header("X-Content-Type-Options", "nosniff");
+    context.header("Referrer-Policy", "no-referrer");
+    // The replica may be upgraded, and then serve another page at the same address.
+    context.header("Cache-Control", "no-cache");
+  }
+}

@@ -1,8 +1,0 @@
-package io.vantage.server.openapi;
-
-/**
- * A response with an entity tag.
- *
- * @param tag value of the header ETag
- */
-public record Tagged<T>(String tag, T value) {}

@@ -1,0 +1,50 @@
+package io.vantage.server.rest;
+
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.StateMap;
+import io.vantage.server.admin.Await;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppMapApi;
+import io.vantage.server.api.Key;
+import io.vantage.server.apps.BuiltInApps;
+import java.util.List;
+import java.util.Optional;
+
+/** Serves the replicated maps of apps. */
+record AppMapResource(Network network) implements AppMapApi {
+  @Override
+  public List<MapEntryResponse> listEntries(Key app, Key map, Optional<String> key) {
+    StateMap entries = new StateMap(network, app.name(), map.name());
+    return key.map(one -> entries.get(one).stream())
+        .orElseGet(() -> entries.all().values().stream())
+        .map(entry -> new MapEntryResponse(entry.key().key(), entry.value(), entry.version()))
+        .toList();
+  }
+
+  @Override
+  public MapChangeResponse putEntry(Key app, Key map, MapEntryRequest entry) {
+    return change(
+        app,
+        map,
+        entry.key(),
+        entry.version().orElse(PutState.ANY_VERSION),
+        Optional.of(entry.value()));
+  }
+
+  @Override
+  public MapChangeResponse removeEntry(Key app, Key map, String key) {
+    return change(app, map, key, PutState.ANY_VERSION, Optional.empty());
+  }
+
+  private MapChangeResponse change(
+      Key app, Key map, String key, long version, Optional<String> value) {
+    if (BuiltInApps.names().contains(app.name())) {
+      throw ApiException.conflict("the maps of the built-in app " + app + " are read-only");
+    } else if (!Await.commit(
+        new StateMap(network, app.name(), map.name()).compareAndSet(key, version, value))) {
+      throw ApiException.preconditionFailed("entry " + key + " does not have version " + version);
+    }
+    return new MapChangeResponse(key);
+  }
+}

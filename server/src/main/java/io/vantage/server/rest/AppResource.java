@@ -1,0 +1,148 @@
+package io.vantage.server.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.vantage.network.Receipt;
+import io.vantage.server.admin.AppLogs;
+import io.vantage.server.admin.Await;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.CommitResponse;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.BadAppException;
+import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.StoredSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Serves the operations on apps. */
+record AppResource(AppControl apps, AppLogs logs) implements AppApi {
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
+
+  @Override
+  public List<AppResponse> listApps() {
+    Map<String, AppControl.AppsOnReplica> status =
+        Await.result(apps.status(), STATUS_TIMEOUT, "the other replicas do not answer");
+    List<String> inOrder = List.copyOf(apps.statistics().keySet());
+    List<AppResponse> responses = new ArrayList<>();
+    localAndRemote()
+        .forEach(
+            (name, app) ->
+                responses.add(
+                    new AppResponse(
+                        name,
+                        app.run() ? RunState.RUNNING : RunState.STOPPED,
+                        app.attempt(),
+                        app.version(),
+                        app.sha256(),
+                        app.isBuiltIn(),
+                        Optional.of(inOrder.indexOf(name) + 1).filter(position -> position > 0),
+                        Maps.transformValues(status, replica -> replica.of(name)),
+                        app.run()
+                            ? apps.settings(name).map(StoredSettings::warnings).orElse(List.of())
+                            : List.of())));
+    return responses;
+  }
+
+  private Map<String, DesiredApp> localAndRemote() {
+    Map<String, DesiredApp> all = new TreeMap<>(apps.list());
+    apps.remote.names().forEach(name -> all.putIfAbsent(name, DesiredApp.REMOTE));
+    return all;
+  }
+
+  @Override
+  public AppResponse getApp(String app) {
+    return ApiException.find("no app", app, listApps(), AppResponse::name);
+  }
+
+  @Override
+  public InstallResponse installApp(byte[] jar) {
+    try {
+      AppControl.Installed app = await(apps.install(jar));
+      return new InstallResponse(Commit.of(app.receipt()), app.name(), app.version(), app.sha256());
+    } catch (BadAppException e) {
+      throw ApiException.badRequest("body", String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public Commit removeApp(String app) {
+    if (findLocal(app).isBuiltIn()) {
+      throw ApiException.conflict(
+          "app " + app + " is built in and cannot be removed, only stopped");
+    }
+    return Commit.of(await(apps.remove(app)));
+  }
+
+  @Override
+  public Commit setStateOfApp(String app, AppStateRequest request) {
+    findLocal(app);
+    return Commit.of(await(apps.setRunning(app, request.state() == RunState.RUNNING)));
+  }
+
+  @Override
+  public JsonNode getSettingsOfApp(String app) {
+    return settingsOf(app).get();
+  }
+
+  @Override
+  public CommitResponse putSettingsOfApp(String app, ObjectNode settings) {
+    return changeSettings(app, stored -> stored.replace(settings));
+  }
+
+  @Override
+  public CommitResponse changeSettingsOfApp(String app, ObjectNode settings) {
+    return changeSettings(app, stored -> stored.adjust(settings));
+  }
+
+  private CommitResponse changeSettings(
+      String app, Function<StoredSettings, CompletableFuture<Receipt>> change) {
+    StoredSettings settings = settingsOf(app);
+    try {
+      Commit commit = Commit.of(await(change.apply(settings)));
+      List<String> warnings = new ArrayList<>(settings.warnings());
+      if (settings.defaults().isEmpty()) {
+        warnings.add(
+            "app " + app + " is not running, so the settings are not checked until it starts");
+      } else if (!findLocal(app).run()) {
+        warnings.add("app " + app + " is stopped; the settings take effect when it starts");
+      }
+      return new CommitResponse(commit, warnings);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest("body", String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public AppLogResponse getLogOfApp(String app, Optional<String> after) {
+    ApiException.find("no app", app, localAndRemote().keySet(), name -> name);
+    return logs.read(app, after);
+  }
+
+  private DesiredApp findLocal(String app) {
+    if (apps.remote.names().contains(app)) {
+      throw ApiException.conflict("app " + app + " runs in another process; control it there");
+    }
+    return ApiException.find("no app", app, apps.list().entrySet(), Map.Entry::getKey).getValue();
+  }
+
+  private StoredSettings settingsOf(String app) {
+    findLocal(app);
+    return apps.settings(app)
+        .orElseThrow(() -> ApiException.notFound("app " + app + " has no settings"));
+  }
+
+  private static <T> T await(CompletableFuture<T> change) {
+    return Await.result(
+        change, CHANGE_TIMEOUT, "not done by the deadline; the change may still happen");
+  }
+}

@@ -1,0 +1,33 @@
+package io.vantage.server.rest;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.io.Resources;
+import io.javalin.http.Context;
+import io.vantage.server.api.DocumentationApi;
+import io.vantage.server.api.schema.RawResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Supplier;
+
+/** Serves the documentation of the API, for one request. */
+record DocumentationResource(Supplier<ObjectNode> document, Context http)
+    implements DocumentationApi {
+  @Override
+  public RawResponse getDocs() {
+    http.header(
+        "Content-Security-Policy",
+        "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline';"
+            + " style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'");
+    try {
+      return new RawResponse(
+          "text/html; charset=utf-8", Resources.toByteArray(getClass().getResource("docs.html")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public ObjectNode getOpenApi() {
+    return document.get();
+  }
+}

@@ -1,0 +1,141 @@
+package io.vantage.server.rest;
+
+import static io.vantage.model.InvalidFieldException.checkField;
+
+import com.google.common.collect.Iterables;
+import io.vantage.cluster.PartitionId;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Match;
+import io.vantage.server.admin.FlowRules;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.schema.FieldError;
+import io.vantage.server.api.schema.OneOrMany;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Serves the operations on flow rules. */
+record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
+  private static final int DEFAULT_WAIT_MILLIS = 10_000;
+
+  @Override
+  public List<FlowResponse> listFlows(
+      Optional<DatapathId> dpid, EntryFilter filter, Optional<Integer> table, boolean all) {
+    return flows.list(
+        state.switches(dpid),
+        (flowState, rule) ->
+            filter.accepts(flowState, rule.owner()) && table.orElse(rule.table()) == rule.table(),
+        all);
+  }
+
+  @Override
+  public FlowChangeResponse addFlows(
+      Optional<DatapathId> dpid,
+      Optional<Wait> wait,
+      Optional<Integer> timeoutMs,
+      OneOrMany<FlowRequest> requests) {
+    checkField(
+        wait.isPresent() || timeoutMs.isEmpty(), "timeoutMs", "is allowed only with wait=ADDED");
+    List<FlowRule> rules = resolve(dpid, requests.all(), FlowRequest::dpid, FlowRequest::toRule);
+    FlowRules.Added added =
+        flows.add(rules, wait.map(any -> Duration.ofMillis(timeoutMs.orElse(DEFAULT_WAIT_MILLIS))));
+    return toResponse(dpid, rules.size(), added.commits(), wait, added.warnings());
+  }
+
+  @Override
+  public FlowChangeResponse removeFlows(
+      Optional<String> owner, Optional<OneOrMany<FlowKeyRequest>> rules) {
+    checkField(
+        owner.isEmpty() || rules.isEmpty(), "owner", "already selects the rules; send no body");
+    checkField(
+        owner.isPresent() || rules.isPresent(),
+        "body",
+        "is missing; send the rules, or name their owner");
+    return owner.isPresent()
+        ? remove(Optional.empty(), flows.keysOf(owner.get()))
+        : remove(Optional.empty(), rules.get());
+  }
+
+  @Override
+  public FlowChangeResponse removeFlowsOfSwitch(
+      DatapathId dpid,
+      Optional<Integer> table,
+      Optional<Integer> priority,
+      Optional<Match> match,
+      Optional<OneOrMany<FlowKeyRequest>> rules) {
+    if (priority.isPresent()) {
+      checkField(rules.isEmpty(), "priority", "identifies the rule already; send no body");
+      FlowKey key = new FlowKey(dpid, table.orElse(0), priority.get(), match.orElse(Match.ANY));
+      return remove(Optional.of(dpid), List.of(key));
+    }
+    checkField(
+        table.isEmpty() && match.isEmpty() && rules.isPresent(),
+        "priority",
+        "is missing; it identifies the rule");
+    return remove(Optional.of(dpid), rules.get());
+  }
+
+  private FlowChangeResponse remove(Optional<DatapathId> dpid, OneOrMany<FlowKeyRequest> rules) {
+    return remove(dpid, resolve(dpid, rules.all(), FlowKeyRequest::dpid, FlowKeyRequest::toKey));
+  }
+
+  private FlowChangeResponse remove(Optional<DatapathId> dpid, List<FlowKey> keys) {
+    return toResponse(dpid, keys.size(), flows.remove(keys), Optional.empty(), List.of());
+  }
+
+  /** Converts the items of a body. Each belongs to the switch in the path, or else to its own. */
+  private <R, T> List<T> resolve(
+      Optional<DatapathId> inPath,
+      List<R> items,
+      Function<R, Optional<DatapathId>> ownSwitch,
+      BiFunction<R, DatapathId, T> converter) {
+    List<T> converted = new ArrayList<>();
+    List<FieldError> errors = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      Optional<DatapathId> own = ownSwitch.apply(items.get(i));
+      Optional<DatapathId> dpid = inPath.or(() -> own);
+      String field = items.size() == 1 ? "dpid" : "[" + i + "].dpid";
+      if (dpid.isEmpty()) {
+        errors.add(new FieldError(field, "is missing: " + DPID));
+      } else if (own.isPresent() && !own.equals(dpid)) {
+        errors.add(new FieldError(field, "must be " + dpid.get() + ", as in the path"));
+      } else if (!state.topology().switches().containsKey(dpid.get())) {
+        errors.add(new FieldError(field, "no switch " + dpid.get()));
+      } else {
+        converted.add(converter.apply(items.get(i), dpid.get()));
+      }
+    }
+    ApiException.check(errors);
+    return converted;
+  }
+
+  private static FlowChangeResponse toResponse(
+      Optional<DatapathId> dpid,
+      int rules,
+      List<Commit> commits,
+      Optional<Wait> reached,
+      List<String> warnings) {
+    Map<PartitionId, Commit> newest = new TreeMap<>();
+    commits.forEach(
+        each -> newest.merge(each.partition(), each, (a, b) -> a.index() > b.index() ? a : b));
+    Optional<Commit> last = dpid.map(single -> Iterables.getLast(commits));
+    return new FlowChangeResponse(
+        last.map(Commit::partition),
+        last.map(Commit::index),
+        rules,
+        List.copyOf(newest.values()),
+        reached,
+        warnings);
+  }
+}

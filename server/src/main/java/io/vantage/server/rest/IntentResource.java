@@ -1,0 +1,111 @@
+package io.vantage.server.rest;
+
+import static java.util.function.Predicate.not;
+
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentCodec;
+import io.vantage.apps.intent.IntentId;
+import io.vantage.apps.intent.IntentStatus;
+import io.vantage.apps.intent.StoredIntent;
+import io.vantage.model.Host;
+import io.vantage.network.StateEntry;
+import io.vantage.path.PathPair;
+import io.vantage.server.admin.HostFinder;
+import io.vantage.server.admin.IntentStore;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
+import io.vantage.server.api.HostName;
+import io.vantage.server.api.IntentApi;
+import io.vantage.server.api.IntentRequest;
+import io.vantage.server.api.Key;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.DesiredApp;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Serves the operations on intents. */
+record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) implements IntentApi {
+  @Override
+  public List<IntentResponse> listIntents(Optional<IntentStatus.State> state) {
+    Optional<String> appStopped = appStopped();
+    return store.all().values().stream()
+        .map(stored -> toResponse(stored, appStopped))
+        .filter(intent -> state.orElse(intent.state()) == intent.state())
+        .toList();
+  }
+
+  @Override
+  public IntentResponse getIntent(Key intent) {
+    return toResponse(store.get(intent.name()), appStopped());
+  }
+
+  @Override
+  public IntentResponse putIntent(Key intent, IntentRequest definition) {
+    return toResponse(store.put(intent.name(), checked(definition)), appStopped());
+  }
+
+  @Override
+  public IntentResponse addIntent(IntentRequest definition) {
+    return toResponse(store.add(checked(definition)), appStopped());
+  }
+
+  @Override
+  public Commit removeIntent(Key intent) {
+    return store.remove(intent.name());
+  }
+
+  /** Refuses an impossible intent now, so that it does not use up a number. */
+  private Function<IntentId, Intent> checked(IntentRequest request) {
+    Function<IntentId, Intent> definition = id -> request.toIntent(id, this::findHost);
+    if (definition.apply(new IntentId(IntentId.MAX)) instanceof Intent.HostToHost pair
+        && request.vlan().isEmpty()
+        && request.a().get().mac().isEmpty()
+        && request.b().get().mac().isEmpty()
+        && store.state().topology().host(pair.b().mac(), pair.b().vlan()).isEmpty()) {
+      throw ApiException.badRequest(
+          "b", "is not on VLAN " + pair.b().vlan() + " like the first host");
+    }
+    return definition;
+  }
+
+  private Host findHost(String field, HostName name) {
+    String message = "no host has the address %s; %s (a host is known once it has sent a packet)";
+    return hosts.find(
+        name, known -> ApiException.badRequest(field, message.formatted(name, known)));
+  }
+
+  private Optional<String> appStopped() {
+    DesiredApp app = apps.list().get(Intent.OWNER);
+    return app != null && app.run()
+        ? Optional.empty()
+        : Optional.of("app " + Intent.OWNER + " is not running, so intents are not maintained");
+  }
+
+  private IntentResponse toResponse(StateEntry entry, Optional<String> appStopped) {
+    String name = entry.key().key();
+    StoredIntent stored = IntentCodec.decode(entry.value());
+    if (stored.intent().isEmpty()) {
+      return new IntentResponse(
+          name, 0, IntentStatus.State.FAILED, stored.error(), List.of(), IntentRequest.UNREADABLE);
+    }
+    IntentStatus status = store.statusOf(entry);
+    return new IntentResponse(
+        name,
+        stored.intent().get().id().number(),
+        status.state(),
+        appStopped.orElse(status.reason()),
+        status.routes().stream().map(IntentResource::toPath).toList(),
+        IntentRequest.of(stored.intent().get()));
+  }
+
+  private static IntentPath toPath(IntentStatus.Route route) {
+    return new IntentPath(
+        route.path().from(),
+        route.path().to(),
+        route.path().links(),
+        route.backup().map(backup -> backup.links()),
+        route.backup().map(backup -> new PathPair(route.path(), backup).disjoint()),
+        Optional.of(route.unprotected()).filter(not(String::isEmpty)));
+  }
+}

@@ -1,0 +1,118 @@
+package io.vantage.server.rest;
+
+import com.google.common.collect.Lists;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
+import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.network.Topology;
+import io.vantage.path.Paths;
+import io.vantage.server.admin.HostFinder;
+import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.HostName;
+import io.vantage.server.api.PortNumber;
+import io.vantage.server.api.TopologyApi;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Serves links, hosts, and the paths between them as the apps compute them. */
+record TopologyResource(
+    ReplicatedState state, SwitchResource switches, HostFinder hosts, Paths paths)
+    implements TopologyApi {
+
+  /** Matches the forms of a datapath ID. Any other text with colons is a MAC or IPv6 address. */
+  private static final Pattern DPID =
+      Pattern.compile(
+          "[sS]?[0-9]+|0x[0-9a-fA-F]+|(of:)?[0-9a-fA-F]{16}|([0-9a-fA-F]{2}:){7}[0-9a-fA-F]{2}");
+
+  @Override
+  public List<Link> listLinks(Optional<DatapathId> dpid) {
+    return state.topology().links().stream()
+        .filter(link -> isAt(dpid, link.from()) || isAt(dpid, link.to()))
+        .toList();
+  }
+
+  @Override
+  public List<HostResponse> listHosts(Optional<DatapathId> dpid) {
+    return Lists.transform(
+        state.topology().hosts().stream().filter(host -> isAt(dpid, host.location())).toList(),
+        HostResponse::of);
+  }
+
+  private static boolean isAt(Optional<DatapathId> dpid, ConnectPoint point) {
+    return dpid.isEmpty() || dpid.get().equals(point.dpid());
+  }
+
+  @Override
+  public HostResponse getHost(MacAddress mac, Optional<Integer> vlan) {
+    List<Host> sameMac = state.topology().hostsWith(mac);
+    List<Host> found =
+        sameMac.stream().filter(host -> vlan.orElse(host.vlan()) == host.vlan()).toList();
+    if (found.isEmpty()) {
+      List<String> others =
+          (sameMac.isEmpty() ? state.topology().hosts() : sameMac)
+              .stream()
+                  .map(host -> host.mac() + (host.vlan() == 0 ? "" : " on VLAN " + host.vlan()))
+                  .toList();
+      String name = mac + vlan.map(id -> " on VLAN " + id).orElse("");
+      throw ApiException.notFound(
+          "no host " + name + "; " + ApiException.listExisting(others) + hosts.hint());
+    } else if (found.size() > 1) {
+      List<String> vlans = found.stream().map(host -> "VLAN " + host.vlan()).toList();
+      throw ApiException.badRequest(
+          "vlan", "is required for this host; " + ApiException.listExisting(vlans));
+    }
+    return HostResponse.of(found.get(0));
+  }
+
+  @Override
+  public TopologyResponse getTopology() {
+    Topology topology = state.topology();
+    return new TopologyResponse(
+        topology.version(),
+        switches.list(topology),
+        List.copyOf(topology.links()),
+        Lists.transform(List.copyOf(topology.hosts()), HostResponse::of));
+  }
+
+  @Override
+  public PathResponse getPath(String from, String to) {
+    PathEndpoint start = find("from", from);
+    PathEndpoint end = find("to", to);
+    String missing =
+        "no path over connected switches from switch " + start.dpid() + " to switch " + end.dpid();
+    List<Link> links =
+        paths
+            .shortest(pointOf(start), pointOf(end))
+            .orElseThrow(() -> ApiException.notFound(missing))
+            .links();
+    return new PathResponse(start, end, links.size(), links);
+  }
+
+  private static ConnectPoint pointOf(PathEndpoint endpoint) {
+    return new ConnectPoint(endpoint.dpid(), endpoint.port().map(PortNumber::number).orElse(0));
+  }
+
+  private PathEndpoint find(String parameter, String text) {
+    try {
+      if (DPID.matcher(text).matches()) {
+        DatapathId dpid = DatapathId.parse(text);
+        state.requireKnown(dpid);
+        return new PathEndpoint(Optional.empty(), dpid, Optional.empty());
+      }
+      Host host =
+          hosts.find(
+              HostName.parse(text),
+              known -> ApiException.notFound(parameter + ": no host " + text + "; " + known));
+      ConnectPoint at = host.location();
+      return new PathEndpoint(
+          Optional.of(host.mac()), at.dpid(), Optional.of(new PortNumber(at.port())));
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest(
+          parameter, "must be a MAC address, an IP address or a datapath ID, got " + text);
+    }
+  }
+}

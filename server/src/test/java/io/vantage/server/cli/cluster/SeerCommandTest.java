@@ -1,0 +1,53 @@
+package io.vantage.server.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.SeerApi.SeerResponse;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+
+class SeerCommandTest {
+  @Test
+  void shouldSayThatItIsTooEarlyForAClaim() throws JsonProcessingException {
+    String record = "'trackRecord':{'moves':2,'failedMoves':0,'sinceMsAgo':9,'savedPercent':%s}";
+
+    assertThat(print(record.formatted("null")))
+        .contains("2 moves in 0 min, 0 failed; what they save is not known yet");
+    assertThat(print(record.formatted("-3,'savedPercentError':1.5")))
+        .contains("0 failed; predicted response time 3.0 ± 1.5 % higher than without them");
+  }
+
+  @Test
+  void shouldSayWhatItMeansIfRequestsTakeFarLongerThanPredicted() throws JsonProcessingException {
+    String partition =
+        "'partitions':[{'id':'p1','decision':{'kind':'stay','reason':''},'measuredMs':%s,'predictedMs':5,'medianErrorPercent':%s}]";
+
+    assertThat(print(partition.formatted(359, 98))).contains("busy machine");
+    assertThat(print(partition.formatted(6, 17))).doesNotContain("busy machine");
+    assertThat(print(partition.formatted(1, 400))).doesNotContain("busy machine");
+  }
+
+  @Test
+  void shouldShowTheObjectiveIfItIsSet() throws JsonProcessingException {
+    assertThat(print("'sites':[['r1','r2'],['r3']],'p99BoundMs':50.0"))
+        .contains("seer.sites = [[r1,r2],[r3]]", "seer.p99-bound = 50.0ms");
+    assertThat(print("'sites':[],'p99BoundMs':null")).doesNotContain("seer.");
+  }
+
+  private static String print(String fields) throws JsonProcessingException {
+    StringWriter out = new StringWriter();
+    String defaults =
+        """
+        {'strategy':'vantage','term':1,'answeredBy':'r1','replicas':[],'partitions':[],'sites':[],'strategies':[],
+         'counters':{'newestFailure':''}}""";
+    ObjectNode status = (ObjectNode) Json.MAPPER.readTree(defaults.replace('\'', '"'));
+    status.setAll((ObjectNode) Json.MAPPER.readTree("{" + fields.replace('\'', '"') + "}"));
+    SeerCommands.printDecisions(
+        Json.MAPPER.treeToValue(status, SeerResponse.class), new PrintWriter(out));
+    return out.toString();
+  }
+}
