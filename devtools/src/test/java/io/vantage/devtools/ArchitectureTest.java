@@ -113,7 +113,7 @@ class ArchitectureTest {
           .that()
           .resideInAPackage("io.vantage.server..")
           .and()
-          .haveNameNotMatching("io\\.vantage\\.server\\.(Node|Controller)(\\$.*)?")
+          .haveNameNotMatching("io\\.vantage\\.server\\.(ReplicaServer|Controller)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(

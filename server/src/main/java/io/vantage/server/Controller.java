@@ -33,7 +33,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.backup.Backups;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.security.Tokens;
@@ -89,7 +89,7 @@ public final class Controller implements AutoCloseable {
               || key.startsWith(Tokens.KEY_PREFIX)
               || key.startsWith(ManualTransfers.KEY);
 
-  private final NodeSettings settings;
+  private final ReplicaSettings settings;
   private final Cluster cluster;
   private final Network outside;
   final LinkDiscovery discovery;
@@ -111,7 +111,7 @@ public final class Controller implements AutoCloseable {
    *
    * @throws IllegalStateException if the data directory cannot be used
    */
-  public Controller(NodeSettings settings, Environment environment) {
+  public Controller(ReplicaSettings settings, Environment environment) {
     this.settings = settings;
     ClusterSettings membership =
         new ClusterSettings(

@@ -14,7 +14,7 @@ import io.vantage.cluster.tls.Tls;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.server.cli.Main;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Identity;
@@ -64,7 +64,7 @@ class PortsTest {
   private static Credentials ours;
   private static Credentials foreign;
   private static int peerPort;
-  private static Node node;
+  private static ReplicaServer node;
 
   @BeforeAll
   static void startReplica() throws IOException {
@@ -77,12 +77,12 @@ class PortsTest {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
       peerPort = free.getLocalPort();
     }
-    node = new Node(settings("machine", Map.of()));
+    node = new ReplicaServer(settings("machine", Map.of()));
     node.start();
     assertThat(node.ready()).succeedsWithin(TIMEOUT);
   }
 
-  private static NodeSettings settings(String machine, Map<String, Object> more) {
+  private static ReplicaSettings settings(String machine, Map<String, Object> more) {
     Map<String, Object> values = new HashMap<>();
     values.put("members", List.of(Map.of("id", "r1", "host", HOST, "port", peerPort)));
     values.putAll(
@@ -274,7 +274,7 @@ class PortsTest {
     Files.copy(directory.resolve(key), machine.resolve("r1.key"));
     Files.copy(ours.certificate("ca"), machine.resolve("ca.crt"));
 
-    assertThatThrownBy(() -> Node.check(settings(machine.toString(), Map.of())))
+    assertThatThrownBy(() -> ReplicaServer.check(settings(machine.toString(), Map.of())))
         .hasMessageContainingAll(machine.toString(), error);
   }
 

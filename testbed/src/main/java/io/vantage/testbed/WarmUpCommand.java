@@ -1,11 +1,11 @@
 package io.vantage.testbed;
 
-import io.vantage.server.Node;
+import io.vantage.server.ReplicaServer;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.cluster.SingleReplica;
 import io.vantage.server.config.LoggingSetup;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.Scratch;
@@ -42,11 +42,11 @@ final class WarmUpCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     run("--help");
     try (Scratch scratch = Scratch.inMemory("vantage-warm-up");
-        Node first = start("r1", scratch.path())) {
-      try (Node second = start("r2", scratch.path())) {
+        ReplicaServer first = start("r1", scratch.path())) {
+      try (ReplicaServer second = start("r2", scratch.path())) {
         pingThrough(ready(first), ready(second));
       }
-      try (Node second = start("r2", scratch.path())) {
+      try (ReplicaServer second = start("r2", scratch.path())) {
         runListCommands(ready(second));
       }
     }
@@ -57,7 +57,7 @@ final class WarmUpCommand implements Callable<Integer> {
     return Map.of("id", name, "host", "127.0.0.1", "port", SingleReplica.freePort());
   }
 
-  private Node start(String name, Path directory) throws IOException {
+  private ReplicaServer start(String name, Path directory) throws IOException {
     Map<String, ?> values =
         Map.of(
             "replica",
@@ -77,19 +77,19 @@ final class WarmUpCommand implements Callable<Integer> {
             "logging.directory",
             ".");
     Path file = Files.writeString(directory.resolve(name + ".conf"), SettingsReader.text(values));
-    NodeSettings settings = SettingsReader.read(file);
+    ReplicaSettings settings = SettingsReader.read(file);
     LoggingSetup.apply(settings.replica(), settings.logging(), false);
-    Node node = new Node(settings);
-    node.start();
-    return node;
+    ReplicaServer server = new ReplicaServer(settings);
+    server.start();
+    return server;
   }
 
-  private static Node ready(Node replica) {
+  private static ReplicaServer ready(ReplicaServer replica) {
     replica.ready().orTimeout(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     return replica;
   }
 
-  private static void pingThrough(Node... replicas) {
+  private static void pingThrough(ReplicaServer... replicas) {
     List<InetSocketAddress> controllers =
         Stream.of(replicas)
             .map(each -> new InetSocketAddress("127.0.0.1", each.openflowPort()))
@@ -101,7 +101,7 @@ final class WarmUpCommand implements Callable<Integer> {
     }
   }
 
-  private static void runListCommands(Node replica) {
+  private static void runListCommands(ReplicaServer replica) {
     LIST_COMMANDS.forEach(list -> run(list + " list --url http://127.0.0.1:" + replica.httpPort()));
   }
 

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Lists;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
-import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedHost;
@@ -119,7 +119,7 @@ public final class BenchScaleCommand extends LocalCommand {
     try (Scratch scratch = Scratch.onDisk("vantage-scale");
         ClusterProcesses cluster =
             new ClusterProcesses(
-                scratch.path(), plan, NodeProcess.Jit.OPTIMIZING, "-Xmx" + heap + "m")) {
+                scratch.path(), plan, ReplicaProcess.Jit.OPTIMIZING, "-Xmx" + heap + "m")) {
       stages =
           new Stages(
               cluster,

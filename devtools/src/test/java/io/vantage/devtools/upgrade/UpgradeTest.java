@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -121,7 +121,8 @@ class UpgradeTest {
 
   private void start(LocalReplica replica, Release release) throws IOException {
     List<String> command =
-        NodeProcess.commandWith(ProcessHandle.current(), replica, NodeProcess.Jit.QUICK, List.of());
+        ReplicaProcess.commandWith(
+            ProcessHandle.current(), replica, ReplicaProcess.Jit.QUICK, List.of());
     if (release == Release.NEXT) {
       int classPath = command.indexOf("-cp") + 1;
       command.set(classPath, nextClasses + File.pathSeparator + command.get(classPath));

@@ -20,7 +20,7 @@ import ch.qos.logback.core.spi.LifeCycle;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.server.config.NodeSettings.LoggingSettings;
+import io.vantage.server.config.ReplicaSettings.LoggingSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

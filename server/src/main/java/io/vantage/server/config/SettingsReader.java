@@ -19,10 +19,10 @@ import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.placement.PlacementSettings;
 import io.vantage.seer.placement.VantageSettings;
 import io.vantage.server.apps.BuiltInApps;
-import io.vantage.server.config.NodeSettings.HttpSettings;
-import io.vantage.server.config.NodeSettings.LoggingSettings;
-import io.vantage.server.config.NodeSettings.OpenFlowOptions;
-import io.vantage.server.config.NodeSettings.TlsSettings;
+import io.vantage.server.config.ReplicaSettings.HttpSettings;
+import io.vantage.server.config.ReplicaSettings.LoggingSettings;
+import io.vantage.server.config.ReplicaSettings.OpenFlowOptions;
+import io.vantage.server.config.ReplicaSettings.TlsSettings;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
 import org.slf4j.event.Level;
 
 /**
- * Reads {@link NodeSettings} from a HOCON file on top of {@code reference.conf}, which has all
+ * Reads {@link ReplicaSettings} from a HOCON file on top of {@code reference.conf}, which has all
  * valid keys with their defaults. Reports all problems at once, with file, line, key and rule.
  */
 public final class SettingsReader {
@@ -69,7 +69,7 @@ public final class SettingsReader {
    *
    * @throws BadConfigurationException with every problem found
    */
-  public static NodeSettings read(Path file) {
+  public static ReplicaSettings read(Path file) {
     Path absolute = file.toAbsolutePath().normalize();
     if (!Files.isRegularFile(absolute) || !Files.isReadable(absolute)) {
       String rule = Files.exists(absolute) ? "is not a readable file" : "does not exist";
@@ -85,7 +85,7 @@ public final class SettingsReader {
    *
    * @param base directory where relative paths start
    */
-  public static NodeSettings read(Map<String, ?> values, Path base) {
+  public static ReplicaSettings read(Map<String, ?> values, Path base) {
     return new SettingsReader(base.toAbsolutePath().normalize())
         .read(() -> ConfigFactory.parseMap(values).atPath(ROOT), "the command line");
   }
@@ -108,13 +108,13 @@ public final class SettingsReader {
     return values;
   }
 
-  private NodeSettings read(Supplier<Config> values, String source) {
+  private ReplicaSettings read(Supplier<Config> values, String source) {
     try {
       Config own = values.get();
       Config reference = ConfigFactory.parseResources(SettingsReader.class, "/reference.conf");
       Config merged = own.withFallback(reference).resolve();
       new ConfigValues(own.resolveWith(merged), "", problems).checkKeys(reference.root());
-      NodeSettings settings = node(new ConfigValues(merged, "", problems).section(ROOT));
+      ReplicaSettings settings = node(new ConfigValues(merged, "", problems).section(ROOT));
       if (problems.isEmpty()) {
         return settings;
       }
@@ -135,7 +135,7 @@ public final class SettingsReader {
         : ConfigProblem.at(e.origin(), "", rule);
   }
 
-  private NodeSettings node(ConfigValues values) {
+  private ReplicaSettings node(ConfigValues values) {
     int before = problems.size();
     List<Replica> members = members(values);
     boolean membersAreValid = problems.size() == before;
@@ -150,7 +150,7 @@ public final class SettingsReader {
             ? Math.max(1, members.size())
             : values.integer("partitions", 1, MAX_PARTITIONS);
     ConfigValues http = values.section("http");
-    return new NodeSettings(
+    return new ReplicaSettings(
         new ReplicaId(problems.isEmpty() ? replica : "none"),
         members,
         joins,
@@ -258,7 +258,7 @@ public final class SettingsReader {
     Optional<TlsSettings> tls = tls(values.section("tls"));
     values.require(
         values.choice("insecure", FLAGS)
-            || NodeSettings.isLoopback(bind)
+            || ReplicaSettings.isLoopback(bind)
             || tls.flatMap(TlsSettings::trusted).isPresent(),
         "bind",
         "must be a loopback address, unless switches need a certificate (openflow.tls.trusted) or openflow.insecure is true");

@@ -9,7 +9,7 @@ import io.vantage.server.admin.Await;
 import io.vantage.server.api.AccessApi;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.TokenKind;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.security.Credentials;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves tokens, logins, certificates and the audit log, for one request. */
 record AccessResource(
-    NodeSettings settings,
+    ReplicaSettings settings,
     Cluster cluster,
     Identity identity,
     Authenticator authenticator,

@@ -13,13 +13,13 @@ import io.vantage.server.admin.Maintenance;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.ReplicaApi;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
 /** Serves the operations on replicas. */
-record ReplicaResource(NodeSettings settings, Maintenance maintenance, PartitionApi partitions)
+record ReplicaResource(ReplicaSettings settings, Maintenance maintenance, PartitionApi partitions)
     implements ReplicaApi {
   private Cluster cluster() {
     return maintenance.state().cluster();

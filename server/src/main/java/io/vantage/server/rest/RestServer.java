@@ -59,8 +59,8 @@ import io.vantage.server.api.schema.Document;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.backup.Backups;
-import io.vantage.server.config.NodeSettings;
-import io.vantage.server.config.NodeSettings.HttpSettings;
+import io.vantage.server.config.ReplicaSettings;
+import io.vantage.server.config.ReplicaSettings.HttpSettings;
 import io.vantage.server.events.Subscribers;
 import io.vantage.server.http.Auditor;
 import io.vantage.server.http.Authenticator;
@@ -109,7 +109,7 @@ public final class RestServer implements AutoCloseable {
       PortCounterReader counters,
       Predicate<ReplicaId> isUnreachable) {}
 
-  private final NodeSettings settings;
+  private final ReplicaSettings settings;
   private final Services services;
   private final Switches switches;
   private final Identity identity;
@@ -122,7 +122,7 @@ public final class RestServer implements AutoCloseable {
    * @throws UncheckedIOException if the address cannot be bound
    */
   public RestServer(
-      NodeSettings settings,
+      ReplicaSettings settings,
       Identity identity,
       Services services,
       Switches switches,
@@ -134,7 +134,7 @@ public final class RestServer implements AutoCloseable {
     CompletableFuture<String> url = new CompletableFuture<>();
     this.health = new ClusterHealth(services.state.cluster(), ownHealth, switches.access, url);
     HttpSettings http = settings.http();
-    boolean local = NodeSettings.isLoopback(http.bind());
+    boolean local = ReplicaSettings.isLoopback(http.bind());
     this.server =
         new HttpServer(
             http.bind(),

@@ -3,7 +3,7 @@ package io.vantage.server.security;
 import com.google.common.collect.Streams;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.tls.PeerTls;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class Identity {
   /** For the connections between replicas. */
   public final PeerTls peers;
 
-  private final NodeSettings settings;
+  private final ReplicaSettings settings;
   private final Credentials files;
   private final Reloading<Keys> keys;
   private final Reloading<String> token;
@@ -63,7 +63,7 @@ public final class Identity {
    * @param peers gets the keys, now and whenever they change
    * @throws IOException if files are missing or faulty; its message names them
    */
-  public Identity(NodeSettings settings, PeerTls peers) throws IOException {
+  public Identity(ReplicaSettings settings, PeerTls peers) throws IOException {
     this.settings = settings;
     this.peers = peers;
     this.files = credentialsOf(settings);
@@ -85,7 +85,7 @@ public final class Identity {
     copyForSudoUser();
   }
 
-  private static Credentials credentialsOf(NodeSettings settings) throws IOException {
+  private static Credentials credentialsOf(ReplicaSettings settings) throws IOException {
     if (settings.credentials().isEmpty() && !settings.isOnOneMachine()) {
       throw new IOException(
           "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage cluster init' beside the configuration file"
@@ -143,7 +143,8 @@ public final class Identity {
             .map(Replica::host);
     return Streams.concat(own, Stream.of(settings.http().bind()), settings.http().names().stream())
         .map(Credentials::normal)
-        .filter(host -> !NodeSettings.isLoopback(host) && !Set.of("0.0.0.0", "::").contains(host))
+        .filter(
+            host -> !ReplicaSettings.isLoopback(host) && !Set.of("0.0.0.0", "::").contains(host))
         .collect(Collectors.toSet());
   }
 

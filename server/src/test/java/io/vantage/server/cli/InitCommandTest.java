@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.server.Node;
+import io.vantage.server.ReplicaServer;
 import io.vantage.server.cli.base.ExitCode;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class InitCommandTest {
     assertThat(run.out())
         .contains("r1.conf  for 192.0.2.1", "next: copy", "as long as 2 of 3 replicas run");
     for (String id : List.of("r1", "r2", "r3")) {
-      NodeSettings settings = SettingsReader.read(directory.resolve(id + ".conf"));
+      ReplicaSettings settings = SettingsReader.read(directory.resolve(id + ".conf"));
       assertThat(settings.replica()).isEqualTo(new ReplicaId(id));
       assertThat(settings.members())
           .containsExactly(
@@ -51,7 +51,7 @@ class InitCommandTest {
       assertThat(settings.credentials()).contains(directory);
       assertThat(settings.openflow().tls().orElseThrow().trusted())
           .contains(directory.resolve("ca.crt"));
-      Node.check(settings);
+      ReplicaServer.check(settings);
     }
   }
 
@@ -61,7 +61,7 @@ class InitCommandTest {
         init("c1=192.0.2.1", "--remote-api", "--data", "my data", "--json", "--insecure-switches");
 
     JsonNode replica = new JsonMapper().readTree(run.out()).get(0);
-    NodeSettings settings = SettingsReader.read(Path.of(replica.path("file").asText()));
+    ReplicaSettings settings = SettingsReader.read(Path.of(replica.path("file").asText()));
     assertThat(settings.http().bind()).isEqualTo("0.0.0.0");
     assertThat(LocalCluster.credentialsFor("192.0.2.1").resolve("ca.crt"))
         .hasSameTextualContentAs(directory.resolve("ca.crt"));

@@ -24,7 +24,7 @@ class SettingsReaderTest {
 
   @Test
   void shouldTakeDefaultsForWhatIsNotSaid() throws IOException {
-    NodeSettings settings = SettingsReader.read(file("vantage {}"));
+    ReplicaSettings settings = SettingsReader.read(file("vantage {}"));
 
     assertThat(settings.replica()).isEqualTo(new ReplicaId("r1"));
     assertThat(settings.members()).hasSize(1);

@@ -3,7 +3,7 @@ package io.vantage.server.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.network.Assignment;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +109,7 @@ class LocalReplicaTest {
 
     List<LocalReplica> replicas = cluster().setUp(plan);
 
-    NodeSettings second = SettingsReader.read(replicas.get(1).configFile());
+    ReplicaSettings second = SettingsReader.read(replicas.get(1).configFile());
     assertThat(second.replica().name()).isEqualTo("r2");
     assertThat(second.partitions()).isEqualTo(8);
     assertThat(second.timing().election()).isEqualTo(Duration.ofMillis(300));

@@ -202,7 +202,7 @@ class AppApiTest {
         AppJars.app(
             "mine",
             "1",
-            "try { Class.forName(\"io.vantage.server.Node\"); }"
+            "try { Class.forName(\"io.vantage.server.ReplicaServer\"); }"
                 + " catch (ClassNotFoundException e) {"
                 + " throw new IllegalStateException(\"hidden\"); }"));
     awaitState("mine", "failed", "");

@@ -39,7 +39,7 @@ import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.backup.Backups;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.events.Subscribers;
@@ -131,7 +131,7 @@ class EventsClusterTest {
     AtomixCluster cluster = new AtomixCluster(settings, wires, view::open, failure -> {});
     events.follow(cluster);
     ReplicatedNetwork network = new ReplicatedNetwork(cluster, view);
-    NodeSettings served =
+    ReplicaSettings served =
         SettingsReader.read(
             Map.of("seer.strategy", "native", "http.port", 0, "credentials", "credentials"),
             directory);

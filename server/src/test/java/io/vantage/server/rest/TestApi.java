@@ -64,7 +64,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.client.ApiClient;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.events.Subscribers;
@@ -188,7 +188,7 @@ public final class TestApi implements AutoCloseable {
                 Set.of(InetAddress.getLoopbackAddress()),
                 new ConnectPoint(S1, 1),
                 1_000)));
-    NodeSettings settings =
+    ReplicaSettings settings =
         SettingsReader.read(
             Map.of(
                 "seer.strategy", "native",
@@ -256,7 +256,7 @@ public final class TestApi implements AutoCloseable {
     return new ApiClient(List.of(url()), TIMEOUT).of(api);
   }
 
-  static Identity identity(NodeSettings settings) {
+  static Identity identity(ReplicaSettings settings) {
     try {
       return new Identity(settings, new PeerTls());
     } catch (IOException e) {

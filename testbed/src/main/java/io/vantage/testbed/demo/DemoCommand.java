@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
-import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
@@ -155,7 +155,7 @@ public final class DemoCommand extends LocalCommand {
             .collect(joining(", ")));
     LocalClusterPlan plan =
         new LocalClusterPlan(replicas, replicas, List.of("dhcp", "forwarding"), "text");
-    return new ClusterProcesses(directory, plan.throughRelay(), NodeProcess.Jit.QUICK);
+    return new ClusterProcesses(directory, plan.throughRelay(), ReplicaProcess.Jit.QUICK);
   }
 
   private LabNetwork startNetwork(

@@ -82,7 +82,7 @@ public final class SimulateCommand extends LocalCommand {
     SingleReplica replica =
         SingleReplica.start(request.path("apps").valueStream().map(JsonNode::asText).toList());
     var address =
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), replica.node.openflowPort());
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), replica.server.openflowPort());
     Lab started = new Lab(topology, replica, new EmulatedNetwork(topology, List.of(address)));
     lab = Optional.of(started);
     try {
@@ -91,7 +91,7 @@ public final class SimulateCommand extends LocalCommand {
       stop();
       throw e;
     }
-    return "http://127.0.0.1:" + replica.node.httpPort();
+    return "http://127.0.0.1:" + replica.server.httpPort();
   }
 
   private boolean stop() {
@@ -106,13 +106,13 @@ public final class SimulateCommand extends LocalCommand {
 
   private record Lab(TopologySpec topology, SingleReplica replica, EmulatedNetwork network) {
     Topology known() {
-      return replica.node.topology();
+      return replica.server.topology();
     }
 
     boolean isDiscovered() {
       return known().connected().size() == topology.switches().size()
           && known().links().size() == 2 * topology.links().size()
-          && replica.node.hasSettledPorts();
+          && replica.server.hasSettledPorts();
     }
 
     Object execute(JsonNode request) throws IOException {
@@ -171,7 +171,7 @@ public final class SimulateCommand extends LocalCommand {
           () ->
               Set.of(link, link.reversed()).stream()
                       .allMatch(each -> known().links().contains(each) == up)
-                  && replica.node.hasSettledPorts());
+                  && replica.server.hasSettledPorts());
       return true;
     }
 

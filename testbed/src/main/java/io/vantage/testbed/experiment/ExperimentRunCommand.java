@@ -2,7 +2,7 @@ package io.vantage.testbed.experiment;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -133,7 +133,8 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
         new LocalClusterPlan(cell.replicas(), cell.partitions(), List.of(), "text").throughRelay();
     try (Scratch files = Scratch.onDisk("vantage-experiment");
         WanEmulator emulator = new WanEmulator(cell.sites(), cell.replicaSites());
-        ClusterProcesses cluster = new ClusterProcesses(files.path(), plan, NodeProcess.Jit.QUICK);
+        ClusterProcesses cluster =
+            new ClusterProcesses(files.path(), plan, ReplicaProcess.Jit.QUICK);
         EmulatedNetwork network =
             new EmulatedNetwork(cell.sites().topology(), emulator::controllers)) {
       List<String> switches = cluster.awaitNetwork(network.size());

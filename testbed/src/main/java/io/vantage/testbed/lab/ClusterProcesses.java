@@ -3,8 +3,8 @@ package io.vantage.testbed.lab;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.cli.base.CliException;
-import io.vantage.server.cli.cluster.NodeProcess;
 import io.vantage.server.cli.cluster.PortUserFinder;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.cli.cluster.RunningReplica;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
@@ -54,7 +54,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  private final NodeProcess.Jit jit;
+  private final ReplicaProcess.Jit jit;
   private final List<String> jvmOptions;
   private final LocalCluster cluster;
   private final List<LocalReplica> replicas;
@@ -62,17 +62,17 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** Starts the replicas and waits until all are ready. */
   public ClusterProcesses(Path directory, LocalClusterPlan plan) {
-    this(directory, plan, NodeProcess.Jit.OPTIMIZING);
+    this(directory, plan, ReplicaProcess.Jit.OPTIMIZING);
   }
 
   /**
    * Starts the replicas with custom JVM options, and waits until all are ready.
    *
-   * @param jvmOptions additional options. The environment variable {@code VANTAGE_NODE_OPTS}
+   * @param jvmOptions additional options. The environment variable {@code VANTAGE_REPLICA_OPTS}
    *     overrides them.
    */
   public ClusterProcesses(
-      Path directory, LocalClusterPlan plan, NodeProcess.Jit jit, String... jvmOptions) {
+      Path directory, LocalClusterPlan plan, ReplicaProcess.Jit jit, String... jvmOptions) {
     this.jit = jit;
     this.jvmOptions = List.of(jvmOptions);
     cluster = new LocalCluster(directory);
@@ -132,7 +132,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
   private void start(LocalReplica replica) {
     try {
-      replica.start(NodeProcess.commandWith(ProcessHandle.current(), replica, jit, jvmOptions));
+      replica.start(ReplicaProcess.commandWith(ProcessHandle.current(), replica, jit, jvmOptions));
     } catch (IOException e) {
       throw new IllegalStateException("the replica could not be started: " + e.getMessage(), e);
     }

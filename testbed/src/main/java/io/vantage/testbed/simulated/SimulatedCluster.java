@@ -8,7 +8,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.config.LoggingSetup;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Machine;
@@ -68,7 +68,7 @@ public final class SimulatedCluster {
   private final Path directory;
   private List<ReplicaId> ids;
   private final Map<ReplicaId, SimulatedReplica> running = new TreeMap<>(BY_NAME);
-  private final Map<ReplicaId, NodeSettings> settings = new TreeMap<>(BY_NAME);
+  private final Map<ReplicaId, ReplicaSettings> settings = new TreeMap<>(BY_NAME);
   private final Map<ReplicaId, Machine> machines = new TreeMap<>(BY_NAME);
   private int launches;
 
@@ -96,7 +96,7 @@ public final class SimulatedCluster {
    * @param name r1, r2 and so on, up to the number of replicas
    * @param common the settings that all replicas share
    */
-  public static NodeSettings settings(
+  public static ReplicaSettings settings(
       String name, int replicas, Map<String, ?> common, Path directory) {
     Map<String, Object> values = new HashMap<>(common);
     values.put("replica", name);

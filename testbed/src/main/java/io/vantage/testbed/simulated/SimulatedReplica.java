@@ -6,7 +6,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.Controller;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.simulator.Machine;
 import io.vantage.simulator.Simulation;
 import java.time.Duration;
@@ -25,7 +25,7 @@ public final class SimulatedReplica {
    */
   public static final int CALLERS = 8;
 
-  private final NodeSettings settings;
+  private final ReplicaSettings settings;
   private final int process;
   private final SimulatedTransport network;
   private final Limits limits;
@@ -44,7 +44,7 @@ public final class SimulatedReplica {
    * @param process the number of the process, which is different for each start
    */
   SimulatedReplica(
-      NodeSettings settings,
+      ReplicaSettings settings,
       int process,
       SimulatedTransport network,
       Limits limits,

@@ -4,7 +4,7 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -30,7 +30,8 @@ class ClusterProcessesTest {
     try {
       ProcessHandle process =
           replica.start(
-              NodeProcess.commandWith(user.toHandle(), replica, NodeProcess.Jit.QUICK, List.of()));
+              ReplicaProcess.commandWith(
+                  user.toHandle(), replica, ReplicaProcess.Jit.QUICK, List.of()));
       await()
           .ignoreExceptions()
           .untilAsserted(

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
-import io.vantage.server.cli.cluster.NodeProcess;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.security.Credentials;
@@ -87,7 +87,11 @@ class OverloadTest {
             REPLICAS, REPLICAS, List.of(), false, Map.of("credentials", files.toString()));
     cluster =
         new ClusterProcesses(
-            directory, plan, NodeProcess.Jit.OPTIMIZING, "-Xmx512m", "-XX:MaxDirectMemorySize=2g");
+            directory,
+            plan,
+            ReplicaProcess.Jit.OPTIMIZING,
+            "-Xmx512m",
+            "-XX:MaxDirectMemorySize=2g");
     network = new EmulatedNetwork(Topologies.of("ring,30"), cluster.controllers());
     switches = cluster.awaitNetwork(network.size());
     for (int first = 0; first < RULES; first += 1000) {

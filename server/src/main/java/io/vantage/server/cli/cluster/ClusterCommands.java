@@ -151,7 +151,7 @@ public final class ClusterCommands {
     cluster.exclusively(
         () -> {
           replica.stop(Duration.ofSeconds(10));
-          return replica.start(NodeProcess.command(replica));
+          return replica.start(ReplicaProcess.command(replica));
         });
     if (2 * cluster.running().size() > cluster.replicas().size()) {
       ClusterStartCommand.awaitReady(List.of(replica), timeoutSeconds, out);

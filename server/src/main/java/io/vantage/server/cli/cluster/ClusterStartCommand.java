@@ -152,7 +152,7 @@ final class ClusterStartCommand extends LocalCommand {
           "the emulated network for --over-wan is not running; start it with 'vantage wan run'");
     }
     for (LocalReplica replica : crashed ? cluster.stopped() : setUp(cluster, plan)) {
-      replica.start(NodeProcess.command(replica));
+      replica.start(ReplicaProcess.command(replica));
       started.add(replica);
     }
     Optional<ProcessHandle> owner = user.flatMap(ProcessHandle::of);

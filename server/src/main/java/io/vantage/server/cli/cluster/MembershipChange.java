@@ -135,7 +135,7 @@ final class MembershipChange extends ApiOptions {
                         "all %d local names have been used", LocalCluster.MAX_REPLICAS));
     if (replica.process().isEmpty()) {
       PortUserFinder.requireFree(replica);
-      cluster.setUpJoining(replica.number()).start(NodeProcess.command(replica));
+      cluster.setUpJoining(replica.number()).start(ReplicaProcess.command(replica));
     }
     long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
     while (ApiClient.health(replica.url()).isEmpty()) {

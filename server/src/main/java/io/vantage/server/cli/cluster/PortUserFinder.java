@@ -139,10 +139,10 @@ public final class PortUserFinder {
     if (stop.isPresent()) {
       return "Used by the Vantage service: use that, or stop it with " + stop.get();
     }
-    if (command.contains(NodeProcess.MAIN_CLASS + " run")) {
+    if (command.contains(ReplicaProcess.MAIN_CLASS + " run")) {
       return "Used by another 'vantage run': stop it with Ctrl-C or 'kill %d'".formatted(pid);
     }
-    if (command.contains(NodeProcess.MAIN_CLASS)) {
+    if (command.contains(ReplicaProcess.MAIN_CLASS)) {
       return "Used by Vantage (process %d): stop it with Ctrl-C or 'vantage cluster stop'"
           .formatted(pid);
     }

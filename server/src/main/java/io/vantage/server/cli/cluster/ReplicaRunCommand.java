@@ -2,11 +2,11 @@ package io.vantage.server.cli.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.vantage.server.Node;
+import io.vantage.server.ReplicaServer;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.config.LoggingSetup;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -39,9 +39,9 @@ final class ReplicaRunCommand extends LocalCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    NodeSettings settings = SettingsReader.read(config);
+    ReplicaSettings settings = SettingsReader.read(config);
     if (checkOnly) {
-      Node.check(settings);
+      ReplicaServer.check(settings);
       boolean lacksCertificates = settings.credentials().isEmpty() && !settings.isOnOneMachine();
       String remark =
           lacksCertificates
@@ -53,7 +53,7 @@ final class ReplicaRunCommand extends LocalCommand {
     LoggingSetup.apply(settings.replica(), settings.logging(), false);
     RunningReplica.requireNoTakeover(settings);
     owner.ifPresent(ReplicaRunCommand::exitWith);
-    Node.run(settings, node -> {});
+    ReplicaServer.run(settings, node -> {});
     return ExitCode.OK;
   }
 

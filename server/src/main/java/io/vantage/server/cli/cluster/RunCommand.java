@@ -2,14 +2,14 @@ package io.vantage.server.cli.cluster;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.vantage.server.Node;
+import io.vantage.server.ReplicaServer;
 import io.vantage.server.Restart;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.config.LoggingSetup;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -80,17 +80,17 @@ public final class RunCommand extends LocalCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!insecure && !NodeSettings.isLoopback(bind)) {
+    if (!insecure && !ReplicaSettings.isLoopback(bind)) {
       throw CliException.usage(
           "anything that reaches --bind %s could act as a switch; add --insecure to accept that, or see 'vantage cluster init' for TLS",
           bind);
     }
     PortUserFinder.requireFree(bind, port, "--port");
     PortUserFinder.requireFree(THIS_MACHINE, http, "--http");
-    NodeSettings settings = settings(directory());
+    ReplicaSettings settings = settings(directory());
     LoggingSetup.apply(settings.replica(), settings.logging(), true);
     RunningReplica.requireNoTakeover(settings);
-    Node.run(settings, this::greet);
+    ReplicaServer.run(settings, this::greet);
     return ExitCode.OK;
   }
 
@@ -120,7 +120,7 @@ public final class RunCommand extends LocalCommand {
     MoreFiles.deleteRecursively(run, RecursiveDeleteOption.ALLOW_INSECURE);
   }
 
-  private NodeSettings settings(Path directory) {
+  private ReplicaSettings settings(Path directory) {
     Map<String, Object> own =
         Map.of(
             "openflow.bind",
@@ -144,7 +144,7 @@ public final class RunCommand extends LocalCommand {
     return checked(() -> SingleReplica.settings(directory, own));
   }
 
-  private void greet(Node node) {
+  private void greet(ReplicaServer node) {
     node.ready().join();
     double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
     String page = "http://%s:%d".formatted(THIS_MACHINE, node.httpPort());

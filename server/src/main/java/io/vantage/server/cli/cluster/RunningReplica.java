@@ -11,7 +11,7 @@ import io.vantage.server.api.ReplicaApi.ClusterResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.client.ApiClient;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ public record RunningReplica(
    * Fails if a new replica would take over switches of another cluster on this machine, by
    * listening on the address of a dead member.
    */
-  static void requireNoTakeover(NodeSettings newcomer) {
+  static void requireNoTakeover(ReplicaSettings newcomer) {
     Set<String> own =
         newcomer.members().stream().map(member -> member.id().name()).collect(Collectors.toSet());
     String bind = newcomer.openflow().bind();

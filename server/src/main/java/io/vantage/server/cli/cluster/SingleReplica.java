@@ -1,8 +1,8 @@
 package io.vantage.server.cli.cluster;
 
-import io.vantage.server.Node;
+import io.vantage.server.ReplicaServer;
 import io.vantage.server.config.LoggingSetup;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.Scratch;
@@ -20,11 +20,11 @@ import java.util.function.Function;
 
 /** A single-replica cluster that runs briefly in this process, for example to read its API. */
 public final class SingleReplica implements AutoCloseable {
-  public final Node node;
+  public final ReplicaServer server;
   private final Scratch scratch;
 
-  private SingleReplica(Node node, Scratch scratch) {
-    this.node = node;
+  private SingleReplica(ReplicaServer server, Scratch scratch) {
+    this.server = server;
     this.scratch = scratch;
   }
 
@@ -35,7 +35,7 @@ public final class SingleReplica implements AutoCloseable {
    */
   public static SingleReplica start(List<String> apps) throws IOException {
     Scratch scratch = Scratch.inMemory("vantage-lone");
-    NodeSettings settings =
+    ReplicaSettings settings =
         settings(
             scratch.path(),
             Map.of(
@@ -46,10 +46,10 @@ public final class SingleReplica implements AutoCloseable {
                 "logging.level", "error",
                 "logging.directory", "."));
     LoggingSetup.apply(settings.replica(), settings.logging(), false);
-    SingleReplica replica = new SingleReplica(new Node(settings), scratch);
+    SingleReplica replica = new SingleReplica(new ReplicaServer(settings), scratch);
     try {
-      replica.node.start();
-      replica.node.ready().orTimeout(30, TimeUnit.SECONDS).join();
+      replica.server.start();
+      replica.server.ready().orTimeout(30, TimeUnit.SECONDS).join();
       return replica;
     } catch (RuntimeException e) {
       replica.close();
@@ -58,15 +58,15 @@ public final class SingleReplica implements AutoCloseable {
   }
 
   /** Starts a replica with the default apps, calls {@code questions}, and removes it. */
-  public static <T> T ask(Function<Node, T> questions) throws IOException {
+  public static <T> T ask(Function<ReplicaServer, T> questions) throws IOException {
     try (SingleReplica replica = start(LocalCluster.DEFAULT_APPS)) {
-      return questions.apply(replica.node);
+      return questions.apply(replica.server);
     }
   }
 
   @Override
   public void close() {
-    node.close();
+    server.close();
     scratch.close();
   }
 
@@ -77,7 +77,7 @@ public final class SingleReplica implements AutoCloseable {
    * @param directory for its data
    * @param more values by their keys, such as {@code http.port}
    */
-  static NodeSettings settings(Path directory, Map<String, ?> more) {
+  static ReplicaSettings settings(Path directory, Map<String, ?> more) {
     Map<String, Object> values = new HashMap<>(more);
     values.put("members", List.of(Map.of("id", "r1", "host", "127.0.0.1", "port", freePort())));
     values.put("cluster.election-timeout", "50ms");

@@ -6,8 +6,8 @@ import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Version;
-import io.vantage.server.cli.cluster.NodeProcess;
 import io.vantage.server.cli.cluster.PortUserFinder;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.cli.cluster.RunningReplica;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
@@ -153,7 +153,7 @@ public final class SupportCommand extends LocalCommand {
         .forEach(all::add);
     ProcessHandle.allProcesses()
         .map(PortUserFinder::command)
-        .filter(command -> command.contains(NodeProcess.MAIN_CLASS))
+        .filter(command -> command.contains(ReplicaProcess.MAIN_CLASS))
         .flatMap(command -> CONFIG.matcher(command).results())
         .forEach(found -> all.add(Path.of(found.group(1)).normalize()));
     return all;

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * Builds the command line that runs {@code vantage replica run} in a new process.
  *
  * <p>The JVM options come from {@code scripts/run-java}. Users override them with the environment
- * variable {@code VANTAGE_NODE_OPTS}.
+ * variable {@code VANTAGE_REPLICA_OPTS}.
  */
-public final class NodeProcess {
+public final class ReplicaProcess {
   /** The class that appears in the command line of every process of Vantage. */
   public static final String MAIN_CLASS = "io.vantage.server.cli.Main";
 
@@ -33,7 +33,7 @@ public final class NodeProcess {
     }
   }
 
-  private NodeProcess() {}
+  private ReplicaProcess() {}
 
   /** Returns the command line of a replica that is restarted after a failure of its disk. */
   public static List<String> command(LocalReplica replica) {
@@ -54,7 +54,7 @@ public final class NodeProcess {
 
   private static List<String> command(
       List<String> supervisor, LocalReplica replica, Jit jit, List<String> jvmOptions) {
-    String overrides = Strings.nullToEmpty(System.getenv("VANTAGE_NODE_OPTS"));
+    String overrides = Strings.nullToEmpty(System.getenv("VANTAGE_REPLICA_OPTS"));
     List<String> command = new ArrayList<>();
     Stream.of("/usr/bin/setsid", "/bin/setsid")
         .filter(setsid -> Files.isExecutable(Path.of(setsid)))

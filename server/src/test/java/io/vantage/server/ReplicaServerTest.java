@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vantage.server.cli.Main;
-import io.vantage.server.config.NodeSettings;
+import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-class NodeTest {
+class ReplicaServerTest {
 
   /** An address that outgoing connections never use, so that a free port stays free. */
   private static final String HOST = "127.0.0.70";
@@ -27,7 +27,8 @@ class NodeTest {
 
   @Test
   void shouldBecomeReadyAndServe() throws IOException {
-    try (Node node = new Node(settings("data", "openflow.port = 0, http.port = 0"))) {
+    try (ReplicaServer node =
+        new ReplicaServer(settings("data", "openflow.port = 0, http.port = 0"))) {
       assertThat(node.health().reasons()).contains("not listening for switches");
 
       node.start();
@@ -40,7 +41,8 @@ class NodeTest {
 
   @Test
   void shouldTellItsEventsFromTheStart() throws IOException {
-    try (Node node = new Node(settings("data", "openflow.port = 0, http.port = 0"))) {
+    try (ReplicaServer node =
+        new ReplicaServer(settings("data", "openflow.port = 0, http.port = 0"))) {
       node.start();
       await().until(() -> node.health().ready());
       StringWriter out = new StringWriter();
@@ -60,7 +62,8 @@ class NodeTest {
     String peers =
         "members = [{id=r1,host=%s,port=%d},{id=r2,host=%s,port=1}]"
             .formatted(HOST, freePort(), HOST);
-    try (Node node = new Node(settings("data", peers + ", openflow.port = 0, http.port = 0"))) {
+    try (ReplicaServer node =
+        new ReplicaServer(settings("data", peers + ", openflow.port = 0, http.port = 0"))) {
       node.start();
 
       assertThat(node.health().reasons()).contains("partition p1 has no known leader");
@@ -79,7 +82,7 @@ class NodeTest {
   }
 
   private void refusesToStart(String settings, String address) throws IOException {
-    try (Node node = new Node(settings("data-" + address.hashCode(), settings))) {
+    try (ReplicaServer node = new ReplicaServer(settings("data-" + address.hashCode(), settings))) {
       assertThatThrownBy(node::start)
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining(address);
@@ -90,7 +93,7 @@ class NodeTest {
   void shouldNameTheDirectoryThatCannotBeUsed() throws IOException {
     Files.writeString(directory.resolve("file"), "");
 
-    assertThatThrownBy(() -> new Node(settings("file/data", "openflow.port = 0")))
+    assertThatThrownBy(() -> new ReplicaServer(settings("file/data", "openflow.port = 0")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining(directory.resolve("file/data").toString());
   }
@@ -100,23 +103,23 @@ class NodeTest {
     Files.writeString(directory.resolve("cert.pem"), "nonsense");
     String tls = "openflow { port = 0, tls { certificate = cert.pem, key = cert.pem } }";
 
-    assertThatThrownBy(() -> new Node(settings("data", tls)))
+    assertThatThrownBy(() -> new ReplicaServer(settings("data", tls)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining(directory.resolve("cert.pem").toString());
   }
 
   @Test
   void shouldNotShareADirectory() throws IOException {
-    NodeSettings settings = settings("data", "openflow.port = 0, http.port = 0");
-    try (Node node = new Node(settings)) {
+    ReplicaSettings settings = settings("data", "openflow.port = 0, http.port = 0");
+    try (ReplicaServer node = new ReplicaServer(settings)) {
       assertThat(node.health().ready()).isFalse();
-      assertThatThrownBy(() -> new Node(settings))
+      assertThatThrownBy(() -> new ReplicaServer(settings))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining(directory.resolve("data").toString());
     }
   }
 
-  private NodeSettings settings(String data, String more) throws IOException {
+  private ReplicaSettings settings(String data, String more) throws IOException {
     String members =
         more.contains("members")
             ? ""

@@ -24,8 +24,8 @@ import io.vantage.server.admin.RulesOnSwitches;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.backup.Backups;
-import io.vantage.server.config.NodeSettings;
-import io.vantage.server.config.NodeSettings.TlsSettings;
+import io.vantage.server.config.ReplicaSettings;
+import io.vantage.server.config.ReplicaSettings.TlsSettings;
 import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.RestServer;
 import io.vantage.server.security.Identity;
@@ -57,13 +57,13 @@ import org.slf4j.LoggerFactory;
  * A replica with its OpenFlow server and REST API. Start and close once; {@link #health} is
  * thread-safe.
  */
-public final class Node implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+public final class ReplicaServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaServer.class);
   private static final int REFRESH_SECONDS = 2;
   private static final int RESTORE_POLL_MILLIS = 100;
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
 
-  private final NodeSettings settings;
+  private final ReplicaSettings settings;
 
   private final Identity identity;
   private final Optional<Reloading<SslContext>> switchTls;
@@ -79,11 +79,11 @@ public final class Node implements AutoCloseable {
    *
    * @throws IllegalStateException if the data directory or a certificate cannot be used
    */
-  public Node(NodeSettings settings) {
+  public ReplicaServer(ReplicaSettings settings) {
     this.settings = settings;
     PeerTls peerTls = new PeerTls();
     this.identity = identity(settings, peerTls);
-    this.switchTls = settings.openflow().tls().map(Node::switchTls);
+    this.switchTls = settings.openflow().tls().map(ReplicaServer::switchTls);
     OpenFlowSettings listening = openflow();
     this.controller = new Controller(settings, Controller.Environment.real(peerTls));
     Cluster cluster = controller.cluster();
@@ -143,14 +143,14 @@ public final class Node implements AutoCloseable {
    *
    * @throws IllegalStateException if one is missing or faulty
    */
-  public static void check(NodeSettings settings) {
+  public static void check(ReplicaSettings settings) {
     if (settings.credentials().isPresent()) {
       identity(settings, new PeerTls());
     }
-    settings.openflow().tls().ifPresent(Node::switchTls);
+    settings.openflow().tls().ifPresent(ReplicaServer::switchTls);
   }
 
-  private static Identity identity(NodeSettings settings, PeerTls peers) {
+  private static Identity identity(ReplicaSettings settings, PeerTls peers) {
     try {
       return new Identity(settings, peers);
     } catch (IOException e) {
@@ -204,12 +204,12 @@ public final class Node implements AutoCloseable {
    * @param started called once the node listens
    * @throws IllegalStateException if it cannot start
    */
-  public static void run(NodeSettings settings, Consumer<Node> started)
+  public static void run(ReplicaSettings settings, Consumer<ReplicaServer> started)
       throws InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> LOG.error("thread {} failed", thread.getName(), failure));
     Restart.ofThisProcess().awaitDisk(settings.dataDirectory());
-    Node node = new Node(settings);
+    ReplicaServer node = new ReplicaServer(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(node::stop, "stop"));
     node.start();
     started.accept(node);

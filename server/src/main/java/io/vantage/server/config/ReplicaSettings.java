@@ -26,7 +26,7 @@ import org.slf4j.event.Level;
  * @param apps names of apps, in the order in which they see packets
  * @param probeInterval time between two link probes of a port
  */
-public record NodeSettings(
+public record ReplicaSettings(
     ReplicaId replica,
     List<Replica> members,
     boolean joins,
