@@ -2,12 +2,12 @@ package io.vantage.devtools.faults;
 
 import com.google.common.base.Throwables;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.ClusterMembership;
 import io.vantage.devtools.faults.Fault.Kind;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
@@ -156,7 +156,10 @@ final class MemberChanges {
           .forEach(
               it ->
                   checker.violation(
-                      "the membership change is not complete at " + it.id() + ": " + membership(it)));
+                      "the membership change is not complete at "
+                          + it.id()
+                          + ": "
+                          + membership(it)));
       return;
     }
     cluster.ids().stream().filter(id -> membership.get().find(id).isEmpty()).forEach(world::retire);
@@ -173,7 +176,8 @@ final class MemberChanges {
         .map(MemberChanges::membership)
         .filter(
             membership ->
-                !membership.isChanging() && cluster.ids().stream().allMatch(id -> knows(id, membership)));
+                !membership.isChanging()
+                    && cluster.ids().stream().allMatch(id -> knows(id, membership)));
   }
 
   private boolean knows(ReplicaId id, ClusterMembership membership) {
