@@ -119,12 +119,12 @@ def sequence(name: str, title: str, actors: list[str], steps: list[Step], waits:
 
 
 def seer() -> None:
-    """Measure, tell, predict, move."""
-    title = "Every replica measures and tells the others; one predicts, compares and moves"
+    """Measure, report, predict, move."""
+    title = "Every replica measures and reports to the others; one predicts, compares and moves"
     picture = Picture("seer.svg", 720, 210, title)
     boxes = [
         ("Measure", "delays, load, requests", "every replica"),
-        ("Tell", "ten times a second", "every replica"),
+        ("Report", "ten times a second", "every replica"),
         ("Predict", "a commit per leader", "the elector"),
         ("Move", "if it is worth it", "the elector"),
     ]
@@ -139,6 +139,53 @@ def seer() -> None:
             picture.line(left + 159, 78, left + 177, 78, "main", "maintip")
     picture.parts.append('<path class="main" d="M623 118V165H89V120" marker-end="url(#maintip)"/>\n')
     picture.text(356, 188, "what commits took after the move corrects the prediction", "middle small")
+    picture.save()
+
+
+Module = tuple[str, int]
+"""The name of a module, and its lines of Java without comments and blank lines."""
+
+
+def modules() -> None:
+    """Draws the modules before and after ADR 49. The height of a box shows the size of the module."""
+    picture = Picture("modules.svg", 720, 540, "The modules before and after the tools were separated from the product")
+
+    def stack(left: int, top: float, title: str, contents: list[Module], kind: str) -> float:
+        picture.text(left, top, title, "bold")
+        picture.text(left, top + 17, f"{sum(lines for _, lines in contents):,} lines", "small")
+        top += 26
+        for name, lines in contents:
+            height = max(22, round(lines / 170))
+            on = " on" if kind == "leads" else ""
+            picture.box(left, top, 210, height, kind)
+            picture.text(left + 8, top + height / 2 + 5, name, on)
+            picture.text(left + 202, top + height / 2 + 5, f"{lines:,}", "end small" + on)
+            top += height + 4
+        return top
+
+    picture.text(10, 20, "BEFORE", "small")
+    picture.text(270, 20, "AFTER", "small")
+    picture.line(245, 8, 245, 532, "line faint")
+    before = [
+        ("testbed", 11_289),
+        ("simulator", 1_673),
+        ("server", 21_158),
+        ("apps", 7_953),
+        ("seer-election", 4_414),
+        ("openflow-southbound", 8_325),
+        ("controller-core", 18_855),
+    ]
+    product = [
+        ("server", 23_094),
+        ("apps", 8_311),
+        ("seer-election", 4_431),
+        ("openflow-southbound", 7_789),
+        ("controller-core", 18_878),
+    ]
+    stack(10, 44, "A replica's class path", before, "leads")
+    stack(270, 44, "A replica's class path", product, "leads")
+    bottom = stack(500, 44, "Shipped beside it", [("testbed", 7_329), ("simulator", 1_848)], "box")
+    stack(500, bottom + 36, "Not shipped", [("devtools", 3_883), ("switch-fixtures", 623)], "box faint")
     picture.save()
 
 
@@ -174,3 +221,4 @@ if __name__ == "__main__":
         waits=(0, 7),
     )
     seer()
+    modules()
