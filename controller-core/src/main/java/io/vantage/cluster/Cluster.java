@@ -96,7 +96,7 @@ public interface Cluster extends AutoCloseable {
   ClusterMessaging messaging();
 
   /** Returns the level that all partitions have reached on this replica. */
-  default Level level() {
+  default FeatureLevel level() {
     return Collections.min(partitions().values().stream().map(PartitionLog::level).toList());
   }
 
@@ -104,13 +104,13 @@ public interface Cluster extends AutoCloseable {
    * Asks all members for the highest level that they support. Members that do not respond are
    * missing from the result.
    */
-  CompletableFuture<Map<ReplicaId, Level>> supportedLevels();
+  CompletableFuture<Map<ReplicaId, FeatureLevel>> supportedLevels();
 
   /**
    * Raises the level of the system partition. The other partitions follow automatically. This
    * cannot be undone, and members that do not support the level stop.
    */
-  CompletableFuture<Void> raiseLevel(Level level);
+  CompletableFuture<Void> raiseLevel(FeatureLevel level);
 
   /**
    * Sends a request to all other members. Completes when a majority of the cluster, including this
@@ -119,13 +119,13 @@ public interface Cluster extends AutoCloseable {
    * @return for each member whose request has ended by then, whether it responded
    */
   default CompletableFuture<Map<ReplicaId, Boolean>> askMajority(
-      String subject, byte[] payload, Duration deadline) {
+      String subject, byte[] payload, Duration timeout) {
     CompletableFuture<Map<ReplicaId, Boolean>> done = new CompletableFuture<>();
     Map<ReplicaId, Boolean> known = new ConcurrentHashMap<>();
     List<ReplicaId> others = others();
     for (ReplicaId id : others) {
       messaging()
-          .request(id, subject, payload, deadline)
+          .request(id, subject, payload, timeout)
           .whenComplete(
               (response, error) -> {
                 known.put(id, error == null);
@@ -148,7 +148,7 @@ public interface Cluster extends AutoCloseable {
    * Returns whether {@link #start} has completed and no partition has a {@link
    * PartitionLog#fault()}. If this is false, the state of this replica may be stale.
    */
-  boolean isUpToDate();
+  boolean isOperational();
 
   /** Leaves the cluster and closes all files. Blocks for a bounded time. */
   @Override

@@ -14,11 +14,10 @@ public interface ClusterMessaging {
 
   /**
    * Sends a request to any replica, including this one, and returns the response. The future fails
-   * with {@link java.util.concurrent.TimeoutException} at the deadline. It fails sooner if the
+   * with {@link java.util.concurrent.TimeoutException} at the timeout. It fails sooner if the
    * replica refuses the connection or has no handler for the subject.
    */
-  CompletableFuture<byte[]> request(
-      ReplicaId to, String subject, byte[] payload, Duration deadline);
+  CompletableFuture<byte[]> request(ReplicaId to, String subject, byte[] payload, Duration timeout);
 
   /**
    * Registers the handler of a subject, replacing any earlier one. It runs on a messaging thread

@@ -74,7 +74,7 @@ public record ClusterSettings(
    *     election
    * @param command the time after which an unanswered batch is resent. It doubles with each
    *     attempt, up to {@link #maxResponseWait}
-   * @param proposal the deadline of {@link PartitionLog#propose}
+   * @param proposal the timeout of {@link PartitionLog#propose}
    * @param session the timeout of a replica's session with the state machine. A replica that was
    *     away for longer opens a new session
    */
@@ -111,12 +111,11 @@ public record ClusterSettings(
     }
 
     /**
-     * Returns a copy with another proposal deadline. The command timeout is capped at that
-     * deadline.
+     * Returns a copy with another proposal timeout. The command timeout is capped at that timeout.
      */
-    public Timing withProposal(Duration deadline) {
-      Duration resend = command.compareTo(deadline) < 0 ? command : deadline;
-      return new Timing(election, heartbeat, peer, resend, deadline, session);
+    public Timing withProposal(Duration timeout) {
+      Duration resend = command.compareTo(timeout) < 0 ? command : timeout;
+      return new Timing(election, heartbeat, peer, resend, timeout, session);
     }
   }
 

@@ -49,9 +49,9 @@ public interface PartitionLog {
    * <p>The future completes once the replica that serves the request has applied the update. That
    * may happen on the apply thread, so callbacks must not block.
    *
-   * <p>The future fails with {@link java.util.concurrent.TimeoutException} at the proposal
-   * deadline. The update may still be committed after that. It is resent only for a limited time,
-   * so that it cannot overwrite later updates.
+   * <p>The future fails with {@link java.util.concurrent.TimeoutException} at the proposal timeout.
+   * The update may still be committed after that. It is resent only for a limited time, so that it
+   * cannot overwrite later updates.
    *
    * <p>The future fails at once with {@link OverloadedException} if too many updates are waiting,
    * and with {@link IllegalArgumentException} if the update is too large or fails {@link
@@ -61,12 +61,12 @@ public interface PartitionLog {
 
   /**
    * Returns a future that completes once the local state machine has applied {@code index}, or
-   * fails at the deadline.
+   * fails at the timeout.
    */
-  CompletableFuture<Void> awaitApplied(long index, Duration deadline);
+  CompletableFuture<Void> awaitApplied(long index, Duration timeout);
 
   /** Returns the level that the local state machine has reached. */
-  Level level();
+  FeatureLevel level();
 
   /**
    * Makes all replicas hash their states at the same index, which they also do periodically. A

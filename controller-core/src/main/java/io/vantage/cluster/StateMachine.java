@@ -33,9 +33,9 @@ public interface StateMachine {
 
   /**
    * Sets the level of the updates and snapshots that follow. Until the first call, the level is
-   * {@link Level#FIRST}.
+   * {@link FeatureLevel#FIRST}.
    */
-  default void enter(Level level) {}
+  default void enter(FeatureLevel level) {}
 
   /** An immutable copy of the complete state, which any thread may use. */
   @FunctionalInterface

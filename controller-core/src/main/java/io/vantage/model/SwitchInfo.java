@@ -24,7 +24,7 @@ public record SwitchInfo(
    * Returns whether the switch has a table for each {@link Stage}. A switch that speaks OpenFlow
    * 1.0 or has fewer tables keeps all rules in table 0.
    */
-  public boolean hasStages() {
+  public boolean supportsPolicyTables() {
     return version == OpenFlowVersion.OF_1_3 && tables >= Stage.values().length;
   }
 
@@ -34,14 +34,14 @@ public record SwitchInfo(
    * it.
    */
   public boolean canResubmit() {
-    return hasStages()
+    return supportsPolicyTables()
         && tables > Stage.values().length
         && RESUBMITTING.contains(description.hardware());
   }
 
   /** Returns the table for the rules of a stage. */
   public int table(Stage stage) {
-    return hasStages() ? stage.ordinal() : 0;
+    return supportsPolicyTables() ? stage.ordinal() : 0;
   }
 
   /**
@@ -51,6 +51,6 @@ public record SwitchInfo(
    * the rule, so the rule's state shows the user that it is not in force.
    */
   public int tableAfter(Stage stage) {
-    return hasStages() ? stage.ordinal() + 1 : Stage.FORWARDING.ordinal();
+    return supportsPolicyTables() ? stage.ordinal() + 1 : Stage.FORWARDING.ordinal();
   }
 }

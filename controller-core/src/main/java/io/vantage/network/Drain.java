@@ -128,7 +128,7 @@ public final class Drain {
 
   private void leaveSystemIfStale() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
-    boolean stale = !cluster.isUpToDate();
+    boolean stale = !cluster.isOperational();
     staleChecks = stale && system.isSettledLeader() ? staleChecks + 1 : 0;
     maxStaleChecks = stale ? maxStaleChecks : FIRST_STALE_CHECKS;
     if (staleChecks > maxStaleChecks) {

@@ -184,8 +184,8 @@ public final class LocalView implements NetworkView {
   @Override
   public boolean isReleased(DatapathId dpid) {
     return partitionOf(dpid)
-        .map(partition -> stateMachine(partition).state().migration.of(dpid))
-        .filter(migration -> migration instanceof MigrationState.Gone)
+        .map(partition -> stateMachine(partition).state().moves.of(dpid))
+        .filter(moveState -> moveState instanceof MoveState.Gone)
         .isPresent();
   }
 

@@ -211,11 +211,11 @@ public final class MoveDriver implements AutoCloseable {
    * succeeds, so the state can be copied again if necessary.
    */
   private CompletableFuture<?> activate(SwitchMove move) {
-    MigrationState old = view.stateMachine(move.from()).state().migration.of(move.dpid());
-    if (old.move() > move.id() || old instanceof MigrationState.Gone && old.move() == move.id()) {
+    MoveState old = view.stateMachine(move.from()).state().moves.of(move.dpid());
+    if (old.move() > move.id() || old instanceof MoveState.Gone && old.move() == move.id()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (!(old instanceof MigrationState.Frozen still && still.move() == move.id())) {
+    if (!(old instanceof MoveState.Frozen still && still.move() == move.id())) {
       return freeze(move).thenCompose(caughtUp -> activate(move));
     }
     NetworkCommand.ActivateSwitch activation =

@@ -42,9 +42,9 @@ public final class MoveRequest implements NetworkListener {
    *
    * <p>The future completes when the move has ended. If the switch is already there, the result is
    * a move from that partition to itself. It fails like {@link Network#submit}, or with {@link
-   * java.util.concurrent.TimeoutException} at the deadline, in which case the move continues.
+   * java.util.concurrent.TimeoutException} at the timeout, in which case the move continues.
    */
-  public CompletableFuture<MoveEnded> submit(Duration deadline) {
+  public CompletableFuture<MoveEnded> submit(Duration timeout) {
     if (network.view().assignments().get(dpid) == null) {
       return CompletableFuture.failedFuture(new UnknownSwitchException(dpid));
     }
@@ -55,7 +55,7 @@ public final class MoveRequest implements NetworkListener {
             receipt -> {
               begun = receipt.index();
               settle();
-              return network.await(receipt, deadline);
+              return network.await(receipt, timeout);
             })
         .whenComplete(
             (applied, error) -> {
@@ -66,7 +66,7 @@ public final class MoveRequest implements NetworkListener {
                 completeFromView();
               }
             });
-    return end.orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS)
+    return end.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .whenComplete((done, error) -> subscription.close());
   }
 

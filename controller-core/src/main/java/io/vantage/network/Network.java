@@ -33,7 +33,7 @@ public interface Network {
   CompletableFuture<Receipt> submit(NetworkCommand command);
 
   /** Completes when this replica's view shows the effect of the receipt's command. */
-  CompletableFuture<Void> await(Receipt receipt, Duration deadline);
+  CompletableFuture<Void> await(Receipt receipt, Duration timeout);
 
   /**
    * Commits a command like {@link #submit}, and completes when this replica's view shows its

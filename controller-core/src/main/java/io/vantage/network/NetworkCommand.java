@@ -2,7 +2,7 @@ package io.vantage.network;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
@@ -30,8 +30,8 @@ import java.util.Set;
  */
 public sealed interface NetworkCommand {
   /** Returns the first level that has this command. Below that level, every replica refuses it. */
-  default Level since() {
-    return Level.FIRST;
+  default FeatureLevel since() {
+    return FeatureLevel.FIRST;
   }
 
   /** A command for the system partition. */
@@ -180,13 +180,13 @@ public sealed interface NetworkCommand {
    * A command for a switch that has been moved. It takes effect only in the partition that got the
    * switch by this move, and only until the next move begins.
    */
-  record InMigration(long move, ForSwitch command) implements ForSwitch {
-    public InMigration {
-      checkArgument(move > 0 && !(command instanceof InMigration), "move %s of %s", move, command);
+  record AfterMove(long move, ForSwitch command) implements ForSwitch {
+    public AfterMove {
+      checkArgument(move > 0 && !(command instanceof AfterMove), "move %s of %s", move, command);
     }
 
     @Override
-    public Level since() {
+    public FeatureLevel since() {
       return command.since();
     }
 

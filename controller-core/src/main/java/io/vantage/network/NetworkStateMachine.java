@@ -1,8 +1,8 @@
 package io.vantage.network;
 
+import io.vantage.cluster.FeatureLevel;
+import io.vantage.cluster.FeatureLevelTooLowException;
 import io.vantage.cluster.IncompatibleUpdateException;
-import io.vantage.cluster.Level;
-import io.vantage.cluster.LevelTooLowException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class NetworkStateMachine implements StateMachine {
   private final List<NetworkEvent> pending = new ArrayList<>();
 
   private volatile PartitionState state;
-  private volatile Level level = Level.FIRST;
+  private volatile FeatureLevel level = FeatureLevel.FIRST;
 
   NetworkStateMachine(PartitionId partition, Listeners listeners, SwitchCopies copies) {
     this.partition = partition;
@@ -49,7 +49,7 @@ public final class NetworkStateMachine implements StateMachine {
   }
 
   @Override
-  public void enter(Level newLevel) {
+  public void enter(FeatureLevel newLevel) {
     level = newLevel;
   }
 
@@ -61,7 +61,8 @@ public final class NetworkStateMachine implements StateMachine {
   private NetworkCommand decode(byte[] update) {
     NetworkCommand command = NetworkTypes.CODEC.decode(update, NetworkCommand.class);
     if (level.isBelow(command.since())) {
-      throw new LevelTooLowException(command.getClass().getSimpleName(), command.since(), level);
+      throw new FeatureLevelTooLowException(
+          command.getClass().getSimpleName(), command.since(), level);
     }
     return command;
   }
@@ -109,14 +110,14 @@ public final class NetworkStateMachine implements StateMachine {
     PartitionState restored = new PartitionState(partition, copies, pending::add);
     Snapshots.read(restored, in);
     PartitionState old = state;
-    restored.migration.bySwitch.forEach(
-        (dpid, migration) -> {
-          if (migration instanceof MigrationState.Gone && old.topology.hasTraceOf(dpid)) {
+    restored.moves.bySwitch.forEach(
+        (dpid, moveState) -> {
+          if (moveState instanceof MoveState.Gone && old.topology.hasTraceOf(dpid)) {
             copies.keep(dpid, partition, old);
           }
         });
     state = restored;
-    restored.migration.bySwitch.values().forEach(now -> copies.offer(partition, now));
+    restored.moves.bySwitch.values().forEach(now -> copies.offer(partition, now));
     copies.changedHolders();
     listeners.publish(partition, index, new NetworkEvent.PartitionRestored(partition));
   }

@@ -7,8 +7,8 @@ import io.vantage.model.FlowState;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.MeterEntry;
 import io.vantage.network.DesiredState.KnownSwitch;
-import io.vantage.network.MigrationState.Frozen;
-import io.vantage.network.MigrationState.Held;
+import io.vantage.network.MoveState.Frozen;
+import io.vantage.network.MoveState.Held;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 /**
  * An atomic copy of one partition's part of the {@link DesiredState}.
  *
- * @param migrations the migration state of each switch that is in the partition, or has ever been
- *     moved in or out
+ * @param moveStates the move state of each switch that is in the partition, or has ever been moved
+ *     in or out
  */
 record PartitionCopy(
-    Map<DatapathId, MigrationState> migrations,
+    Map<DatapathId, MoveState> moveStates,
     Map<DatapathId, Contents> switches,
     List<StateEntry> entries,
     Map<String, String> configuration) {
@@ -37,11 +37,11 @@ record PartitionCopy(
 
   /** Copies a partition's state, by reference only. No command may be applied meanwhile. */
   static PartitionCopy of(PartitionState state) {
-    Map<DatapathId, MigrationState> migrations = new HashMap<>(state.migration.bySwitch);
+    Map<DatapathId, MoveState> moveStates = new HashMap<>(state.moves.bySwitch);
     Map<DatapathId, Contents> switches = new HashMap<>();
     state.topology.switches.forEach(
         (id, here) -> {
-          migrations.put(id, state.migration.of(id));
+          moveStates.put(id, state.moves.of(id));
           switches.put(
               id,
               new Contents(
@@ -51,7 +51,7 @@ record PartitionCopy(
                   List.copyOf(state.flows.of(id).values())));
         });
     return new PartitionCopy(
-        migrations, switches, List.copyOf(state.states.all()), state.system.configuration());
+        moveStates, switches, List.copyOf(state.states.all()), state.system.configuration());
   }
 
   /**
@@ -64,7 +64,7 @@ record PartitionCopy(
     List<Contents> switches = new ArrayList<>();
     List<DatapathId> ids =
         copies.stream()
-            .flatMap(copy -> copy.migrations.keySet().stream())
+            .flatMap(copy -> copy.moveStates.keySet().stream())
             .sorted()
             .distinct()
             .toList();
@@ -103,15 +103,15 @@ record PartitionCopy(
   private static Optional<PartitionCopy> owner(DatapathId id, List<PartitionCopy> copies) {
     List<PartitionCopy> newestFirst =
         copies.stream()
-            .filter(copy -> copy.migrations.containsKey(id))
-            .sorted(Comparator.comparingLong(copy -> -copy.migrations.get(id).move()))
+            .filter(copy -> copy.moveStates.containsKey(id))
+            .sorted(Comparator.comparingLong(copy -> -copy.moveStates.get(id).move()))
             .toList();
-    long newest = newestFirst.get(0).migrations.get(id).move();
+    long newest = newestFirst.get(0).moveStates.get(id).move();
     return Stream.concat(
-            newestFirst.stream().filter(copy -> copy.migrations.get(id) instanceof Held),
+            newestFirst.stream().filter(copy -> copy.moveStates.get(id) instanceof Held),
             newestFirst.stream()
                 .filter(
-                    copy -> copy.migrations.get(id) instanceof Frozen it && it.move() == newest))
+                    copy -> copy.moveStates.get(id) instanceof Frozen it && it.move() == newest))
         .findFirst();
   }
 

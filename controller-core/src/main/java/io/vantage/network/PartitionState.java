@@ -12,10 +12,10 @@ import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
-import io.vantage.network.MigrationState.Frozen;
-import io.vantage.network.MigrationState.Gone;
-import io.vantage.network.MigrationState.Held;
-import io.vantage.network.MigrationState.Staged;
+import io.vantage.network.MoveState.Frozen;
+import io.vantage.network.MoveState.Gone;
+import io.vantage.network.MoveState.Held;
+import io.vantage.network.MoveState.Staged;
 import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.DrainReplica;
 import io.vantage.network.NetworkCommand.ForMove;
@@ -55,7 +55,7 @@ final class PartitionState {
   final AtomicLong revisions = new AtomicLong();
 
   final SystemStore system;
-  final MigrationStore migration = new MigrationStore();
+  final MoveStore moves = new MoveStore();
   final TopologyStore topology;
   final StateStore states;
   final DesiredStore<FlowKey, FlowRule, FlowEntry> flows;
@@ -117,13 +117,13 @@ final class PartitionState {
   }
 
   private void addRulesForMoves() {
-    on(40, NetworkCommand.FreezeSwitch.class, migration::freeze);
-    on(41, NetworkCommand.StageSwitch.class, migration::stage);
-    on(42, NetworkCommand.ActivateSwitch.class, migration::activate);
-    on(43, UnstageSwitch.class, c -> migration.cancel(new Gone(c.dpid(), c.move())));
-    on(44, UnfreezeSwitch.class, c -> migration.cancel(new Held(c.dpid(), c.move())));
-    on(45, NetworkCommand.ReleaseSwitch.class, migration::release);
-    on(46, NetworkCommand.InMigration.class, c -> applyHere(c.command()));
+    on(40, NetworkCommand.FreezeSwitch.class, moves::freeze);
+    on(41, NetworkCommand.StageSwitch.class, moves::stage);
+    on(42, NetworkCommand.ActivateSwitch.class, moves::activate);
+    on(43, UnstageSwitch.class, c -> moves.cancel(new Gone(c.dpid(), c.move())));
+    on(44, UnfreezeSwitch.class, c -> moves.cancel(new Held(c.dpid(), c.move())));
+    on(45, NetworkCommand.ReleaseSwitch.class, moves::release);
+    on(46, NetworkCommand.AfterMove.class, c -> applyHere(c.command()));
   }
 
   private void addRulesForAll() {
@@ -160,8 +160,8 @@ final class PartitionState {
           command.getClass().getSimpleName() + " does not belong to partition " + partition);
     }
     term = inTerm;
-    long move = command instanceof NetworkCommand.InMigration moved ? moved.move() : 0;
-    if (command instanceof ForSwitch sent && !migration.takes(sent.dpid(), move)) {
+    long move = command instanceof NetworkCommand.AfterMove moved ? moved.move() : 0;
+    if (command instanceof ForSwitch sent && !moves.takes(sent.dpid(), move)) {
       return new CommandResult.Moving();
     }
     try {
@@ -253,14 +253,14 @@ final class PartitionState {
   }
 
   /**
-   * Stores the {@link MigrationState} of each switch that has ever been moved into or out of this
+   * Stores the {@link MoveState} of each switch that has ever been moved into or out of this
    * partition. Only the apply thread writes, and any thread may read.
    */
-  final class MigrationStore {
-    final Map<DatapathId, MigrationState> bySwitch = new ConcurrentHashMap<>();
+  final class MoveStore {
+    final Map<DatapathId, MoveState> bySwitch = new ConcurrentHashMap<>();
 
-    MigrationState of(DatapathId dpid) {
-      MigrationState known = bySwitch.get(dpid);
+    MoveState of(DatapathId dpid) {
+      MoveState known = bySwitch.get(dpid);
       return known == null ? new Held(dpid, 0) : known;
     }
 
@@ -268,7 +268,7 @@ final class PartitionState {
       return of(dpid) instanceof Held held && held.move() == move;
     }
 
-    private void put(MigrationState next) {
+    private void put(MoveState next) {
       restore(next);
       copies.offer(partition, next);
       if (next instanceof Held) {
@@ -276,8 +276,8 @@ final class PartitionState {
       }
     }
 
-    /** Restores a migration state from a snapshot, without making it visible yet. */
-    void restore(MigrationState known) {
+    /** Restores a move state from a snapshot, without making it visible yet. */
+    void restore(MoveState known) {
       bySwitch.put(known.dpid(), known);
     }
 
@@ -291,7 +291,7 @@ final class PartitionState {
     }
 
     void freeze(FreezeSwitch freeze) {
-      MigrationState now = of(freeze.dpid());
+      MoveState now = of(freeze.dpid());
       if (now instanceof Held && now.move() < freeze.move()) {
         long generation = topology.generation(freeze.dpid(), term);
         put(new Frozen(freeze.dpid(), freeze.move(), generation));
@@ -302,7 +302,7 @@ final class PartitionState {
     }
 
     void stage(StageSwitch stage) {
-      MigrationState now = of(stage.dpid());
+      MoveState now = of(stage.dpid());
       if (now instanceof Staged staged && staged.move() == stage.move()) {
         int expected = staged.parts().size();
         check(stage, stage.attempt() >= staged.attempt(), "it is at " + now.move());
@@ -321,7 +321,7 @@ final class PartitionState {
 
     void activate(ActivateSwitch activate) {
       DatapathId dpid = activate.dpid();
-      MigrationState now = of(dpid);
+      MoveState now = of(dpid);
       if (now instanceof Staged staged && staged.move() == activate.move() && staged.isWhole()) {
         adopt(staged.parts().stream().flatMap(part -> part.image().items()));
         topology.raiseGeneration(dpid, activate.generation(), term);
@@ -333,7 +333,7 @@ final class PartitionState {
     }
 
     void release(ReleaseSwitch release) {
-      MigrationState now = of(release.dpid());
+      MoveState now = of(release.dpid());
       if (now instanceof Frozen && now.move() == release.move()) {
         copies.keep(release.dpid(), partition, PartitionState.this);
         put(new Gone(release.dpid(), release.move()));
@@ -348,8 +348,8 @@ final class PartitionState {
     /**
      * Cancels a step of a move. If that step has not arrived yet, it will be rejected as too late.
      */
-    void cancel(MigrationState next) {
-      MigrationState now = of(next.dpid());
+    void cancel(MoveState next) {
+      MoveState now = of(next.dpid());
       boolean inProgress = now instanceof Frozen || now instanceof Staged;
       if (now.move() < next.move() || now.move() == next.move() && inProgress) {
         put(next);

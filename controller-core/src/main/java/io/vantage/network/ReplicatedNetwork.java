@@ -162,8 +162,8 @@ public final class ReplicatedNetwork implements Network {
   }
 
   @Override
-  public CompletableFuture<Void> await(Receipt receipt, Duration deadline) {
-    return cluster.partition(receipt.partition()).awaitApplied(receipt.index(), deadline);
+  public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
+    return cluster.partition(receipt.partition()).awaitApplied(receipt.index(), timeout);
   }
 
   /**
@@ -191,7 +191,7 @@ public final class ReplicatedNetwork implements Network {
     private record Waiting(
         long number, NetworkCommand.ForSwitch command, CompletableFuture<Committed> result) {}
 
-    /** The destination of a command, and the migration state that it relies on. */
+    /** The destination of a command, and the move state that it relies on. */
     private record Address(PartitionId partition, long move) {}
 
     SwitchCommandQueue(DatapathId dpid) {
@@ -260,7 +260,7 @@ public final class ReplicatedNetwork implements Network {
       }
       PartitionId owner =
           view.partitionOf(dpid).orElseThrow(() -> new UnknownSwitchException(dpid));
-      boolean takes = view.stateMachine(owner).state().migration.takes(dpid, 0);
+      boolean takes = view.stateMachine(owner).state().moves.takes(dpid, 0);
       return takes ? Optional.of(new Address(owner, 0)) : Optional.empty();
     }
 
@@ -292,7 +292,7 @@ public final class ReplicatedNetwork implements Network {
           address.move == 0
               ? plain
               : NetworkTypes.CODEC.encode(
-                  new NetworkCommand.InMigration(address.move, command.command));
+                  new NetworkCommand.AfterMove(address.move, command.command));
       CompletableFuture<Committed> proposal = cluster.partition(address.partition).propose(update);
       return () -> proposal.whenComplete((committed, error) -> answered(command, committed, error));
     }

@@ -128,7 +128,7 @@ final class Snapshots {
             items(state.topology.generations, Generation::new),
             newestMove > 0 ? List.of(new Moves(newestMove)) : List.of(),
             items(state.system.moves(), (dpid, move) -> move),
-            concat(items(state.migration.bySwitch, (dpid, migration) -> items(migration))),
+            concat(items(state.moves.bySwitch, (dpid, moveState) -> items(moveState))),
             concat(items(state.topology.switches, (id, sw) -> sw.items())),
             List.copyOf(state.topology.hosts()),
             state.flows.capture(),
@@ -144,10 +144,10 @@ final class Snapshots {
         new TreeMap<>(map).entrySet(), entry -> item.apply(entry.getKey(), entry.getValue()));
   }
 
-  private static Iterable<?> items(MigrationState migration) {
-    return migration instanceof MigrationState.Staged staged
+  private static Iterable<?> items(MoveState moveState) {
+    return moveState instanceof MoveState.Staged staged
         ? transform(staged.parts(), Staged::new)
-        : List.of(migration);
+        : List.of(moveState);
   }
 
   /**
@@ -218,10 +218,10 @@ final class Snapshots {
       on(63, Generation.class, state.topology::restore);
       on(53, Moves.class, item -> state.system.restore(item.newest()));
       on(54, SwitchMove.class, move -> moves.put(move.dpid(), move));
-      on(55, MigrationState.Held.class, state.migration::restore);
-      on(56, MigrationState.Frozen.class, state.migration::restore);
-      on(57, MigrationState.Gone.class, state.migration::restore);
-      on(58, Staged.class, item -> state.migration.restore(item.part()));
+      on(55, MoveState.Held.class, state.moves::restore);
+      on(56, MoveState.Frozen.class, state.moves::restore);
+      on(57, MoveState.Gone.class, state.moves::restore);
+      on(58, Staged.class, item -> state.moves.restore(item.part()));
       on(59, DrainState.class, state.system::setDrainState);
       on(65, SwitchInfo.class, switches::add);
       on(66, Port.class, port -> ports.put(port.dpid(), port.connectPoint(), port));

@@ -173,12 +173,10 @@ final class SwitchCopies {
     return holders.isEmpty() ? Optional.empty() : Optional.ofNullable(holders.get(dpid));
   }
 
-  /**
-   * Records a partition's new migration state of a switch. The copy with the newest state is shown.
-   */
-  void offer(PartitionId partition, MigrationState now) {
-    boolean held = now instanceof MigrationState.Held;
-    if (held && now.move() > 0 || now instanceof MigrationState.Frozen) {
+  /** Records a partition's new move state of a switch. The copy with the newest state is shown. */
+  void offer(PartitionId partition, MoveState now) {
+    boolean held = now instanceof MoveState.Held;
+    if (held && now.move() > 0 || now instanceof MoveState.Frozen) {
       Holder next = new Holder(partition, now.move(), held, Optional.empty());
       holders.merge(now.dpid(), next, (old, given) -> given.isNewerThan(old) ? given : old);
       changedHolders();
@@ -187,7 +185,7 @@ final class SwitchCopies {
 
   /** Keeps the copy of a switch that the partition is about to drop, if it is the newest. */
   void keep(DatapathId dpid, PartitionId partition, PartitionState last) {
-    long move = last.migration.of(dpid).move();
+    long move = last.moves.of(dpid).move();
     holders.compute(
         dpid,
         (id, old) ->

@@ -3,7 +3,7 @@ package io.vantage.network;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes a rolling upgrade by raising the {@link Level}. Until then, any replica can be rolled
- * back to the previous release. The leader of the system partition does this automatically when all
- * replicas have supported a higher level for {@link #GRACE}, unless the upgrade is on hold.
+ * Finishes a rolling upgrade by raising the {@link FeatureLevel}. Until then, any replica can be
+ * rolled back to the previous release. The leader of the system partition does this automatically
+ * when all replicas have supported a higher level for {@link #GRACE}, unless the upgrade is on
+ * hold.
  */
 public final class Upgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
@@ -47,7 +48,7 @@ public final class Upgrade {
 
   /** Finishes the upgrade if it is due. Call it periodically. It never blocks. */
   public void check() {
-    if (!cluster.level().isBelow(Level.SUPPORTED) || isHeld(cluster, view)) {
+    if (!cluster.level().isBelow(FeatureLevel.SUPPORTED) || isHeld(cluster, view)) {
       readyChecks.set(0);
       return;
     }
@@ -62,7 +63,7 @@ public final class Upgrade {
                 });
   }
 
-  private boolean isDue(Map<ReplicaId, Level> levels) {
+  private boolean isDue(Map<ReplicaId, FeatureLevel> levels) {
     if (obstacle(cluster, levels, false).isPresent()) {
       readyChecks.set(0);
       return false;
@@ -90,7 +91,7 @@ public final class Upgrade {
    * @param force whether to continue although some replicas do not answer
    */
   public static CompletableFuture<Void> finish(Cluster cluster, boolean force) {
-    if (!cluster.level().isBelow(Level.SUPPORTED)) {
+    if (!cluster.level().isBelow(FeatureLevel.SUPPORTED)) {
       return completedFuture(null);
     }
     return cluster
@@ -100,21 +101,21 @@ public final class Upgrade {
             all ->
                 Async.allOf(
                     cluster.partitions().values().stream().map(Upgrade::requireEqual).toList()))
-        .thenCompose(equal -> cluster.raiseLevel(Level.SUPPORTED))
+        .thenCompose(equal -> cluster.raiseLevel(FeatureLevel.SUPPORTED))
         .thenCompose(
-            raised -> Async.until(() -> !cluster.level().isBelow(Level.SUPPORTED), INTERVAL))
+            raised -> Async.until(() -> !cluster.level().isBelow(FeatureLevel.SUPPORTED), INTERVAL))
         .thenAccept(all -> LOG.info("the cluster is at {}", cluster.level()));
   }
 
   /** Returns why the replicas cannot move to the level of this release, or empty if they can. */
   public static Optional<String> obstacle(
-      Cluster cluster, Map<ReplicaId, Level> levels, boolean force) {
+      Cluster cluster, Map<ReplicaId, FeatureLevel> levels, boolean force) {
     List<String> obstacles = new ArrayList<>();
     for (ReplicaId replica : cluster.ids()) {
-      Level level = levels.get(replica);
+      FeatureLevel level = levels.get(replica);
       if (level == null && !force) {
         obstacles.add(replica + " does not answer");
-      } else if (level != null && level.isBelow(Level.SUPPORTED)) {
+      } else if (level != null && level.isBelow(FeatureLevel.SUPPORTED)) {
         obstacles.add(replica + " still runs an older release");
       }
     }

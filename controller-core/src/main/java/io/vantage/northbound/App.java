@@ -31,7 +31,7 @@ public interface App {
    * Returns whether the app handles every packet, as a forwarding app does. Such a built-in app is
    * offered packets after the built-in apps that handle only some.
    */
-  default boolean takesAllPackets() {
+  default boolean isFallbackPacketHandler() {
     return false;
   }
 

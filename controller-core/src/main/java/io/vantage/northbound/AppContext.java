@@ -105,7 +105,7 @@ public interface AppContext {
    * Returns whether this replica has caught up after its start. Until then, events replay earlier
    * changes.
    */
-  boolean isUpToDate();
+  boolean hasCaughtUp();
 
   /** Returns the connected switch, if this replica leads it. */
   Optional<Switch> switchOf(DatapathId dpid);

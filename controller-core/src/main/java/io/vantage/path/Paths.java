@@ -45,50 +45,50 @@ public final class Paths {
   }
 
   /**
-   * Returns a port's medium, which is the port itself and all ports that it has links with. They
-   * are joined by a cable or an unmanaged switch.
+   * Returns a port's LAN, which is the port itself and all ports that it has links with. They are
+   * joined by a cable or an unmanaged switch.
    */
-  public SortedSet<ConnectPoint> medium(ConnectPoint port) {
-    return routes().medium(port);
+  public SortedSet<ConnectPoint> portsOnSameLan(ConnectPoint port) {
+    return routes().portsOnSameLan(port);
   }
 
   /**
-   * Returns the designated port of a medium, which is its smallest port on a connected switch.
-   * Hosts on the medium are located at this port, and receive multicast frames from it.
+   * Returns the designated port of a LAN, which is its smallest port on a connected switch. Hosts
+   * on the LAN are located at this port, and receive multicast frames from it.
    */
   public ConnectPoint designatedPort(ConnectPoint port) {
     Routes routes = routes();
-    return routes.medium(port).stream()
+    return routes.portsOnSameLan(port).stream()
         .filter(each -> routes.mesh.has(each.dpid()))
         .findFirst()
         .orElse(port);
   }
 
-  /** Returns a shortest path from a port to a host. It may end at any port of the host's medium. */
+  /** Returns a shortest path from a port to a host. It may end at any port of the host's LAN. */
   public Optional<Path> toHost(ConnectPoint from, ConnectPoint location) {
     Routes routes = routes();
-    return routes.medium(location).stream()
+    return routes.portsOnSameLan(location).stream()
         .flatMap(to -> routes.mesh.shortest(from, to).stream())
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
   /**
-   * Returns a shortest path between two hosts. It may begin at any port of the first host's medium.
+   * Returns a shortest path between two hosts. It may begin at any port of the first host's LAN.
    */
   public Optional<Path> betweenHosts(ConnectPoint location, ConnectPoint other) {
-    return medium(location).stream()
+    return portsOnSameLan(location).stream()
         .flatMap(from -> toHost(from, other).stream())
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
   /**
-   * Returns whether a host's packets may enter a medium by this port, which must be the port
-   * nearest to the host. An unmanaged switch learns the host on that port. If packets for the host
-   * arrived by the same port, the unmanaged switch would drop them.
+   * Returns whether a host's packets may enter a LAN by this port, which must be the port nearest
+   * to the host. An unmanaged switch learns the host on that port. If packets for the host arrived
+   * by the same port, the unmanaged switch would drop them.
    */
   public boolean mayEnter(ConnectPoint location, ConnectPoint port) {
-    return medium(port).size() <= 2
-        || medium(location).stream()
+    return portsOnSameLan(port).size() <= 2
+        || portsOnSameLan(location).stream()
                 .flatMap(from -> shortest(from, port).stream())
                 .mapToInt(path -> path.links().size())
                 .min()
@@ -114,7 +114,7 @@ public final class Paths {
 
   /** Returns whether no link starts or ends at the port. */
   public boolean isEdge(ConnectPoint port) {
-    return !routes().media.containsKey(port);
+    return !routes().lansByPort.containsKey(port);
   }
 
   Routes routes() {
@@ -132,7 +132,7 @@ public final class Paths {
   static final class Routes {
     private final Topology topology;
     private final Mesh mesh;
-    private final Map<ConnectPoint, SortedSet<ConnectPoint>> media = new HashMap<>();
+    private final Map<ConnectPoint, SortedSet<ConnectPoint>> lansByPort = new HashMap<>();
     private final Supplier<Routes> floodTree = Suppliers.memoize(this::floodTree);
     private final Supplier<SpanningTree> spanningTree = Suppliers.memoize(this::spanningTree);
 
@@ -150,12 +150,12 @@ public final class Paths {
     }
 
     private void join(ConnectPoint port, ConnectPoint other) {
-      media.computeIfAbsent(port, one -> new TreeSet<>(Set.of(one))).add(other);
+      lansByPort.computeIfAbsent(port, one -> new TreeSet<>(Set.of(one))).add(other);
     }
 
     /** Returns a port and those that it has links with. */
-    SortedSet<ConnectPoint> medium(ConnectPoint port) {
-      SortedSet<ConnectPoint> known = media.get(port);
+    SortedSet<ConnectPoint> portsOnSameLan(ConnectPoint port) {
+      SortedSet<ConnectPoint> known = lansByPort.get(port);
       return known == null ? new TreeSet<>(Set.of(port)) : Collections.unmodifiableSortedSet(known);
     }
 
@@ -169,7 +169,7 @@ public final class Paths {
 
     private Map<DatapathId, DatapathId> networks() {
       Set<DatapathId> linked =
-          media.keySet().stream().map(ConnectPoint::dpid).collect(Collectors.toSet());
+          lansByPort.keySet().stream().map(ConnectPoint::dpid).collect(Collectors.toSet());
       UnionFind<DatapathId> networks = new UnionFind<>(linked);
       topology.links().forEach(link -> networks.union(link.from().dpid(), link.to().dpid()));
       return Maps.toMap(linked, networks::find);
@@ -180,15 +180,15 @@ public final class Paths {
      * switch may still flood.
      */
     private SpanningTree spanningTree() {
-      Set<ConnectPoint> tree = floodTree.get().media.keySet();
+      Set<ConnectPoint> tree = floodTree.get().lansByPort.keySet();
       Set<ConnectPoint> leaves = new HashSet<>();
-      media.forEach(
-          (port, medium) -> {
+      lansByPort.forEach(
+          (port, lanPorts) -> {
             List<ConnectPoint> managed =
-                medium.stream().filter(each -> mesh.has(each.dpid())).toList();
+                lanPorts.stream().filter(each -> mesh.has(each.dpid())).toList();
             if (managed.size() > 1
                 && managed.get(0).equals(port)
-                && Collections.disjoint(tree, medium)) {
+                && Collections.disjoint(tree, lanPorts)) {
               leaves.add(port);
             }
           });

@@ -32,7 +32,7 @@ final class AppRuntime implements AutoCloseable {
   final String name;
   final Apps.Isolation isolation;
   final boolean isolated;
-  final boolean takesAllPackets;
+  final boolean isFallbackPacketHandler;
   final AppThread thread;
   final RuntimeContext context;
   final TimeSource time;
@@ -69,7 +69,7 @@ final class AppRuntime implements AutoCloseable {
     this.name = app.name();
     this.isolation = isolation;
     this.isolated = isolation == Apps.Isolation.OWN_THREAD;
-    this.takesAllPackets = app.takesAllPackets();
+    this.isFallbackPacketHandler = app.isFallbackPacketHandler();
     this.apps = apps;
     this.time = time;
     String appPackage = app.getClass().getPackageName();

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the apps that run on this replica, and offers packets to them in this order: installed and
  * remote apps by name, so that they can override the built-in apps, then built-in apps in the order
- * of their start. Remote and built-in apps that {@linkplain App#takesAllPackets take all packets}
- * come last, the remote ones first.
+ * of their start. Remote and built-in apps that {@linkplain App#isFallbackPacketHandler take all
+ * packets} come last, the remote ones first.
  *
  * <p>Apps can start and stop while packets flow. Thread-safe.
  */
@@ -70,8 +70,8 @@ public final class Apps implements AutoCloseable {
   private static int rank(AppRuntime app) {
     return switch (app.isolation) {
       case OWN_THREAD -> 0;
-      case OTHER_PROCESS -> app.takesAllPackets ? 2 : 0;
-      case NONE -> app.takesAllPackets ? 3 : 1;
+      case OTHER_PROCESS -> app.isFallbackPacketHandler ? 2 : 0;
+      case NONE -> app.isFallbackPacketHandler ? 3 : 1;
     };
   }
 

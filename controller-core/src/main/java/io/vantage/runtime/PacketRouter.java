@@ -226,11 +226,11 @@ final class PacketRouter {
     }
   }
 
-  private CompletableFuture<byte[]> request(ReplicaId to, byte[] message, Duration deadline) {
+  private CompletableFuture<byte[]> request(ReplicaId to, byte[] message, Duration timeout) {
     return inFlight.tryAcquire()
         ? cluster
             .messaging()
-            .request(to, SUBJECT, message, deadline)
+            .request(to, SUBJECT, message, timeout)
             .whenComplete((answer, error) -> inFlight.release())
         : CompletableFuture.failedFuture(OVERLOADED);
   }

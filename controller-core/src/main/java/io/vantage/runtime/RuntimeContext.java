@@ -204,20 +204,20 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public boolean leads(DatapathId dpid) {
-    return isUpToDate() && switches.logOf(dpid).filter(PartitionLog::isSettledLeader).isPresent();
+    return hasCaughtUp() && switches.logOf(dpid).filter(PartitionLog::isSettledLeader).isPresent();
   }
 
   @Override
   public boolean leadsCluster() {
     return cluster.partition(PartitionId.SYSTEM).isSettledLeader()
-        && isUpToDate()
+        && hasCaughtUp()
         && settings.map(now -> now.readable).orElse(true)
         && app.isEnabled();
   }
 
   @Override
-  public boolean isUpToDate() {
-    return cluster.isUpToDate();
+  public boolean hasCaughtUp() {
+    return cluster.isOperational();
   }
 
   @Override

@@ -24,9 +24,9 @@ class ClusterSettingsTest {
 
   @Test
   void shouldTakeAProposalDeadlineShorterThanTheElectionTimeout() {
-    Duration deadline = Duration.ofSeconds(10);
-    assertThat(ClusterSettings.Timing.of(15_000, 250).withProposal(deadline).proposal())
-        .isEqualTo(deadline);
+    Duration timeout = Duration.ofSeconds(10);
+    assertThat(ClusterSettings.Timing.of(15_000, 250).withProposal(timeout).proposal())
+        .isEqualTo(timeout);
   }
 
   @Test

@@ -44,12 +44,12 @@ public interface FixedCluster extends Cluster {
   }
 
   @Override
-  default CompletableFuture<Map<ReplicaId, Level>> supportedLevels() {
-    return CompletableFuture.completedFuture(Map.of(local(), Level.SUPPORTED));
+  default CompletableFuture<Map<ReplicaId, FeatureLevel>> supportedLevels() {
+    return CompletableFuture.completedFuture(Map.of(local(), FeatureLevel.SUPPORTED));
   }
 
   @Override
-  default CompletableFuture<Void> raiseLevel(Level level) {
+  default CompletableFuture<Void> raiseLevel(FeatureLevel level) {
     return CompletableFuture.completedFuture(null);
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 /** A base for fake logs that never lag, fail or raise an alarm. */
 public interface HealthyPartitionLog extends PartitionLog {
   @Override
-  default Level level() {
-    return Level.SUPPORTED;
+  default FeatureLevel level() {
+    return FeatureLevel.SUPPORTED;
   }
 
   @Override

@@ -50,10 +50,10 @@ public final class SharedLogReplica implements FixedCluster {
     return new ClusterMessaging() {
       @Override
       public CompletableFuture<byte[]> request(
-          ReplicaId to, String subject, byte[] payload, Duration deadline) {
+          ReplicaId to, String subject, byte[] payload, Duration timeout) {
         return closed
             ? new CompletableFuture<>()
-            : shared.request(local, to, subject, payload, deadline);
+            : shared.request(local, to, subject, payload, timeout);
       }
 
       @Override
@@ -75,8 +75,8 @@ public final class SharedLogReplica implements FixedCluster {
   }
 
   @Override
-  public boolean isUpToDate() {
-    return shared.isUpToDate();
+  public boolean isOperational() {
+    return shared.isOperational();
   }
 
   @Override
@@ -117,8 +117,8 @@ public final class SharedLogReplica implements FixedCluster {
     }
 
     @Override
-    public CompletableFuture<Void> awaitApplied(long index, Duration deadline) {
-      return whileAlive(log.awaitApplied(index, deadline));
+    public CompletableFuture<Void> awaitApplied(long index, Duration timeout) {
+      return whileAlive(log.awaitApplied(index, timeout));
     }
 
     /** A dead replica hears no answer. */

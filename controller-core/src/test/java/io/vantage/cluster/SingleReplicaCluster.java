@@ -118,7 +118,7 @@ public final class SingleReplicaCluster implements FixedCluster {
 
   /** Sends a request in the name of any member. */
   CompletableFuture<byte[]> request(
-      ReplicaId from, ReplicaId to, String subject, byte[] payload, Duration deadline) {
+      ReplicaId from, ReplicaId to, String subject, byte[] payload, Duration timeout) {
     var handler = messaging.handlers.get(to + " " + subject);
     if (handler == null) {
       return CompletableFuture.failedFuture(
@@ -127,7 +127,7 @@ public final class SingleReplicaCluster implements FixedCluster {
     return handler
         .apply(from, payload.clone())
         .copy()
-        .orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -170,7 +170,7 @@ public final class SingleReplicaCluster implements FixedCluster {
   }
 
   @Override
-  public boolean isUpToDate() {
+  public boolean isOperational() {
     return upToDate && logs.values().stream().noneMatch(log -> log.fault().isPresent());
   }
 
@@ -280,12 +280,12 @@ public final class SingleReplicaCluster implements FixedCluster {
     }
 
     @Override
-    public CompletableFuture<Void> awaitApplied(long index, Duration deadline) {
+    public CompletableFuture<Void> awaitApplied(long index, Duration timeout) {
       CompletableFuture<Void> reached =
           waiting
               .computeIfAbsent(index, i -> new CompletableFuture<>())
               .copy()
-              .orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
+              .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
       if (applied >= index) {
         Optional.ofNullable(waiting.remove(index)).ifPresent(Log::complete);
       }
@@ -324,8 +324,8 @@ public final class SingleReplicaCluster implements FixedCluster {
 
     @Override
     public CompletableFuture<byte[]> request(
-        ReplicaId to, String subject, byte[] payload, Duration deadline) {
-      return SingleReplicaCluster.this.request(local, to, subject, payload, deadline);
+        ReplicaId to, String subject, byte[] payload, Duration timeout) {
+      return SingleReplicaCluster.this.request(local, to, subject, payload, timeout);
     }
 
     @Override

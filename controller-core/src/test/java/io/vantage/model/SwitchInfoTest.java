@@ -34,7 +34,7 @@ class SwitchInfoTest {
         new SwitchInfo[] {
           switchInfo(OpenFlowVersion.OF_1_3, 5), switchInfo(OpenFlowVersion.OF_1_0, 254)
         }) {
-      assertThat(sw.hasStages()).isFalse();
+      assertThat(sw.supportsPolicyTables()).isFalse();
       assertThat(Arrays.stream(Stage.values()).map(sw::table)).containsOnly(0);
       assertThat(sw.tableAfter(Stage.ACCESS)).as("a table it cannot have").isEqualTo(5);
     }

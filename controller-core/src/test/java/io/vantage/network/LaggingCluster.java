@@ -175,7 +175,7 @@ final class LaggingCluster {
       }
 
       @Override
-      public boolean isUpToDate() {
+      public boolean isOperational() {
         return true;
       }
 
@@ -337,7 +337,7 @@ final class LaggingCluster {
     }
 
     @Override
-    public CompletableFuture<Void> awaitApplied(long index, Duration deadline) {
+    public CompletableFuture<Void> awaitApplied(long index, Duration timeout) {
       CompletableFuture<Void> future = new CompletableFuture<>();
       if (log.applied >= index) {
         future.complete(null);

@@ -159,7 +159,7 @@ class MoveTest {
     for (Member member : cluster.members) {
       // Not one assertion for each part: there are many events.
       if (!isWhole(member.view)) {
-        fail("seen by %s while it moves: %s", migrationStates(member), member.view.topology());
+        fail("seen by %s while it moves: %s", moveStates(member), member.view.topology());
       }
     }
     return true;
@@ -177,14 +177,14 @@ class MoveTest {
         && view.meters(DPID).size() == 1;
   }
 
-  private static String migrationStates(Member member) {
+  private static String moveStates(Member member) {
     LocalView view = member.view;
     return "%s %s %s %s %s"
         .formatted(
             member.id,
             view.copies.holder(DPID),
-            view.stateMachine(P1).state().migration.of(DPID).getClass().getSimpleName(),
-            view.stateMachine(P2).state().migration.of(DPID).getClass().getSimpleName(),
+            view.stateMachine(P1).state().moves.of(DPID).getClass().getSimpleName(),
+            view.stateMachine(P2).state().moves.of(DPID).getClass().getSimpleName(),
             view.flows(DPID).size());
   }
 
@@ -337,7 +337,7 @@ class MoveTest {
     until(() -> !cluster.member(2).view.moves().isEmpty());
     pass(Duration.ofSeconds(3));
     assertThat(image(P1)).isNotNull();
-    assertThat(migration(P1)).isEqualTo(new MigrationState.Held(DPID, 0));
+    assertThat(moveState(P1)).isEqualTo(new MoveState.Held(DPID, 0));
     until(
         () ->
             cluster.member(2).view.moves().values().stream()
@@ -349,8 +349,8 @@ class MoveTest {
     assertThat(added.values()).noneMatch(CompletableFuture::isCompletedExceptionally);
   }
 
-  private MigrationState migration(PartitionId partition) {
-    return cluster.leader(partition).view.stateMachine(partition).state().migration.of(DPID);
+  private MoveState moveState(PartitionId partition) {
+    return cluster.leader(partition).view.stateMachine(partition).state().moves.of(DPID);
   }
 
   @Test
@@ -358,11 +358,11 @@ class MoveTest {
     writeEveryMillis = 50;
     start(2);
     cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
-    until(() -> migration(P1) instanceof MigrationState.Frozen);
+    until(() -> moveState(P1) instanceof MoveState.Frozen);
     cluster.elect(P2, Optional.empty());
-    until(() -> migration(P1) instanceof MigrationState.Held);
+    until(() -> moveState(P1) instanceof MoveState.Held);
 
-    assertThat(migration(P1).move()).isEqualTo(1);
+    assertThat(moveState(P1).move()).isEqualTo(1);
     cluster.elect(P2, Optional.of(cluster.member(2)));
     until(() -> lookAtAllViews() && isOver());
     checkTheEnd(P1);

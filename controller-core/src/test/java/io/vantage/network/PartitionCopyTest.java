@@ -9,9 +9,9 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.AddFlows;
+import io.vantage.network.NetworkCommand.AfterMove;
 import io.vantage.network.NetworkCommand.DeclareSwitch;
 import io.vantage.network.NetworkCommand.FreezeSwitch;
-import io.vantage.network.NetworkCommand.InMigration;
 import io.vantage.network.NetworkCommand.ReleaseSwitch;
 import io.vantage.network.NetworkCommand.RemoveFlows;
 import io.vantage.network.NetworkCommand.StageSwitch;
@@ -123,7 +123,7 @@ class PartitionCopyTest {
 
   private void addRule(int partition, long move) {
     AddFlows add = new AddFlows(SWITCH, List.of(FlowRule.on(SWITCH).priority(++rules).build()));
-    apply(partition, move == 0 ? add : new InMigration(move, add));
+    apply(partition, move == 0 ? add : new AfterMove(move, add));
   }
 
   private void apply(int partition, NetworkCommand command) {

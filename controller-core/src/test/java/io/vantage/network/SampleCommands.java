@@ -64,7 +64,7 @@ final class SampleCommands {
         new NetworkCommand.UnstageSwitch(SWITCH, 1),
         new NetworkCommand.UnfreezeSwitch(SWITCH, 1),
         new NetworkCommand.ReleaseSwitch(SWITCH, 1),
-        new NetworkCommand.InMigration(1, new NetworkCommand.DisconnectSwitch(SWITCH)));
+        new NetworkCommand.AfterMove(1, new NetworkCommand.DisconnectSwitch(SWITCH)));
   }
 
   private static List<NetworkCommand> declared() {

@@ -75,7 +75,7 @@ public final class Acl implements App {
           rule -> findings.checkHosts(rule.traffic, "the line covers only that address"));
       if (parse(rules).stream().dropWhile(rule -> !rule.allow).anyMatch(rule -> !rule.allow)) {
         findings.checkSwitches(
-            sw -> !sw.hasStages(),
+            sw -> !sw.supportsPolicyTables(),
             "allowed packets that a later deny matches go through the controller, which is slow");
       }
       findings.checkSwitches(
@@ -170,7 +170,7 @@ public final class Acl implements App {
       AccessRule rule = rules.get(index);
       if (!rule.allow) {
         list.add(rule.cookie, matches.get(index), drop -> {});
-      } else if (sw.hasStages()) {
+      } else if (sw.supportsPolicyTables()) {
         list.add(
             rule.cookie, matches.get(index), pass -> pass.gotoTable(sw.tableAfter(Stage.ACCESS)));
       } else {

@@ -62,7 +62,8 @@ public final class Balancer implements App {
       Findings findings = new Findings(network, "services");
       findings.forEachLine(services, Service::parse, service -> service.check(findings));
       findings.checkSwitches(
-          sw -> !sw.hasStages(), "hosts there can neither use services nor provide them");
+          sw -> !sw.supportsPolicyTables(),
+          "hosts there can neither use services nor provide them");
       return findings.withRejectedRulesOf(NAME);
     }
   }

@@ -101,7 +101,7 @@ final class LoadBalancer {
   }
 
   private DesiredRules desired(SwitchInfo sw, Topology topology) {
-    if (!sw.hasStages()) {
+    if (!sw.supportsPolicyTables()) {
       return DesiredRules.NOTHING;
     }
     // No path from a disconnected switch is known, but its present rules may still work.

@@ -143,7 +143,7 @@ final class Forwarder {
   private boolean forward(EthernetFrame frame, PacketIn packet, Switch from, ConnectPoint target) {
     Paths paths = context.paths();
     ConnectPoint ingress = packet.receivedAt();
-    if (paths.medium(ingress).contains(target)) {
+    if (paths.portsOnSameLan(ingress).contains(target)) {
       return true;
     }
     Optional<Path> remaining = paths.toHost(ingress, target);
@@ -175,7 +175,7 @@ final class Forwarder {
   private boolean turnsBack(ConnectPoint ingress, Path remaining) {
     return !context.paths().isEdge(ingress)
         && !remaining.links().isEmpty()
-        && context.paths().medium(ingress).contains(remaining.firstOutput());
+        && context.paths().portsOnSameLan(ingress).contains(remaining.firstOutput());
   }
 
   private Optional<FlowEntry> desiredRule(HostPair pair, ConnectPoint ingress) {

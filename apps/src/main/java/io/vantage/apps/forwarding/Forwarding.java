@@ -33,7 +33,7 @@ public final class Forwarding implements App {
   }
 
   @Override
-  public boolean takesAllPackets() {
+  public boolean isFallbackPacketHandler() {
     return true;
   }
 

@@ -83,13 +83,14 @@ final class Multipath {
       for (ConnectPoint in : entries) {
         List<Link> nextHops = nextHops(in.dpid(), path.to(), hopsLeft, topology);
         if (nextHops.isEmpty()
-            || nextHops.stream().anyMatch(hop -> context.paths().medium(hop.from()).size() > 2)) {
+            || nextHops.stream()
+                .anyMatch(hop -> context.paths().portsOnSameLan(hop.from()).size() > 2)) {
           return Optional.empty();
         }
         FlowRule rule = pair.rule(in, nextHops.get(0).from().port(), topology, owner, priority);
         Group group = group(nextHops, pathsSoFar);
         if (nextHops.size() > 1
-            && topology.switches().get(in.dpid()).hasStages()
+            && topology.switches().get(in.dpid()).supportsPolicyTables()
             && isUsable(group, missing)) {
           rule = rule.toBuilder().actions(new Action.ToGroup(group.id())).build();
         } else {

@@ -303,16 +303,16 @@ public final class Rerouting {
       if (known.isEmpty()) {
         return linkPorts.contains(out);
       }
-      SortedSet<ConnectPoint> medium = paths.medium(out);
+      SortedSet<ConnectPoint> lanPorts = paths.portsOnSameLan(out);
       if (isDetour(pair, out, known.get())) {
         return false;
       }
       ConnectPoint target = known.get().location();
-      return medium.contains(target)
+      return lanPorts.contains(target)
           || (linkPorts.contains(out)
-              && medium.stream()
+              && lanPorts.stream()
                   .filter(next -> !next.equals(out))
-                  .anyMatch(next -> isOnTheWay(next, target, medium) || hasRule(pair, next)));
+                  .anyMatch(next -> isOnTheWay(next, target, lanPorts) || hasRule(pair, next)));
     }
 
     /**

@@ -69,8 +69,8 @@ final class StrayPackets {
    * @param origin location of its sender
    */
   static boolean isStray(ConnectPoint ingress, ConnectPoint origin, Path path, Paths paths) {
-    Set<ConnectPoint> medium = paths.medium(ingress);
-    return (medium.size() > 2 || medium.contains(origin))
+    Set<ConnectPoint> lanPorts = paths.portsOnSameLan(ingress);
+    return (lanPorts.size() > 2 || lanPorts.contains(origin))
         && !path.from().equals(ingress)
         && path.links().stream().noneMatch(link -> link.to().equals(ingress));
   }
@@ -100,7 +100,7 @@ final class StrayPackets {
   void announce(HostPair pair, Path path) {
     path.links().stream()
         .map(Link::from)
-        .filter(port -> context.paths().medium(port).size() > 2)
+        .filter(port -> context.paths().portsOnSameLan(port).size() > 2)
         .forEach(port -> context.send(port, learningFrame(pair.reversed())));
   }
 
@@ -119,7 +119,7 @@ final class StrayPackets {
     Paths paths = context.paths();
     boolean isNearest =
         Neighbours.reachable(frame.src(), frame.vlan(), context.network().topology(), paths)
-            .filter(sender -> !paths.medium(ingress).contains(sender.location()))
+            .filter(sender -> !paths.portsOnSameLan(ingress).contains(sender.location()))
             .flatMap(sender -> paths.betweenHosts(sender.location(), ingress))
             .filter(path -> path.to().equals(ingress))
             .isPresent();
@@ -149,10 +149,10 @@ final class StrayPackets {
 
   /** Returns where the path comes in from the unmanaged switch at the ingress port. */
   private Optional<ConnectPoint> entry(Path path, ConnectPoint ingress) {
-    Set<ConnectPoint> medium = context.paths().medium(ingress);
-    return medium.contains(path.from())
+    Set<ConnectPoint> lanPorts = context.paths().portsOnSameLan(ingress);
+    return lanPorts.contains(path.from())
         ? Optional.of(path.from())
-        : path.links().stream().map(Link::to).filter(medium::contains).findFirst();
+        : path.links().stream().map(Link::to).filter(lanPorts::contains).findFirst();
   }
 
   /**

@@ -19,7 +19,7 @@ public final class LearningSwitch implements App {
   }
 
   @Override
-  public boolean takesAllPackets() {
+  public boolean isFallbackPacketHandler() {
     return true;
   }
 

@@ -91,7 +91,7 @@ public final class Limits implements App {
               findings.warn("an earlier line selects the same traffic, so this one has no effect");
             }
           });
-      findings.checkSwitches(sw -> !sw.hasStages(), "nothing is limited there");
+      findings.checkSwitches(sw -> !sw.supportsPolicyTables(), "nothing is limited there");
       findings.checkBypasses(Stage.LIMITS);
       return findings.withRejectedRulesOf(NAME);
     }
@@ -163,7 +163,7 @@ public final class Limits implements App {
 
   private static DesiredRules desired(
       NetworkView view, SwitchInfo sw, List<Limit> limits, NamedHosts hosts) {
-    if (limits.isEmpty() || !sw.hasStages()) {
+    if (limits.isEmpty() || !sw.supportsPolicyTables()) {
       return DesiredRules.NOTHING;
     }
     DesiredRules before = DesiredRules.present(view, sw.id(), NAME);

@@ -87,7 +87,7 @@ public final class Mirror implements App {
       }
       boolean follows = !line.followedHosts().isEmpty();
       findings.checkSwitches(
-          sw -> !sw.hasStages() && (follows || sw.id().equals(to.dpid())),
+          sw -> !sw.supportsPolicyTables() && (follows || sw.id().equals(to.dpid())),
           follows ? "copies are neither made nor carried there" : "nothing is copied");
       if (follows && !remote.contains(to)) {
         findings.warn(

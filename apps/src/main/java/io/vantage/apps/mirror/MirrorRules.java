@@ -98,7 +98,7 @@ final class MirrorRules {
   }
 
   List<FlowRule> on(SwitchInfo sw, NetworkView view) {
-    if (!sw.hasStages()) {
+    if (!sw.supportsPolicyTables()) {
       return List.of();
     }
     RuleList list = new RuleList(sw, Stage.MIRRORS, Mirror.NAME);

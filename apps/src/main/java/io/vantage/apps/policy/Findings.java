@@ -125,7 +125,7 @@ public final class Findings {
 
   /** Returns the port at the other end of a port's link, if it has one. */
   public Optional<ConnectPoint> linkOf(ConnectPoint port) {
-    return paths.medium(port).stream().filter(other -> !other.equals(port)).findFirst();
+    return paths.portsOnSameLan(port).stream().filter(other -> !other.equals(port)).findFirst();
   }
 
   /** Warns once of each host in a selector that is not known. */

@@ -80,7 +80,7 @@ public final class NamedHosts {
             ? host.hosts(topology)
             : macs(host).stream().flatMap(mac -> topology.hostsWith(mac).stream()).toList();
     return hosts.stream()
-        .flatMap(known -> context.paths().medium(known.location()).stream())
+        .flatMap(known -> context.paths().portsOnSameLan(known.location()).stream())
         .map(ConnectPoint::dpid)
         .collect(Collectors.toSet());
   }

@@ -230,7 +230,9 @@ final class SegmentRules {
   private FlowRule.Builder ingress(int priority, MatchField... match) {
     return rule(
         Stage.SEGMENTS,
-        (sw.hasStages() ? TableLayout.SEGMENT_PRIORITY : TableLayout.SINGLE_TABLE_SEGMENT_PRIORITY)
+        (sw.supportsPolicyTables()
+                ? TableLayout.SEGMENT_PRIORITY
+                : TableLayout.SINGLE_TABLE_SEGMENT_PRIORITY)
             + priority,
         match);
   }

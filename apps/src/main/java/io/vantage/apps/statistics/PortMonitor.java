@@ -48,7 +48,7 @@ final class PortMonitor {
     if (event instanceof NetworkEvent.PortChanged changed) {
       if (changed.change() == Change.PUT) {
         flaps.observe(
-            changed.port(), context.isUpToDate() ? context.clock().millis() : BEFORE_ANY_WINDOW);
+            changed.port(), context.hasCaughtUp() ? context.clock().millis() : BEFORE_ANY_WINDOW);
       } else {
         flaps.forget(changed.port().connectPoint());
       }

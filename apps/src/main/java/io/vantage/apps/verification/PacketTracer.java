@@ -325,10 +325,10 @@ public final class PacketTracer {
     @Override
     public void transmit(int port, byte[] frame) {
       ConnectPoint out = new ConnectPoint(id, port);
-      Set<ConnectPoint> medium = paths.medium(out);
+      Set<ConnectPoint> lanPorts = paths.portsOnSameLan(out);
       int vlan = EthernetHeader.vlan(frame);
       boolean isUntagged = vlan == 0 && tables.egress.ports().contains(port);
-      Optional<Host> receiver = receiver(frame).filter(host -> medium.contains(host.location()));
+      Optional<Host> receiver = receiver(frame).filter(host -> lanPorts.contains(host.location()));
       if (port == PortNumbers.NORMAL) {
         traversal.end(Outcome.UNKNOWN, sender + " leaves it to the switch's own forwarding");
       } else if (!topology.isUp(out)) {
@@ -343,7 +343,7 @@ public final class PacketTracer {
       } else {
         traversal.end(
             Outcome.DENIED, sender + " sends it out of " + out + ", where the receiver is not");
-        medium.stream()
+        lanPorts.stream()
             .filter(peer -> !peer.equals(out))
             .forEach(peer -> traversal.enter(peer, frame));
       }
@@ -362,7 +362,7 @@ public final class PacketTracer {
         traversal.end(
             Outcome.UNKNOWN,
             "no policy drops it, but no host or service is known to have that address");
-      } else if (paths.medium(receiver.get().location()).contains(in)) {
+      } else if (paths.portsOnSameLan(receiver.get().location()).contains(in)) {
         traversal.arrivals.add("the same port, without passing the switch");
       } else if (!forwards) {
         traversal.end(

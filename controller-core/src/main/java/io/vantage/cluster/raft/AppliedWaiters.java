@@ -32,17 +32,17 @@ final class AppliedWaiters {
     this.thread = thread;
   }
 
-  /** Returns a future that completes once the index is reached, or fails at the deadline. */
-  CompletableFuture<Void> await(long index, Duration deadline) {
+  /** Returns a future that completes once the index is reached, or fails at the timeout. */
+  CompletableFuture<Void> await(long index, Duration timeout) {
     CompletableFuture<Void> future = new CompletableFuture<>();
     Waiter waiter = new Waiter(index, numbers.incrementAndGet(), future);
     waiting.add(waiter);
     String timeoutMessage =
         "%s: index %d not applied within %d ms"
-            .formatted(replica.partition, index, deadline.toMillis());
+            .formatted(replica.partition, index, timeout.toMillis());
     Scheduled timer =
         thread.schedule(
-            deadline, () -> future.completeExceptionally(new TimeoutException(timeoutMessage)));
+            timeout, () -> future.completeExceptionally(new TimeoutException(timeoutMessage)));
     future.whenComplete(
         (reached, error) -> {
           timer.cancel();

@@ -9,8 +9,8 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.Leadership;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
@@ -53,7 +53,7 @@ public final class AtomixCluster implements Cluster {
   private final ThreadContextFactory sessionThreads;
   private final OpenPartitions open;
   final SortedMap<PartitionId, AtomixPartition> partitions;
-  private final LevelUpdater levels;
+  private final FeatureLevelUpdater levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
   private volatile boolean upToDate;
   private final MemberRequests memberRequests;
@@ -97,7 +97,7 @@ public final class AtomixCluster implements Cluster {
     this.transport = transport;
     directory = ReplicaDirectory.reserve(settings);
     messaging = new ReplicaMessaging(settings);
-    levels = new LevelUpdater(this);
+    levels = new FeatureLevelUpdater(this);
     sessionThreads =
         new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
     DiskGuard disk = new DiskGuard(diskFailed);
@@ -219,17 +219,17 @@ public final class AtomixCluster implements Cluster {
   }
 
   @Override
-  public CompletableFuture<Map<ReplicaId, Level>> supportedLevels() {
+  public CompletableFuture<Map<ReplicaId, FeatureLevel>> supportedLevels() {
     return levels.supported();
   }
 
   @Override
-  public CompletableFuture<Void> raiseLevel(Level level) {
+  public CompletableFuture<Void> raiseLevel(FeatureLevel level) {
     return engine(PartitionId.SYSTEM).raise(level);
   }
 
   @Override
-  public boolean isUpToDate() {
+  public boolean isOperational() {
     return upToDate
         && exclusion().isEmpty()
         && partitions.values().stream().noneMatch(log -> log.fault().isPresent());

@@ -3,9 +3,9 @@ package io.vantage.cluster.raft;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Committed;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.Leadership;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionId;
@@ -167,23 +167,23 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   }
 
   /** Commits a level, unless the partition has reached it. */
-  CompletableFuture<Void> raise(Level level) {
+  CompletableFuture<Void> raise(FeatureLevel level) {
     return level().isBelow(level)
         ? propose(ReplicatedService.raise(level)).thenRun(() -> {})
         : CompletableFuture.completedFuture(null);
   }
 
   @Override
-  public Level level() {
+  public FeatureLevel level() {
     return replica.service.level;
   }
 
   @Override
-  public CompletableFuture<Void> awaitApplied(long index, Duration deadline) {
+  public CompletableFuture<Void> awaitApplied(long index, Duration timeout) {
     if (replica.visibleIndex() >= index) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> future = waiters.await(index, deadline);
+    CompletableFuture<Void> future = waiters.await(index, timeout);
     failIfStopped(future);
     return future;
   }

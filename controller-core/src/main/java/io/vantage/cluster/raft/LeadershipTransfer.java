@@ -133,9 +133,9 @@ final class LeadershipTransfer {
   private CompletableFuture<TransferOutcome> forwardToLeader(
       ReplicaId leader, ReplicaId target, Duration limit) {
     byte[] payload = CODEC.encode(new Request(target, limit.toMillis()));
-    Duration deadline = limit.multipliedBy(2).plus(settings.timing().command());
+    Duration timeout = limit.multipliedBy(2).plus(settings.timing().command());
     return messaging
-        .requestInternal(leader, "transfer/" + id, payload, deadline)
+        .requestInternal(leader, "transfer/" + id, payload, timeout)
         .thenApply(response -> CODEC.decode(response, TransferOutcome.class));
   }
 
@@ -270,9 +270,9 @@ final class LeadershipTransfer {
     /** Asks the target to start an election for the next term. */
     private void requestElection() {
       electionRequested = true;
-      Duration deadline = settings.timing().command();
+      Duration timeout = settings.timing().command();
       messaging
-          .requestInternal(target, "elect/" + id, Longs.toByteArray(term), deadline)
+          .requestInternal(target, "elect/" + id, Longs.toByteArray(term), timeout)
           .thenApply(response -> response[0] == 1)
           .whenCompleteAsync(
               (accepted, error) -> {

@@ -110,17 +110,17 @@ final class MemberRequests {
   }
 
   private CompletableFuture<Response> sendToLeader(Object change) {
-    Duration deadline = system.settings.timing().command();
+    Duration timeout = system.settings.timing().command();
     return system
         .leadership()
         .leader()
         .map(
             leader ->
                 leader.equals(system.settings.local())
-                    ? handleOnLeader(change).orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                    ? handleOnLeader(change).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     : system
                         .messaging
-                        .requestInternal(leader, SUBJECT, CODEC.encode(change), deadline)
+                        .requestInternal(leader, SUBJECT, CODEC.encode(change), timeout)
                         .thenApply(response -> CODEC.decode(response, Response.class)))
         .orElse(completedFuture(RETRY))
         .exceptionally(error -> RETRY);

@@ -110,7 +110,7 @@ final class TcpPeer {
   }
 
   /** Sends a request. Thread-safe. */
-  CompletableFuture<byte[]> request(String subject, byte[] payload, Duration deadline) {
+  CompletableFuture<byte[]> request(String subject, byte[] payload, Duration timeout) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     if (payload.length > PeerFrame.LIMIT - PeerFrame.NAME_LIMIT - 16) {
       response.completeExceptionally(
@@ -118,7 +118,7 @@ final class TcpPeer {
               subject + ": " + payload.length + " bytes exceed the limit of " + PeerFrame.LIMIT));
       return response;
     }
-    long deadlineNanos = System.nanoTime() + deadline.toNanos();
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     try {
       loop.execute(() -> send(subject, payload, deadlineNanos, response));
     } catch (RejectedExecutionException e) {

@@ -156,13 +156,13 @@ public final class TcpTransport implements Transport {
 
     @Override
     public CompletableFuture<byte[]> request(
-        ReplicaId to, String subject, byte[] payload, Duration deadline) {
+        ReplicaId to, String subject, byte[] payload, Duration timeout) {
       TcpPeer peer = peers.get(to);
       if (peer == null) {
         return CompletableFuture.failedFuture(
             new IllegalArgumentException(to + " is not a member"));
       }
-      return peer.request(subject, payload, deadline);
+      return peer.request(subject, payload, timeout);
     }
 
     @Override

@@ -20,10 +20,10 @@ public interface Transport {
      * Sends a request without blocking.
      *
      * @return the response. The future fails with {@link java.util.concurrent.TimeoutException} at
-     *     the deadline, or sooner if the replica is unreachable or fails to handle the request
+     *     the timeout, or sooner if the replica is unreachable or fails to handle the request
      */
     CompletableFuture<byte[]> request(
-        ReplicaId to, String subject, byte[] payload, Duration deadline);
+        ReplicaId to, String subject, byte[] payload, Duration timeout);
 
     /** Sets the replicas that requests can be sent to. Never blocks. */
     default void update(List<Replica> members) {}

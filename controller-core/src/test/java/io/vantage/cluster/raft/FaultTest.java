@@ -318,14 +318,14 @@ class FaultTest {
 
   @Test
   void shouldNotCommitAnUpdateThatWasGivenUpWhenThereIsALeaderAgain() {
-    Duration deadline = Duration.ofSeconds(1);
+    Duration timeout = Duration.ofSeconds(1);
     LocalCluster started =
         new LocalCluster(
             3,
             directory,
             network,
             settings ->
-                settings.withTiming(ClusterSettings.Timing.of(400, 80).withProposal(deadline)));
+                settings.withTiming(ClusterSettings.Timing.of(400, 80).withProposal(timeout)));
     try (LocalCluster cluster = started.start()) {
       ReplicaId follower = cluster.follower(P1);
       PartitionLog away = cluster.log(follower, P1);
@@ -334,7 +334,7 @@ class FaultTest {
       assertThatThrownBy(() -> away.propose(RecordingMachine.update("early")).join())
           .hasCauseInstanceOf(TimeoutException.class);
       Awaitility.await("longer than it is sent")
-          .during(deadline.multipliedBy(4))
+          .during(timeout.multipliedBy(4))
           .until(() -> away.leadership().leader().isEmpty());
 
       network.heal();

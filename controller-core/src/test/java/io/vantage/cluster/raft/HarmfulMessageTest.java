@@ -13,8 +13,8 @@ import io.atomix.protocols.raft.protocol.PollRequest;
 import io.atomix.protocols.raft.protocol.VoteRequest;
 import io.atomix.protocols.raft.session.RaftSession;
 import io.vantage.cluster.Committed;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.Leadership;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
@@ -84,7 +84,7 @@ class HarmfulMessageTest {
       cluster.log(cluster.follower(P1), P1).propose(update("b")).join();
       assertThat(cluster.agreed(P1)).containsExactly("a", "b");
       for (ReplicaId id : cluster.ids()) {
-        assertThat(cluster.at(id).isUpToDate()).isTrue();
+        assertThat(cluster.at(id).isOperational()).isTrue();
         assertThat(cluster.log(id, P1).alarms()).singleElement().asString().contains("skipped");
       }
     }
@@ -111,9 +111,9 @@ class HarmfulMessageTest {
     try (LocalCluster cluster = three()) {
       ReplicaId leader = cluster.leader(P1);
       refused(cluster, leader, "close", new CloseSessionRequest(2, true), "no replica sends");
-      assertThatThrownBy(() -> cluster.at(leader).raiseLevel(new Level(99)).join())
+      assertThatThrownBy(() -> cluster.at(leader).raiseLevel(new FeatureLevel(99)).join())
           .hasMessageContaining("this release supports only");
-      assertThat(cluster.at(leader).level()).isEqualTo(Level.SUPPORTED);
+      assertThat(cluster.at(leader).level()).isEqualTo(FeatureLevel.SUPPORTED);
     }
   }
 

@@ -351,7 +351,8 @@ class MemberChangeTest {
     AtomixCluster member = cluster.at(cluster.leader(PartitionId.SYSTEM));
     cluster.launch(id(number));
     member.changeMembers(MemberChange.add(cluster.address(id(number)))).join();
-    await(() -> cluster.at(number).isUpToDate() && !cluster.at(number).membership().isChanging());
+    await(
+        () -> cluster.at(number).isOperational() && !cluster.at(number).membership().isChanging());
   }
 
   private void change(int at, MemberChange change) {

@@ -120,7 +120,7 @@ class RecoveryTest {
       }
       cluster.launch(replica);
       // Though nobody writes meanwhile.
-      Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isUpToDate());
+      Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isOperational());
       cluster.log(replica, P1).propose(RecordingMachine.update("alive")).join();
       assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
       cluster.move(P1, replica);
@@ -171,7 +171,7 @@ class RecoveryTest {
         Files.deleteIfExists(snapshot);
       }
 
-      Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isUpToDate());
+      Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isOperational());
       cluster.log(replica, P1).propose(RecordingMachine.update("alive")).join();
       assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
     }
@@ -204,7 +204,7 @@ class RecoveryTest {
       }
       cluster.launch(whole);
       cluster.launch(damaged);
-      Awaitility.await().atMost(SOON).until(() -> cluster.at(damaged).isUpToDate());
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(damaged).isOperational());
       assertThat(cluster.agreed(P1)).isEqualTo(before);
     }
   }
@@ -236,7 +236,7 @@ class RecoveryTest {
       Simulation.current().orElseThrow().sleep(Duration.ofSeconds(5));
       cluster.launch(whole);
 
-      Awaitility.await().atMost(SOON).until(() -> cluster.at(damaged).isUpToDate());
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(damaged).isOperational());
       assertThat(cluster.agreed(P1)).isEqualTo(before);
     }
   }
@@ -260,7 +260,7 @@ class RecoveryTest {
       network.heal();
       cluster.launch(late);
 
-      Awaitility.await().atMost(SOON).until(() -> cluster.at(late).isUpToDate());
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(late).isOperational());
       assertThat(cluster.agreed(P1)).doesNotHaveDuplicates();
     }
   }
@@ -276,10 +276,10 @@ class RecoveryTest {
       partition.stop(new OutOfMemoryError("a test"));
       assertThat(partition.isSettledLeader()).isFalse();
       assertThat(partition.fault().orElseThrow()).contains("a test");
-      assertThat(cluster.at(old).isUpToDate()).isFalse();
+      assertThat(cluster.at(old).isOperational()).isFalse();
       assertThat(onRaftThread(replica, replica::getRole)).isEqualTo(RaftServer.Role.FOLLOWER);
       network.heal();
-      Awaitility.await().atMost(SOON).until(() -> cluster.at(old).isUpToDate());
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(old).isOperational());
       cluster.log(old, P1).propose(RecordingMachine.update("second")).join();
       assertThat(cluster.agreed(P1)).containsExactly("first", "second");
     }
@@ -360,7 +360,7 @@ class RecoveryTest {
       restores.set(0);
       cluster.launch(replica).orTimeout(300, TimeUnit.SECONDS).join();
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
-      assertThat(cluster.at(replica).isUpToDate()).isTrue();
+      assertThat(cluster.at(replica).isOperational()).isTrue();
       assertThat(restores).hasValue(1);
     }
   }
@@ -409,7 +409,7 @@ class RecoveryTest {
       cluster.log(replica, P1).propose(RecordingMachine.update("a")).join();
       failOnce("state/p1");
       cluster.at(replica).engine(P1).stop(new OutOfMemoryError("a test"));
-      Awaitility.await().atMost(SOON).until(() -> cluster.at(replica).isUpToDate());
+      Awaitility.await().atMost(SOON).until(() -> cluster.at(replica).isOperational());
 
       cluster.stop(replica);
       failOnce("past/p1");

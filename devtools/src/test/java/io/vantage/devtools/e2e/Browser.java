@@ -103,10 +103,10 @@ final class Browser implements AutoCloseable {
   }
 
   /** Waits until an expression is true; a page under way counts as not yet. */
-  void await(String what, Duration deadline, String expression) {
+  void await(String what, Duration timeout, String expression) {
     ClusterProcesses.await(
         what,
-        deadline,
+        timeout,
         () -> {
           try {
             return evaluate(expression).asBoolean();

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** What the page draws on its map, which is a canvas: texts and colours. */
-record PageMap(Browser browser, Duration deadline) {
+record PageMap(Browser browser, Duration timeout) {
   /** Keeps the texts of the last frame in {@code drawn}, each with its box. */
   private static final String RECORD =
       """
@@ -45,7 +45,7 @@ record PageMap(Browser browser, Duration deadline) {
   void awaitTexts(int number, String pattern) {
     browser.await(
         number + " texts like " + pattern + " on the map",
-        deadline,
+        timeout,
         "drawn.filter(({text}) => /^%s$/.test(text)).length >= %d".formatted(pattern, number));
   }
 
@@ -59,6 +59,6 @@ record PageMap(Browser browser, Duration deadline) {
   }
 
   void awaitColour(String colour) {
-    browser.await("the colour " + colour + " on the map", deadline, HAS_COLOUR.formatted(colour));
+    browser.await("the colour " + colour + " on the map", timeout, HAS_COLOUR.formatted(colour));
   }
 }

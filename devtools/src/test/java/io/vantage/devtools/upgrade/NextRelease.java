@@ -1,7 +1,7 @@
 package io.vantage.devtools.upgrade;
 
 import com.google.common.base.Splitter;
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.devtools.mutations.Mutation;
 import java.io.File;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /** A second build of this version that supports one more level, as a future release would. */
 final class NextRelease {
-  static final int LEVEL = Level.SUPPORTED.number() + 1;
+  static final int LEVEL = FeatureLevel.SUPPORTED.number() + 1;
 
   /** The classes that both releases share within one JVM: the simulation and the network. */
   private static final Pattern SHARED =
@@ -25,10 +25,12 @@ final class NextRelease {
 
   /** Compiles the classes that differ from this build into an empty directory. */
   static void compile(Path directory) throws IOException {
-    String declaration = "SUPPORTED = new Level(%d)";
+    String declaration = "SUPPORTED = new FeatureLevel(%d)";
     Mutation.Edit edit =
         new Mutation.Edit(
-            "cluster/Level.java", declaration.formatted(LEVEL - 1), declaration.formatted(LEVEL));
+            "cluster/FeatureLevel.java",
+            declaration.formatted(LEVEL - 1),
+            declaration.formatted(LEVEL));
     new Mutation("next-release", "Supports one more level.", List.of(edit))
         .compile(Path.of(System.getProperty("vantage.home")), directory);
   }

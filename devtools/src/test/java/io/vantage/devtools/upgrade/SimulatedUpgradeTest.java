@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.network.Upgrade;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.apps.BuiltInApps;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulatedUpgradeTest {
   private static final List<String> IDS = List.of("r1", "r2", "r3");
   private static final Duration LOAD = Duration.ofMillis(1500);
-  private static final int OLD_LEVEL = Level.SUPPORTED.number();
+  private static final int OLD_LEVEL = FeatureLevel.SUPPORTED.number();
   private static final ClassLoader OLD = SimulatedUpgradeTest.class.getClassLoader();
 
   private static ClassLoader next;

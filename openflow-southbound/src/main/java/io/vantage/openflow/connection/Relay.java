@@ -37,13 +37,13 @@ record Relay(
     send(new byte[0]);
   }
 
-  CompletableFuture<byte[]> request(String requestSubject, byte[] bytes, Duration deadline) {
+  CompletableFuture<byte[]> request(String requestSubject, byte[] bytes, Duration timeout) {
     byte[] message =
         ByteBuffer.allocate(HEADER_BYTES + bytes.length)
             .putLong(dpid.value())
             .putLong(number)
             .put(bytes)
             .array();
-    return messaging.request(peer, requestSubject, message, deadline);
+    return messaging.request(peer, requestSubject, message, timeout);
   }
 }

@@ -127,7 +127,7 @@ final class Transactions {
 
   private final Channel channel;
   private final OutboundQueue queue;
-  private final Duration deadline;
+  private final Duration timeout;
   private final MemoryLimit memory;
 
   /**
@@ -146,11 +146,11 @@ final class Transactions {
   private volatile boolean ignoresBarriers;
   private volatile Optional<String> closed = Optional.empty();
 
-  Transactions(Channel channel, OutboundQueue queue, Duration deadline, MemoryLimit memory) {
+  Transactions(Channel channel, OutboundQueue queue, Duration timeout, MemoryLimit memory) {
     this.memory = memory;
     this.channel = channel;
     this.queue = queue;
-    this.deadline = deadline;
+    this.timeout = timeout;
   }
 
   /**
@@ -338,7 +338,7 @@ final class Transactions {
         request.replyType == MessageType.BARRIER_REPLY
             || request.replyType == MessageType.GET_CONFIG_REPLY
             || request.replyType == MessageType.MULTIPART_REPLY;
-    long timeoutNanos = deadline.toNanos() * (slow ? SLOW_REQUEST_FACTOR : 1);
+    long timeoutNanos = timeout.toNanos() * (slow ? SLOW_REQUEST_FACTOR : 1);
     long left = request.beganNanos + MAX_EXTENSIONS * timeoutNanos - System.nanoTime();
     request.timer =
         channel

@@ -36,7 +36,7 @@ public final class BaseRules {
     if (sw.version() == OpenFlowVersion.OF_1_3) {
       rules.add(toController(sw.id()).table(sw.table(Stage.FORWARDING)).priority(0).build());
     }
-    if (sw.hasStages()) {
+    if (sw.supportsPolicyTables()) {
       // A priority tag has no VLAN ID, so later rules can treat the frame as untagged.
       rules.add(
           toNextStage(sw, Stage.SEGMENTS)

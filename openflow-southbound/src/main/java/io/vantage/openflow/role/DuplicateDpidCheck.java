@@ -165,7 +165,7 @@ public final class DuplicateDpidCheck {
       conclude(Verdict.OTHER, served.address());
     } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MAX_RULES) {
       conclude(Verdict.SAME, "");
-    } else if (!mastership.cluster().isUpToDate()) {
+    } else if (!mastership.cluster().isOperational()) {
       // This replica's view is behind, so the switch may have too many rules to read.
       context.after(CHECK_INTERVAL, this::check);
     } else if (!served.hasRules().orElse(false)) {

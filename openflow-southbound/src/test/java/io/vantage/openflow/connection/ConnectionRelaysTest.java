@@ -69,13 +69,13 @@ class ConnectionRelaysTest {
 
     @Override
     public CompletableFuture<byte[]> request(
-        ReplicaId to, String subject, byte[] payload, Duration deadline) {
+        ReplicaId to, String subject, byte[] payload, Duration timeout) {
       return (id.equals(R1) ? borrower : owner)
           .handlers
           .get(subject)
           .apply(id, payload)
           .copy()
-          .orTimeout(deadline.toMillis() / haste, TimeUnit.MILLISECONDS);
+          .orTimeout(timeout.toMillis() / haste, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -158,7 +158,7 @@ class ConnectionRelaysTest {
     assertThat(borrower.listener.events.poll(2, TimeUnit.SECONDS)).isNull();
   }
 
-  /** As the deadline of a switch whose datapath ID was in use does, if it comes late. */
+  /** As the timeout of a switch whose datapath ID was in use does, if it comes late. */
   @Test
   void shouldNotCloseAConnectionThatItHasRelayed() throws Exception {
     Connection own = owner.server.ownConnection(DPID).orElseThrow();

@@ -52,12 +52,12 @@ abstract class ServerTest {
         any, deadlines, maxConnections, queueBytes, 2, tls.map(it -> () -> it));
   }
 
-  static OpenFlowSettings handshakeWithin(Duration deadline) {
-    return settings(new Deadlines(deadline, NEVER, NEVER, NEVER));
+  static OpenFlowSettings handshakeWithin(Duration timeout) {
+    return settings(new Deadlines(timeout, NEVER, NEVER, NEVER));
   }
 
-  static OpenFlowSettings requestsWithin(Duration deadline) {
-    return settings(new Deadlines(NEVER, NEVER, NEVER, deadline));
+  static OpenFlowSettings requestsWithin(Duration timeout) {
+    return settings(new Deadlines(NEVER, NEVER, NEVER, timeout));
   }
 
   static OpenFlowSettings echoAfter(Duration idle, Duration timeout) {

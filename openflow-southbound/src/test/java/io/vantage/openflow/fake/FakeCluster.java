@@ -162,7 +162,7 @@ public final class FakeCluster {
     }
 
     @Override
-    public boolean isUpToDate() {
+    public boolean isOperational() {
       return true;
     }
 
@@ -279,7 +279,7 @@ public final class FakeCluster {
     }
 
     @Override
-    public CompletableFuture<Void> awaitApplied(long index, Duration deadline) {
+    public CompletableFuture<Void> awaitApplied(long index, Duration timeout) {
       return applied >= index
           ? CompletableFuture.completedFuture(null)
           : CompletableFuture.failedFuture(new TimeoutException("not applied"));
@@ -307,12 +307,12 @@ public final class FakeCluster {
 
     @Override
     public CompletableFuture<byte[]> request(
-        ReplicaId to, String subject, byte[] payload, Duration deadline) {
+        ReplicaId to, String subject, byte[] payload, Duration timeout) {
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
       Member target = members.get(to);
       time.schedule(
           () -> answer.completeExceptionally(new TimeoutException("no answer")),
-          deadline.toNanos(),
+          timeout.toNanos(),
           TimeUnit.NANOSECONDS);
       if (member.reachable && target.reachable) {
         time.schedule(

@@ -180,7 +180,7 @@ public final class Seer implements AutoCloseable {
     followConfiguration();
     // Check this before reading the configuration. An up-to-date configuration has all transfers
     // from before the start.
-    boolean upToDate = cluster.isUpToDate();
+    boolean upToDate = cluster.isOperational();
     manualTransfers.learn(view.configuration(), upToDate, nowMillis(), Instant.now());
     OptionalLong term = electorTerm();
     if (!term.equals(latestTerm)) {

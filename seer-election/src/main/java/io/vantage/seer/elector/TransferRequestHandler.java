@@ -33,10 +33,10 @@ final class TransferRequestHandler {
   /** Sends a request to a replica, this one or another. */
   CompletableFuture<TransferOutcome> send(ReplicaId to, TransferRequest request) {
 
-    Duration deadline = Duration.ofMillis(2 * request.limitMillis() + 1_000);
+    Duration timeout = Duration.ofMillis(2 * request.limitMillis() + 1_000);
     return cluster
         .messaging()
-        .request(to, SUBJECT, Seer.CODEC.encode(request), deadline)
+        .request(to, SUBJECT, Seer.CODEC.encode(request), timeout)
         .thenApply(answer -> Seer.CODEC.decode(answer, TransferOutcome.class));
   }
 

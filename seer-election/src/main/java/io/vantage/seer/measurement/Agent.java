@@ -123,7 +123,7 @@ public final class Agent {
       sample.run();
     }
     long now = System.nanoTime();
-    if (off.getAsBoolean() || !cluster.isUpToDate()) {
+    if (off.getAsBoolean() || !cluster.isOperational()) {
       traffic.takeReports();
       elector = Optional.empty();
       return;

@@ -1,8 +1,8 @@
 package io.vantage.seer.measurement;
 
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.Leadership;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.model.DatapathId;
@@ -107,8 +107,8 @@ public final class RequestCounters {
     }
 
     @Override
-    public CompletableFuture<Void> await(Receipt receipt, Duration deadline) {
-      return network.await(receipt, deadline);
+    public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
+      return network.await(receipt, timeout);
     }
 
     @Override
@@ -173,7 +173,7 @@ public final class RequestCounters {
     }
 
     @Override
-    public void enter(Level level) {
+    public void enter(FeatureLevel level) {
       machine.enter(level);
     }
 

@@ -115,8 +115,8 @@ class RequestCountersTest {
               }
 
               @Override
-              public CompletableFuture<Void> await(Receipt receipt, Duration deadline) {
-                return plain.await(receipt, deadline);
+              public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
+                return plain.await(receipt, timeout);
               }
             },
             cluster);

@@ -1,7 +1,7 @@
 package io.vantage.server.admin;
 
 import com.google.common.collect.Maps;
-import io.vantage.cluster.LevelTooLowException;
+import io.vantage.cluster.FeatureLevelTooLowException;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.network.CommandRejectedException;
@@ -106,7 +106,7 @@ public final class Await {
     } else if (cause instanceof CommandRejectedException
         || cause instanceof RefusedException
         || cause instanceof MemberChangeException
-        || cause instanceof LevelTooLowException) {
+        || cause instanceof FeatureLevelTooLowException) {
       return ApiException.conflict(message);
     } else if (cause instanceof OverloadedException
         || cause instanceof TooFewReplicasException

@@ -25,16 +25,16 @@ public record Health(List<String> reasons) {
     List<String> reasons = new ArrayList<>();
     for (PartitionLog log : cluster.partitions().values()) {
       // One that was just added would make all replicas unready at once.
-      boolean isNew = cluster.isUpToDate() && log.appliedIndex() == 0;
+      boolean isNew = cluster.isOperational() && log.appliedIndex() == 0;
       if (log.leadership().leader().isEmpty() && !isNew) {
         reasons.add("partition " + log.id() + " has no known leader");
       }
       log.fault().ifPresent(fault -> reasons.add("partition " + log.id() + ": " + fault));
-      if (log.lags() && cluster.isUpToDate()) {
+      if (log.lags() && cluster.isOperational()) {
         reasons.add("partition " + log.id() + " is far behind its leader");
       }
     }
-    if (reasons.isEmpty() && !cluster.isUpToDate()) {
+    if (reasons.isEmpty() && !cluster.isOperational()) {
       reasons.add("has not yet applied everything committed before it joined");
     }
     if (!listens) {

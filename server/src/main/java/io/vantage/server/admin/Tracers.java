@@ -45,7 +45,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
             .anyMatch(
                 app ->
                     !app.getValue().isBuiltIn()
-                        || BuiltInApps.create(app.getKey()).takesAllPackets());
+                        || BuiltInApps.create(app.getKey()).isFallbackPacketHandler());
   }
 
   /** Returns the remote apps that receive packets. A trace cannot follow what they do. */

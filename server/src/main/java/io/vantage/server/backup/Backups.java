@@ -105,7 +105,7 @@ public record Backups(
    * @param stale whether what this replica has applied is enough, which needs no majority
    */
   DesiredState read(boolean stale) {
-    if (stale && !cluster.isUpToDate()) {
+    if (stale && !cluster.isOperational()) {
       throw ApiException.unavailable(
           "this replica has not caught up since its start, or has a fault, so its copy may be incomplete; GET /health says why, and another replica may be ready");
     }

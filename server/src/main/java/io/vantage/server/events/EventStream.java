@@ -104,7 +104,7 @@ final class EventStream implements WriteListener {
   }
 
   private boolean write(long nowNanos) throws IOException {
-    if (!settled && !cluster.isUpToDate()) {
+    if (!settled && !cluster.isOperational()) {
       begunNanos = nowNanos; // what this replica has applied so far tells nothing yet
     } else if (!settled && nowNanos - begunNanos >= LONGEST_LAG_NANOS) {
       settled = true;

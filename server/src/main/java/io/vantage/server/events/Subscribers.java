@@ -130,7 +130,7 @@ public final class Subscribers implements AutoCloseable {
       }
       return seen;
     } catch (IllegalArgumentException e) {
-      throw cluster.isUpToDate() // Otherwise, this replica may not know all partitions yet.
+      throw cluster.isOperational() // Otherwise, this replica may not know all partitions yet.
           ? ApiException.badRequest(parameter, String.valueOf(e.getMessage()))
           : ApiException.unavailable(parameter + " " + e.getMessage());
     }

@@ -29,15 +29,15 @@ public final class Authenticator {
 
   private final Tokens tokens;
   private final Auditor audit;
-  private final BooleanSupplier isUpToDate;
+  private final BooleanSupplier isOperational;
 
   /**
-   * @param isUpToDate whether this replica knows which tokens have been revoked
+   * @param isOperational whether this replica knows which tokens have been revoked
    */
-  public Authenticator(Tokens tokens, Auditor audit, BooleanSupplier isUpToDate) {
+  public Authenticator(Tokens tokens, Auditor audit, BooleanSupplier isOperational) {
     this.tokens = tokens;
     this.audit = audit;
-    this.isUpToDate = isUpToDate;
+    this.isOperational = isOperational;
   }
 
   public Tokens tokens() {
@@ -119,7 +119,7 @@ public final class Authenticator {
     }
     Optional<Token> found = tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip()));
     if (found.filter(token -> token.kind() == TokenKind.FILE).isEmpty()
-        && !isUpToDate.getAsBoolean()) {
+        && !isOperational.getAsBoolean()) {
       throw ApiException.unavailable(
           "this replica admits only the administrator's token until it is up to date");
     }

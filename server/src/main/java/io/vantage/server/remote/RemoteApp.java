@@ -52,7 +52,7 @@ final class RemoteApp {
     }
 
     @Override
-    public boolean takesAllPackets() {
+    public boolean isFallbackPacketHandler() {
       return lease.subscription().late();
     }
 

@@ -218,7 +218,7 @@ public final class RemoteApps implements AutoCloseable {
     RemoteApp app = running.get(lease.app());
     if (app != null
         && !app.stopped
-        && app.descriptor.takesAllPackets() == lease.subscription().late()) {
+        && app.descriptor.isFallbackPacketHandler() == lease.subscription().late()) {
       app.renew(lease);
       return;
     }
@@ -299,8 +299,8 @@ public final class RemoteApps implements AutoCloseable {
         : subscriber.offer(offer.packet(), offer.timeoutNanos());
   }
 
-  CompletableFuture<byte[]> request(ReplicaId to, RemoteMessage message, Duration deadline) {
-    return cluster.messaging().request(to, SUBJECT, RemoteMessage.CODEC.encode(message), deadline);
+  CompletableFuture<byte[]> request(ReplicaId to, RemoteMessage message, Duration timeout) {
+    return cluster.messaging().request(to, SUBJECT, RemoteMessage.CODEC.encode(message), timeout);
   }
 
   private CompletableFuture<byte[]> onMessage(ReplicaId from, byte[] bytes) {

@@ -153,7 +153,7 @@ public final class RestServer implements AutoCloseable {
     AuditLog auditLog = new AuditLog(cluster, settings.dataDirectory());
     Auditor auditor = new Auditor(auditLog, cluster.local());
     Tokens tokens = new Tokens(state.network(), identity::token, Clock.systemUTC());
-    Authenticator authenticator = new Authenticator(tokens, auditor, cluster::isUpToDate);
+    Authenticator authenticator = new Authenticator(tokens, auditor, cluster::isOperational);
     authenticator.register(routes);
     WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
     PacketSocket.register(routes, state, apps.remote);

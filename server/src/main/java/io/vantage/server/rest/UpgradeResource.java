@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
 
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.network.Network;
 import io.vantage.network.Upgrade;
@@ -18,17 +18,18 @@ record UpgradeResource(Cluster cluster, Network network) implements UpgradeApi {
 
   @Override
   public UpgradeResponse getUpgrade() {
-    Map<ReplicaId, Level> levels = cluster.supportedLevels().join();
-    boolean canRise = cluster.level().isBelow(Level.SUPPORTED);
+    Map<ReplicaId, FeatureLevel> levels = cluster.supportedLevels().join();
+    boolean canRise = cluster.level().isBelow(FeatureLevel.SUPPORTED);
     return new UpgradeResponse(
         cluster.level().number(),
-        Level.SUPPORTED.number(),
+        FeatureLevel.SUPPORTED.number(),
         Upgrade.isHeld(cluster, network.view()),
         Upgrade.obstacle(cluster, levels, false).filter(why -> canRise),
         cluster.ids().stream()
             .map(
                 id ->
-                    new SupportedLevel(id, Optional.ofNullable(levels.get(id)).map(Level::number)))
+                    new SupportedLevel(
+                        id, Optional.ofNullable(levels.get(id)).map(FeatureLevel::number)))
             .toList());
   }
 

@@ -1,5 +1,5 @@
 /**
  * What users ask of a switch directly, past the replicated state, through whichever replica can
- * reach the switch (record 46).
+ * reach the switch (ADR 46).
  */
 package io.vantage.server.switches;

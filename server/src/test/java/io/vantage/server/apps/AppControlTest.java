@@ -75,8 +75,8 @@ class AppControlTest {
     }
 
     @Override
-    public CompletableFuture<Void> await(Receipt receipt, Duration deadline) {
-      return caughtUp.thenCompose(done -> network.await(receipt, deadline));
+    public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
+      return caughtUp.thenCompose(done -> network.await(receipt, timeout));
     }
   }
 

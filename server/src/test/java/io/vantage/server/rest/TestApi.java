@@ -287,8 +287,8 @@ public final class TestApi implements AutoCloseable {
       }
 
       @Override
-      public CompletableFuture<Void> await(Receipt receipt, Duration deadline) {
-        return network.await(receipt, deadline);
+      public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
+        return network.await(receipt, timeout);
       }
     };
   }

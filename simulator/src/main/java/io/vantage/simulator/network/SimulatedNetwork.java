@@ -192,14 +192,14 @@ public class SimulatedNetwork<A> implements AutoCloseable {
       return TimeUnit.NANOSECONDS.toMicros(left - now);
     }
 
-    /** Sends a request, and returns the response. Fails at the deadline. */
+    /** Sends a request, and returns the response. Fails at the timeout. */
     public CompletableFuture<byte[]> request(
-        A to, String subject, byte[] payload, Duration deadline) {
+        A to, String subject, byte[] payload, Duration timeout) {
       if (!isUp()) {
         return CompletableFuture.failedFuture(new ConnectException(id + " has left the network"));
       }
       CompletableFuture<byte[]> response =
-          new CompletableFuture<byte[]>().orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
+          new CompletableFuture<byte[]>().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
       if (filter.passes(id, to, subject, false, payload)) {
         Node known = nodes.get(to);
         deliver(

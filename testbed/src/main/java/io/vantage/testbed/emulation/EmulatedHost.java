@@ -87,7 +87,7 @@ public final class EmulatedHost {
    *
    * @return a future that completes with the reply, or with a {@link TimeoutException}
    */
-  public CompletableFuture<Void> ping(InetAddress to, Duration deadline) {
+  public CompletableFuture<Void> ping(InetAddress to, Duration timeout) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     loop.execute(
         () ->
@@ -100,7 +100,7 @@ public final class EmulatedHost {
                   pings.put(sequence, answer);
                   send(echo(ECHO_REQUEST, known, to, sequence));
                 }));
-    return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -110,7 +110,7 @@ public final class EmulatedHost {
    * @return a future that completes with the next reply for that address, or with a {@link
    *     TimeoutException}
    */
-  public CompletableFuture<Void> requestArp(InetAddress to, Duration deadline) {
+  public CompletableFuture<Void> requestArp(InetAddress to, Duration timeout) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     loop.execute(
         () -> {
@@ -118,7 +118,7 @@ public final class EmulatedHost {
           arpRequests.put(to, answer);
           send(Frames.arpRequest(mac, address, to, 0));
         });
-    return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Announces this host with an ARP reply to the controller, which avoids a broadcast. */
@@ -131,7 +131,7 @@ public final class EmulatedHost {
    *
    * @return a future that completes when the packet arrives, or with a {@link TimeoutException}
    */
-  CompletableFuture<Void> sendTestPacket(EmulatedHost to, TestTraffic traffic, Duration deadline) {
+  CompletableFuture<Void> sendTestPacket(EmulatedHost to, TestTraffic traffic, Duration timeout) {
     CompletableFuture<Void> arrival = new CompletableFuture<>();
     long tag = NEXT_TAG.incrementAndGet();
     to.expected.put(tag, arrival);
@@ -142,7 +142,7 @@ public final class EmulatedHost {
         };
     loop.execute(() -> resolve(to.address, arrival, 0, sending));
     return arrival
-        .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete((done, late) -> to.expected.remove(tag));
   }
 

@@ -138,10 +138,9 @@ public class MininetNetwork implements LabNetwork {
     return read(COMMAND_TIMEOUT);
   }
 
-  private JsonNode read(Duration deadline) {
+  private JsonNode read(Duration timeout) {
     try {
-      String line =
-          reader.submit(answers::readLine).get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+      String line = reader.submit(answers::readLine).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       if (line == null) {
         throw new IllegalStateException("Mininet ended: " + endOfLog());
       }
@@ -150,7 +149,7 @@ public class MininetNetwork implements LabNetwork {
       return answer;
     } catch (TimeoutException e) {
       throw new IllegalStateException(
-          "Mininet did not answer within " + deadline.toSeconds() + " s", e);
+          "Mininet did not answer within " + timeout.toSeconds() + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);

@@ -102,7 +102,7 @@ public final class SimulatedReplica {
   }
 
   public boolean isReady() {
-    return started && controller.cluster().isUpToDate();
+    return started && controller.cluster().isOperational();
   }
 
   public Controller controller() {
@@ -152,9 +152,9 @@ public final class SimulatedReplica {
         new Transport.Endpoint() {
           @Override
           public CompletableFuture<byte[]> request(
-              ReplicaId to, String subject, byte[] payload, Duration deadline) {
+              ReplicaId to, String subject, byte[] payload, Duration timeout) {
             return inner
-                .request(to, subject, payload, deadline)
+                .request(to, subject, payload, timeout)
                 .whenCompleteAsync((answer, error) -> {}, wire);
           }
 

@@ -20,8 +20,8 @@ public final class SimulatedTransport extends SimulatedNetwork<ReplicaId> implem
     return new Endpoint() {
       @Override
       public CompletableFuture<byte[]> request(
-          ReplicaId to, String subject, byte[] payload, Duration deadline) {
-        return node.request(to, subject, payload, deadline);
+          ReplicaId to, String subject, byte[] payload, Duration timeout) {
+        return node.request(to, subject, payload, timeout);
       }
 
       @Override

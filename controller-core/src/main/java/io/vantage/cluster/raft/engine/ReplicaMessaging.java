@@ -110,10 +110,10 @@ public final class ReplicaMessaging
 
   @Override
   public CompletableFuture<byte[]> request(
-      ReplicaId to, String subject, byte[] payload, Duration deadline) {
+      ReplicaId to, String subject, byte[] payload, Duration timeout) {
     return to.equals(settings.local())
-        ? receive(to, USER + subject, payload).copy().orTimeout(deadline.toMillis(), MILLISECONDS)
-        : requestInternal(to, USER + subject, payload, deadline);
+        ? receive(to, USER + subject, payload).copy().orTimeout(timeout.toMillis(), MILLISECONDS)
+        : requestInternal(to, USER + subject, payload, timeout);
   }
 
   @Override
@@ -130,13 +130,13 @@ public final class ReplicaMessaging
   }
 
   public CompletableFuture<byte[]> requestInternal(
-      ReplicaId to, String subject, byte[] payload, Duration deadline) {
+      ReplicaId to, String subject, byte[] payload, Duration timeout) {
     Transport.Endpoint open = endpoint;
     if (open == null) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("the cluster has not been started"));
     }
-    return open.request(to, subject, payload, deadline);
+    return open.request(to, subject, payload, timeout);
   }
 
   @Override
@@ -151,7 +151,7 @@ public final class ReplicaMessaging
             EngineMembers.replicaOf(to),
             ENGINE + subject,
             encoder.apply(message),
-            timeout != null ? timeout : deadlineOf(subject))
+            timeout != null ? timeout : timeoutOf(subject))
         .thenApply(decoder);
   }
 
@@ -159,7 +159,7 @@ public final class ReplicaMessaging
    * Returns the timeout for an engine request. It is short for Raft's own requests, which are soon
    * retried, and longer for requests that wait for a commit.
    */
-  private Duration deadlineOf(String subject) {
+  private Duration timeoutOf(String subject) {
     return switch (subject.substring(subject.lastIndexOf('-') + 1)) {
       case "append", "configure" -> settings.timing().peer();
       case "vote", "poll" -> settings.timing().election();

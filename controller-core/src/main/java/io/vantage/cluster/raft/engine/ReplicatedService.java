@@ -14,8 +14,8 @@ import io.atomix.primitive.session.Session;
 import io.atomix.primitive.session.SessionId;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.IncompatibleUpdateException;
-import io.vantage.cluster.Level;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.StateMachine;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public class ReplicatedService implements PrimitiveService {
   volatile long stateIndex;
 
   /** The level of the state. Thread-safe. */
-  public volatile Level level = Level.FIRST;
+  public volatile FeatureLevel level = FeatureLevel.FIRST;
 
   /** The alarm for the last skipped update, or null if none was skipped. Thread-safe. */
   public volatile PartitionAlarm skipped;
@@ -87,7 +87,7 @@ public class ReplicatedService implements PrimitiveService {
   }
 
   /** Returns the update that raises the level. */
-  public static byte[] raise(Level level) {
+  public static byte[] raise(FeatureLevel level) {
     return Bytes.concat(RAISE_PREFIX, new byte[] {(byte) level.number()});
   }
 
@@ -103,7 +103,7 @@ public class ReplicatedService implements PrimitiveService {
   public Optional<String> validate(byte[] update) {
     try {
       if (isRaise(update)) {
-        new Level(update[RAISE_PREFIX.length]).requireSupported();
+        new FeatureLevel(update[RAISE_PREFIX.length]).requireSupported();
       } else {
         machine.check(update);
       }
@@ -113,7 +113,7 @@ public class ReplicatedService implements PrimitiveService {
     }
   }
 
-  private void enter(Level newLevel) {
+  private void enter(FeatureLevel newLevel) {
     machine.enter(newLevel);
     level = newLevel;
   }
@@ -181,7 +181,9 @@ public class ReplicatedService implements PrimitiveService {
   private Batch.Response.Result applyOne(long index, byte[] update) {
     try {
       if (isRaise(update)) {
-        enter(Comparators.max(level, new Level(update[RAISE_PREFIX.length]).requireSupported()));
+        enter(
+            Comparators.max(
+                level, new FeatureLevel(update[RAISE_PREFIX.length]).requireSupported()));
         return new Batch.Response.Result(true, new byte[0]);
       }
       return new Batch.Response.Result(true, machine.apply(index, term, timeMillis, update));
@@ -221,7 +223,7 @@ public class ReplicatedService implements PrimitiveService {
     if (stopped != null) {
       throw new IllegalStateException("stopped", stopped);
     }
-    Level atLevel = level;
+    FeatureLevel atLevel = level;
     long[] position = {stateIndex, stateTerm, timeMillis};
     SortedMap<String, LastBatch> lastBatches = new TreeMap<>(queues);
     StateMachine.Image image = machine.capture();
@@ -275,7 +277,7 @@ public class ReplicatedService implements PrimitiveService {
     }
   }
 
-  private void restore(Level snapshotLevel, java.io.DataInputStream in) throws IOException {
+  private void restore(FeatureLevel snapshotLevel, java.io.DataInputStream in) throws IOException {
     long index = in.readLong();
     long indexTerm = in.readLong();
     if (index > 0 && index == stateIndex && indexTerm == stateTerm) {

@@ -2,7 +2,7 @@ package io.vantage.cluster.raft.engine;
 
 import io.atomix.primitive.service.BackupInput;
 import io.atomix.primitive.service.BackupOutput;
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -17,7 +17,8 @@ import java.util.zip.CRC32;
 
 /**
  * Writes and reads a snapshot in the engine's buffers. A checksum over the chunks detects a
- * truncated snapshot. The first field is a magic number plus the {@link Level}. Sizes are in bytes.
+ * truncated snapshot. The first field is a magic number plus the {@link FeatureLevel}. Sizes are in
+ * bytes.
  *
  * <pre>{@code
  * mark 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
@@ -34,12 +35,12 @@ final class SnapshotFormat {
 
   /** Reads the content. It may stop before the end. */
   interface Reader {
-    void read(Level level, DataInputStream in) throws IOException;
+    void read(FeatureLevel level, DataInputStream in) throws IOException;
   }
 
   private SnapshotFormat() {}
 
-  static void write(BackupOutput output, Level level, Writer writer) {
+  static void write(BackupOutput output, FeatureLevel level, Writer writer) {
     output.writeInt(MAGIC + level.number());
     try (DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(new ChunkOutput(output), CHUNK))) {
@@ -55,7 +56,7 @@ final class SnapshotFormat {
       throw new IllegalStateException(
           "damaged snapshot: it starts with " + Integer.toHexString(magic));
     }
-    Level level = new Level(magic - MAGIC).requireSupported();
+    FeatureLevel level = new FeatureLevel(magic - MAGIC).requireSupported();
     try (DataInputStream in = new DataInputStream(new SequenceInputStream(new Chunks(input)))) {
       try {
         reader.read(level, in);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.atomix.primitive.service.impl.DefaultBackupInput;
 import io.atomix.primitive.service.impl.DefaultBackupOutput;
 import io.atomix.storage.buffer.HeapBuffer;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.IncompatibleUpdateException;
-import io.vantage.cluster.Level;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ class SnapshotFormatTest {
   void shouldNotTakeDamageForAnotherVersion() {
     HeapBuffer buffer = HeapBuffer.allocate(1024, 1 << 20);
     SnapshotFormat.write(
-        new DefaultBackupOutput(buffer, null), Level.FIRST, out -> out.writeInt(1));
+        new DefaultBackupOutput(buffer, null), FeatureLevel.FIRST, out -> out.writeInt(1));
     buffer.writeInt(CONTENT_AT, 2).rewind();
 
     assertThatThrownBy(

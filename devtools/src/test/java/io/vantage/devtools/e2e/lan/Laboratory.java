@@ -49,10 +49,10 @@ final class Laboratory implements AutoCloseable {
   }
 
   /** Takes the network down and has the cluster forget it; nothing of it may be left then. */
-  void forgetNetwork(Duration deadline) {
+  void forgetNetwork(Duration timeout) {
     network.ifPresent(Mininet::close);
     network = Optional.empty();
-    SharedReplicas.forgetNetwork(cluster, deadline);
+    SharedReplicas.forgetNetwork(cluster, timeout);
   }
 
   ClusterProcesses cluster() {
@@ -97,13 +97,13 @@ final class Laboratory implements AutoCloseable {
    * Waits until every replica knows that every switch has its master, and every link, in both
    * directions.
    */
-  void awaitTopology(Duration deadline) {
+  void awaitTopology(Duration timeout) {
     LabNetwork.Size size = network().size();
     for (int i = 0; i < cluster.replicas().size(); i++) {
       int replica = i;
       ClusterProcesses.await(
           size + " to be known at " + cluster.replicas().get(i).id(),
-          deadline,
+          timeout,
           () ->
               connectedSwitches(replica) == size.switches()
                   && list(replica, "links").size() == 2 * size.links());
@@ -123,10 +123,9 @@ final class Laboratory implements AutoCloseable {
    *
    * @param clues returns details for the error message
    */
-  static void await(
-      String what, Duration deadline, Callable<Boolean> condition, Callable<?> clues) {
+  static void await(String what, Duration timeout, Callable<Boolean> condition, Callable<?> clues) {
     try {
-      ClusterProcesses.await(what, deadline, condition);
+      ClusterProcesses.await(what, timeout, condition);
     } catch (IllegalStateException e) {
       Object told;
       try {

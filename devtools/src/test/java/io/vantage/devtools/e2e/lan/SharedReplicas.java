@@ -144,10 +144,10 @@ final class SharedReplicas {
   }
 
   /** Has the cluster forget a network that is gone; nothing of it may be left then. */
-  static void forgetNetwork(ClusterProcesses cluster, Duration deadline) {
+  static void forgetNetwork(ClusterProcesses cluster, Duration timeout) {
     ClusterProcesses.await(
         "all switches to go",
-        deadline,
+        timeout,
         () -> {
           for (JsonNode sw : list(cluster, "switches")) {
             if (sw.path("connected").asBoolean()) {
@@ -158,7 +158,7 @@ final class SharedReplicas {
         });
     ClusterProcesses.await(
         "nothing to be left of the network",
-        deadline,
+        timeout,
         () -> {
           for (JsonNode sw : list(cluster, "switches")) {
             cluster.rest().delete(0, "/api/v1/switches/" + sw.path("id").asText());

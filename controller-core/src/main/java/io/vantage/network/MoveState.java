@@ -23,28 +23,28 @@ import java.util.List;
  * <p>Snapshots contain these records directly, except that {@link Staged} is stored as {@link
  * Snapshots.Staged}.
  */
-sealed interface MigrationState {
+sealed interface MoveState {
   DatapathId dpid();
 
   /** Returns the newest move that this partition knows to have begun or ended. */
   long move();
 
   /** The switch belongs to this partition. If it has never been moved, the move is 0. */
-  record Held(DatapathId dpid, long move) implements MigrationState {}
+  record Held(DatapathId dpid, long move) implements MoveState {}
 
   /**
    * The switch is about to leave, and its state no longer changes.
    *
    * @param generation the last generation ID that a role request may have carried before the freeze
    */
-  record Frozen(DatapathId dpid, long move, long generation) implements MigrationState {}
+  record Frozen(DatapathId dpid, long move, long generation) implements MoveState {}
 
   /**
    * The switch's state is being copied to this partition.
    *
    * @param parts the parts of the newest attempt that have arrived. There is at least one.
    */
-  record Staged(DatapathId dpid, long move, List<StageSwitch> parts) implements MigrationState {
+  record Staged(DatapathId dpid, long move, List<StageSwitch> parts) implements MoveState {
     long attempt() {
       return parts.get(0).attempt();
     }
@@ -60,5 +60,5 @@ sealed interface MigrationState {
   }
 
   /** The switch has left, or did not arrive. */
-  record Gone(DatapathId dpid, long move) implements MigrationState {}
+  record Gone(DatapathId dpid, long move) implements MoveState {}
 }

@@ -1,6 +1,6 @@
 package io.vantage.cluster.raft;
 
-import io.vantage.cluster.Level;
+import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
@@ -13,10 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Raises the {@link Level} where no operator has to decide. A new cluster starts at the highest
- * level that its members support, and data partitions follow the system partition. Thread-safe.
+ * Raises the {@link FeatureLevel} where no operator has to decide. A new cluster starts at the
+ * highest level that its members support, and data partitions follow the system partition.
+ * Thread-safe.
  */
-final class LevelUpdater {
+final class FeatureLevelUpdater {
   private static final String SUBJECT = "level";
   private static final Duration STARTUP_INTERVAL = Duration.ofMillis(20);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -24,9 +25,9 @@ final class LevelUpdater {
   private final AtomixCluster cluster;
   private final Set<PartitionId> raising = ConcurrentHashMap.newKeySet();
 
-  LevelUpdater(AtomixCluster cluster) {
+  FeatureLevelUpdater(AtomixCluster cluster) {
     this.cluster = cluster;
-    byte[] supported = {(byte) Level.SUPPORTED.number()};
+    byte[] supported = {(byte) FeatureLevel.SUPPORTED.number()};
     cluster.messaging.handleInternal(
         SUBJECT, (from, request) -> CompletableFuture.completedFuture(supported));
   }
@@ -37,7 +38,7 @@ final class LevelUpdater {
    */
   void check() {
     AtomixPartition system = cluster.engine(PartitionId.SYSTEM);
-    if (system.replica.rejoin.founded && system.level().isBelow(Level.SUPPORTED)) {
+    if (system.replica.rejoin.founded && system.level().isBelow(FeatureLevel.SUPPORTED)) {
       raise(system, () -> supported().thenApply(all -> Collections.min(all.values())));
     }
     for (AtomixPartition log : cluster.partitions.values()) {
@@ -45,7 +46,7 @@ final class LevelUpdater {
         raise(log, () -> CompletableFuture.completedFuture(system.level()));
       }
     }
-    system.thread.schedule(cluster.isUpToDate() ? INTERVAL : STARTUP_INTERVAL, this::check);
+    system.thread.schedule(cluster.isOperational() ? INTERVAL : STARTUP_INTERVAL, this::check);
   }
 
   /**
@@ -55,15 +56,19 @@ final class LevelUpdater {
   CompletableFuture<Boolean> awaitInitialization() {
     boolean isNew = cluster.engine(PartitionId.SYSTEM).replica.rejoin.founded;
     return Async.until(
-        () -> !isNew || cluster.partitions.values().stream().allMatch(LevelUpdater::isInitialized),
+        () ->
+            !isNew
+                || cluster.partitions.values().stream()
+                    .allMatch(FeatureLevelUpdater::isInitialized),
         INTERVAL);
   }
 
   private static boolean isInitialized(AtomixPartition partition) {
-    return partition.replica.voters.hasClusterId() && !partition.level().isBelow(Level.SUPPORTED);
+    return partition.replica.voters.hasClusterId()
+        && !partition.level().isBelow(FeatureLevel.SUPPORTED);
   }
 
-  private void raise(AtomixPartition log, Supplier<CompletableFuture<Level>> target) {
+  private void raise(AtomixPartition log, Supplier<CompletableFuture<FeatureLevel>> target) {
     if (log.isSettledLeader() && raising.add(log.id())) {
       var unused =
           target.get().thenCompose(log::raise).whenComplete((done, e) -> raising.remove(log.id()));
@@ -73,18 +78,18 @@ final class LevelUpdater {
   /**
    * Returns the highest supported level of this replica and of every other replica that responds.
    */
-  CompletableFuture<Map<ReplicaId, Level>> supported() {
-    Map<ReplicaId, Level> levels = new ConcurrentHashMap<>();
-    levels.put(cluster.local(), Level.SUPPORTED);
+  CompletableFuture<Map<ReplicaId, FeatureLevel>> supported() {
+    Map<ReplicaId, FeatureLevel> levels = new ConcurrentHashMap<>();
+    levels.put(cluster.local(), FeatureLevel.SUPPORTED);
     return Async.allOf(cluster.others().stream().map(id -> requestLevel(id, levels)).toList())
         .thenApply(all -> Map.copyOf(levels));
   }
 
-  private CompletableFuture<?> requestLevel(ReplicaId other, Map<ReplicaId, Level> levels) {
+  private CompletableFuture<?> requestLevel(ReplicaId other, Map<ReplicaId, FeatureLevel> levels) {
     return cluster
         .messaging
         .requestInternal(other, SUBJECT, new byte[0], INTERVAL)
-        .thenAccept(response -> levels.put(other, new Level(response[0])))
+        .thenAccept(response -> levels.put(other, new FeatureLevel(response[0])))
         .exceptionally(error -> null);
   }
 }

@@ -12,18 +12,18 @@ import static com.google.common.base.Preconditions.checkArgument;
  * <p>A release that changes updates or their storage adds a level. It must also keep the behaviour
  * of at least the two previous levels.
  */
-public record Level(int number) implements Comparable<Level> {
+public record FeatureLevel(int number) implements Comparable<FeatureLevel> {
   /** The level at which every log starts. It is the level of release 1.0. */
-  public static final Level FIRST = new Level(1);
+  public static final FeatureLevel FIRST = new FeatureLevel(1);
 
   /** The highest level that this release supports. */
-  public static final Level SUPPORTED = new Level(1);
+  public static final FeatureLevel SUPPORTED = new FeatureLevel(1);
 
-  public Level {
+  public FeatureLevel {
     checkArgument(number >= 1 && number <= 100, "level must be 1..100, not %s", number);
   }
 
-  public boolean isBelow(Level other) {
+  public boolean isBelow(FeatureLevel other) {
     return number < other.number;
   }
 
@@ -32,7 +32,7 @@ public record Level(int number) implements Comparable<Level> {
    *
    * @throws IncompatibleUpdateException if this release is too old for the level
    */
-  public Level requireSupported() {
+  public FeatureLevel requireSupported() {
     if (SUPPORTED.isBelow(this)) {
       throw new IncompatibleUpdateException(
           "the cluster is at %s, but this release supports only %s. Upgrade this replica"
@@ -42,7 +42,7 @@ public record Level(int number) implements Comparable<Level> {
   }
 
   @Override
-  public int compareTo(Level other) {
+  public int compareTo(FeatureLevel other) {
     return Integer.compare(number, other.number);
   }
 
