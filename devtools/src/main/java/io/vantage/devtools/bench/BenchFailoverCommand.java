@@ -1,5 +1,6 @@
 package io.vantage.devtools.bench;
 
+import io.vantage.model.DatapathId;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.LocalClusterPlan;
@@ -89,10 +90,10 @@ public final class BenchFailoverCommand extends LocalCommand {
             new ClusterProcesses(directory == null ? scratch.path() : directory, plan);
         EmulatedNetwork network =
             new EmulatedNetwork(Topologies.of("ring,6"), cluster.controllers())) {
-      List<String> switches = cluster.awaitNetwork(network.size());
+      List<DatapathId> switches = cluster.awaitNetwork(network.size());
       err().println("ping loss before: " + network.pingAll().lossPercent() + " %");
       ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, CLIENTS, PAUSE)) {
+      try (CommandLoad load = new CommandLoad(cluster.clients(), switches, CLIENTS, PAUSE)) {
         List<LongestGap> gaps = startArpRequests(network.hosts(), timer);
         for (int i = 0; i < rounds; i++) {
           kill(i, cluster, load, gaps);

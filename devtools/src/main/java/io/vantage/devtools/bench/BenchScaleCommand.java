@@ -3,6 +3,10 @@ package io.vantage.devtools.bench;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.FlowApi.Wait;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.cluster.ReplicaProcess;
@@ -214,13 +218,13 @@ public final class BenchScaleCommand extends LocalCommand {
     AtomicInteger next = new AtomicInteger();
     Callable<Void> client =
         () -> {
-          for (int i = next.getAndIncrement(); i * each < rules; i = next.getAndIncrement()) {
-            String path = "/api/v1/switches/" + (i % switches + 1) + "/flows?wait=ADDED";
-            List<?> body =
-                IntStream.range(i * each, Math.min((i + 1) * each, rules))
-                    .mapToObj(CommandLoad::numberedRule)
-                    .toList();
-            while (!post(i % REPLICAS, path, body)) {
+          for (int i = next.getAndIncrement();
+              i * each < rules && !Thread.currentThread().isInterrupted();
+              i = next.getAndIncrement()) {
+            DatapathId dpid = new DatapathId(i % switches + 1);
+            List<FlowRule> part =
+                CommandLoad.numberedRules(dpid, i * each, Math.min((i + 1) * each, rules));
+            while (!tryToAdd(i % REPLICAS, part)) {
               TimeUnit.SECONDS.sleep(1);
             }
           }
@@ -237,10 +241,11 @@ public final class BenchScaleCommand extends LocalCommand {
     return stages.await(ADDED, baseRules + rules) - baseRules;
   }
 
-  private boolean post(int replica, String path, List<?> body) {
+  private boolean tryToAdd(int replica, List<FlowRule> part) {
     try {
-      return stages.cluster.rest().post(replica, path, body) != null;
-    } catch (IOException e) {
+      CommandLoad.addRules(stages.cluster.clients().get(replica), part, Optional.of(Wait.ADDED));
+      return true;
+    } catch (ApiException e) {
       if (!Thread.currentThread().isInterrupted()) {
         stages.note("a request failed: " + e);
       }

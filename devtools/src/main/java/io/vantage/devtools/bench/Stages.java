@@ -1,11 +1,15 @@
 package io.vantage.devtools.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.MetricsApi;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** Runs the stages of a benchmark under a common deadline, and reports the cost of each stage. */
 final class Stages {
@@ -125,16 +130,28 @@ final class Stages {
     long minimum = Long.MAX_VALUE;
     for (int replica = 0; replica < cluster.replicas().size(); replica++) {
       try {
-        Map<String, Double> metrics = cluster.rest().metrics(replica);
+        Map<String, Double> metrics = metrics(replica);
         Maps.filterKeys(metrics, name -> name.startsWith("vantage_term{"))
             .forEach((name, term) -> terms.merge(name, term, Math::max));
         minimum = Math.min(minimum, metrics.get(metric).longValue());
-      } catch (IOException e) {
+      } catch (ApiException e) {
         note("r" + (replica + 1) + " did not answer: " + e);
         minimum = 0;
       }
     }
     return minimum;
+  }
+
+  /** Returns a replica's metrics by their names with labels, such as {@code a_b{c="d"}}. */
+  private Map<String, Double> metrics(int replica) {
+    byte[] text = cluster.api(replica, MetricsApi.class).getMetrics().bytes();
+    return new String(text, UTF_8)
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .collect(
+            Collectors.toMap(
+                line -> line.substring(0, line.lastIndexOf(' ')),
+                line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1))));
   }
 
   long await(String metric, long goal) {

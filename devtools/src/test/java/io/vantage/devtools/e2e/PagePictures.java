@@ -1,5 +1,6 @@
 package io.vantage.devtools.e2e;
 
+import io.vantage.model.DatapathId;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.RelayAddresses;
@@ -42,11 +43,11 @@ class PagePictures {
         ClusterProcesses cluster =
             new ClusterProcesses(directory.resolve("cluster"), plan.throughRelay());
         EmulatedNetwork network = new EmulatedNetwork(topology, emulator::controllers)) {
-      List<String> switches = cluster.awaitNetwork(network.size());
+      List<DatapathId> switches = cluster.awaitNetwork(network.size());
       EmulatedPings pings = new EmulatedPings(network, Duration.ofSeconds(1));
       cluster.setStrategy("vantage");
       try (CommandLoad load =
-              new CommandLoad(cluster.rest(), switches, REPLICAS, Duration.ofMillis(250));
+              new CommandLoad(cluster.clients(), switches, REPLICAS, Duration.ofMillis(250));
           Browser browser =
               new Browser(Files.createDirectory(directory.resolve("browser")), 1600, 900)) {
         take(cluster, browser);

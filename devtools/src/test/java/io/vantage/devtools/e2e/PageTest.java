@@ -3,14 +3,25 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
 import io.vantage.seer.elector.ManualTransfers;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppApi.AppStateRequest;
+import io.vantage.server.api.AppApi.RunState;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.ReplicaApi;
+import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.TopologyApi.HostResponse;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.RelayAddresses;
+import io.vantage.server.text.MatchText;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -29,6 +40,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -97,7 +109,8 @@ class PageTest {
         "hosts",
         TIMEOUT,
         () -> {
-          if (cluster.rest().get(replica, "/api/v1/hosts").path("hosts").size() == SWITCHES) {
+          if (cluster.api(replica, TopologyApi.class).listHosts(Optional.empty()).size()
+              == SWITCHES) {
             return true;
           }
           CompletableFuture<?>[] pings = new CompletableFuture<?>[hosts.size()];
@@ -221,7 +234,7 @@ class PageTest {
   }
 
   @Test
-  void shouldTraceAPacketToTheRuleThatDropsIt() throws IOException {
+  void shouldTraceAPacketToTheRuleThatDropsIt() {
     openPage(1, "#tab=trace");
     PageMap map = new PageMap(browser, TIMEOUT);
     browser.click("#trace-from");
@@ -234,16 +247,19 @@ class PageTest {
     map.awaitColour("path");
     assertThat(map.has("bad")).isFalse();
 
-    Map<String, String> rule =
-        Map.of("match", "tcp,tcp_dst=80", "actions", "drop", "owner", "wall");
-    cluster.rest().post(1, "/api/v1/switches/6/flows", rule);
+    FlowRule drop =
+        FlowRule.on(new DatapathId(6))
+            .match(MatchText.parse("tcp,tcp_dst=80"))
+            .owner("wall")
+            .build();
+    CommandLoad.addRules(cluster.clients().get(1), List.of(drop), Optional.empty());
     try {
       awaitText("trace-verdict", "The packet is lost at Denver");
       awaitText(
           "trace-result", "On the switches: . lost.*Sunnyvale.*Denver.*wall.*tcp_dst=80 . drop");
       map.awaitColour("bad");
     } finally {
-      cluster.rest().delete(1, "/api/v1/flows?owner=wall");
+      cluster.api(1, FlowApi.class).removeFlows(Optional.of("wall"), Optional.empty());
     }
   }
 
@@ -271,7 +287,7 @@ class PageTest {
   }
 
   @Test
-  void shouldMoveALeaderByAClickAndSayWhatCameOfIt() throws IOException {
+  void shouldMoveALeaderByAClickAndSayWhatCameOfIt() {
     openPage(0, "#tab=cluster");
 
     int to = moveByClicks();
@@ -308,25 +324,25 @@ class PageTest {
   }
 
   @Test
-  void shouldSayWhichReplicaIsDrained() throws IOException {
+  void shouldSayWhichReplicaIsDrained() {
     openPage(0, "#tab=cluster");
     // Not the leader of p1, which other tests move.
     String id = cluster.replicas().get((cluster.leaderOf("p1", 0) + 1) % 3).id();
-    String drain = "/api/v1/replicas/" + id + "/drain";
+    ReplicaApi replicas = cluster.api(0, ReplicaApi.class);
 
-    cluster.rest().put(0, drain, Map.of());
+    replicas.drainReplica(new ReplicaId(id));
     try {
       browser.await(
           "the drained replica",
           TIMEOUT,
           "document.getElementById('replicas').textContent.includes('(drained)')");
     } finally {
-      cluster.rest().delete(0, drain);
+      replicas.undrainReplica(new ReplicaId(id));
     }
   }
 
   @Test
-  void shouldChangeAnEmulatedDelay() throws IOException {
+  void shouldChangeAnEmulatedDelay() {
     openPage(0, "#tab=seer");
     browser.await(
         "the emulated network", TIMEOUT, "document.querySelectorAll('#wan tbody tr').length === 3");
@@ -353,7 +369,7 @@ class PageTest {
   }
 
   /** Milliseconds, as any replica tells. */
-  private static double addedAtR2() throws IOException {
+  private static double addedAtR2() {
     WanApi wan = new ApiClient(List.of(RelayAddresses.CONTROL_URL), TIMEOUT).of(WanApi.class);
     return wan.status().replicas().get(1).extraMs();
   }
@@ -421,12 +437,10 @@ class PageTest {
   }
 
   @Test
-  void shouldInstallAPathBetweenHostsAndRemoveIt() throws IOException {
+  void shouldInstallAPathBetweenHostsAndRemoveIt() {
     awaitHosts(1);
-    JsonNode hosts = cluster.rest().get(1, "/api/v1/hosts").path("hosts");
-    String ends =
-        "#from=%s&to=%s"
-            .formatted(hosts.path(0).path("mac").asText(), hosts.path(9).path("mac").asText());
+    List<HostResponse> hosts = cluster.api(1, TopologyApi.class).listHosts(Optional.empty());
+    String ends = "#from=%s&to=%s".formatted(hosts.get(0).mac(), hosts.get(9).mac());
     openPage(1, ends);
 
     browser.click("#path-install");
@@ -476,13 +490,12 @@ class PageTest {
   }
 
   @Test
-  void shouldWarnOfSettingsThatDoNotFitTheNetwork() throws IOException {
+  void shouldWarnOfSettingsThatDoNotFitTheNetwork() {
     ObjectNode settings = JsonNodeFactory.instance.objectNode();
     settings.putArray("mirrors").add("switch=99 port=1 to=2");
-    cluster.rest().put(2, "/api/v1/apps/mirror/settings", settings);
-    cluster
-        .rest()
-        .put(2, "/api/v1/apps/mirror/state", settings.objectNode().put("state", "running"));
+    AppApi apps = cluster.api(2, AppApi.class);
+    apps.putSettingsOfApp("mirror", settings);
+    apps.setStateOfApp("mirror", new AppStateRequest(RunState.RUNNING));
     try {
       openPage(2, "");
 
@@ -491,9 +504,7 @@ class PageTest {
           TIMEOUT,
           "document.getElementById('apps').textContent.includes('there is no switch')");
     } finally {
-      cluster
-          .rest()
-          .put(2, "/api/v1/apps/mirror/state", settings.objectNode().put("state", "stopped"));
+      apps.setStateOfApp("mirror", new AppStateRequest(RunState.STOPPED));
     }
   }
 
@@ -531,7 +542,7 @@ class PageTest {
   /** The last one: where it leaves the leaders would surprise the others. */
   @Test
   @Order(Integer.MAX_VALUE)
-  void shouldMeasureFarReplicasAndLeadAwayFromADelayedOneWithoutLoss() throws IOException {
+  void shouldMeasureFarReplicasAndLeadAwayFromADelayedOneWithoutLoss() {
     browser.open("about:blank");
     emulator.wan().reset();
     // Otherwise SEER would leave the leader that was chosen by a click in place.
@@ -540,8 +551,9 @@ class PageTest {
     // Without a load: what a busy machine adds is no distance.
     awaitRtt(2 * sites.delaysTo(places)[0][1]);
 
-    List<String> switches = List.of("0000000000000001", "0000000000000002", "0000000000000003");
-    try (CommandLoad load = new CommandLoad(cluster.rest(), switches, 3, Duration.ofMillis(40))) {
+    List<DatapathId> switches = List.of(new DatapathId(1), new DatapathId(2), new DatapathId(3));
+    try (CommandLoad load =
+        new CommandLoad(cluster.clients(), switches, 3, Duration.ofMillis(40))) {
       int delayed = cluster.leaderOf("p1", 0);
       emulator.wan().delay(delayed, 150);
       ClusterProcesses.await(
@@ -565,8 +577,11 @@ class PageTest {
         "r1 to measure " + expectedMillis + " ms to r2",
         TIMEOUT,
         () -> {
-          JsonNode replicas = cluster.rest().get(0, "/api/v1/seer").path("replicas");
-          double measured = replicas.path(0).path("replicaRttMs").path("r2").asDouble();
+          double measured =
+              cluster.api(0, SeerApi.class).getSeer().replicas().stream()
+                  .findFirst()
+                  .flatMap(first -> first.replicaRttMs().getOrDefault("r2", Optional.empty()))
+                  .orElse(0.0);
           // What a busy machine adds is no distance, but more than some milliseconds.
           return measured > expectedMillis * 0.98 && measured < expectedMillis * 2 + 10;
         });

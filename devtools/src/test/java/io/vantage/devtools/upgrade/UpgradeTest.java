@@ -4,15 +4,25 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.AlarmApi;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.HealthApi;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PartitionApi.ComparisonResponse;
+import io.vantage.server.api.ReplicaApi;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.UpgradeApi;
 import io.vantage.server.cli.cluster.ReplicaProcess;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
-import io.vantage.testbed.lab.RestClient;
 import io.vantage.testbed.topology.Topologies;
 import java.io.File;
 import java.io.IOException;
@@ -20,7 +30,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +50,7 @@ class UpgradeTest {
   @TempDir private Path directory;
   @TempDir private Path nextClasses;
   private List<LocalReplica> replicas;
-  private RestClient rest;
+  private List<ApiClient> clients;
 
   @AfterEach
   void killReplicas() {
@@ -54,7 +63,7 @@ class UpgradeTest {
     replicas =
         new LocalCluster(directory)
             .setUp(new LocalClusterPlan(3, 2, List.of("forwarding"), "text"));
-    rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), TIMEOUT);
+    clients = replicas.stream().map(each -> new ApiClient(List.of(each.url()), TIMEOUT)).toList();
     for (LocalReplica replica : replicas) {
       start(replica, Release.CURRENT);
     }
@@ -65,51 +74,56 @@ class UpgradeTest {
             .toList();
     try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4"), controllers)) {
       ClusterProcesses.await("switches", TIMEOUT, () -> switches().size() == 4);
-      try (CommandLoad load = new CommandLoad(rest, switches(), 2, Duration.ofMillis(20))) {
+      try (CommandLoad load = new CommandLoad(clients, switches(), 2, Duration.ofMillis(20))) {
         replace(0, Release.NEXT, load);
-        assertThatThrownBy(() -> rest.post(0, "/api/v1/upgrade/finish", Map.of()))
-            .hasMessageContainingAll("409", "r2 still runs an older release");
+        assertThatThrownBy(() -> api(0, UpgradeApi.class).finishUpgrade(false))
+            .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(409))
+            .hasMessageContaining("r2 still runs an older release");
         replace(1, Release.NEXT, load);
         replace(0, Release.CURRENT, load);
         replace(2, Release.NEXT, load);
         replace(0, Release.NEXT, load);
-        assertThat(rest.get(0, "/api/v1/upgrade").path("level").asInt())
-            .isEqualTo(NextRelease.LEVEL - 1);
-        assertThat(rest.post(1, "/api/v1/upgrade/finish", Map.of()).path("level").asInt())
+        assertThat(api(0, UpgradeApi.class).getUpgrade().level()).isEqualTo(NextRelease.LEVEL - 1);
+        assertThat(api(1, UpgradeApi.class).finishUpgrade(false).level())
             .isEqualTo(NextRelease.LEVEL);
-        JsonNode compared = rest.post(2, "/api/v1/comparisons", Map.of());
+        List<ComparisonResponse> compared = api(2, PartitionApi.class).compareStates();
         report("level raised", load);
         load.close();
-        assertThat(compared.findValues("hash")).hasSize(9).allMatch(JsonNode::isTextual);
-        assertThat(compared.findValuesAsText("equal")).containsOnly("true");
+        assertThat(compared.stream().flatMap(each -> each.replicas().stream()))
+            .hasSize(9)
+            .allMatch(replica -> replica.hash().isPresent());
+        assertThat(compared).allMatch(ComparisonResponse::equal);
         assertThat(load.acknowledgedCount()).isGreaterThan(100);
         assertThat(load.lost(TIMEOUT)).isEmpty();
-        assertThat(rest.get(0, "/api/v1/alarms").findValuesAsText("message"))
-            .noneMatch(what -> what.startsWith("partition"));
+        assertThat(api(0, AlarmApi.class).listAlarms(Optional.empty()))
+            .noneMatch(alarm -> alarm.message().startsWith("partition"));
         ClusterProcesses.await("pings", TIMEOUT, () -> network.pingAll().lossPercent() == 0);
       }
     }
   }
 
-  private List<String> switches() throws IOException {
-    return rest.get(0, "/api/v1/switches").path("switches").findValuesAsText("id");
+  private <T> T api(int replica, Class<T> api) {
+    return clients.get(replica).of(api);
+  }
+
+  private List<DatapathId> switches() {
+    return api(0, SwitchApi.class).listSwitches().stream().map(SwitchResponse::id).toList();
   }
 
   private void replace(int number, Release release, CommandLoad load) throws IOException {
     LocalReplica replica = replicas.get(number);
-    String drain = "/api/v1/replicas/" + replica.id() + "/drain";
-    rest.put(number, drain, Map.of());
+    ReplicaId id = new ReplicaId(replica.id());
+    api(number, ReplicaApi.class).drainReplica(id);
     ClusterProcesses.await(
         "the drain",
         TIMEOUT,
         () ->
-            !rest.get(number, "/api/v1/partitions")
-                .findValuesAsText("leader")
-                .contains(replica.id()));
+            api(number, PartitionApi.class).listPartitions().stream()
+                .noneMatch(partition -> partition.leader().equals(Optional.of(id))));
     assertThat(replica.stop(TIMEOUT)).isTrue();
     start(replica, release);
     awaitReady(replica);
-    rest.delete(number, drain);
+    api(number, ReplicaApi.class).undrainReplica(id);
     report(replica.id() + " runs " + release, load);
   }
 
@@ -132,6 +146,8 @@ class UpgradeTest {
 
   private void awaitReady(LocalReplica replica) {
     ClusterProcesses.await(
-        replica.id(), TIMEOUT, () -> rest.get(replica.number() - 1, "/health") != null);
+        replica.id(),
+        TIMEOUT,
+        () -> api(replica.number() - 1, HealthApi.class).getHealth().ready());
   }
 }

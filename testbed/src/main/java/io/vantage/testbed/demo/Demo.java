@@ -6,15 +6,25 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.math.Quantiles;
 import com.google.common.net.InetAddresses;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.SeerApi.DecisionResponse;
+import io.vantage.server.api.SeerApi.ExplanationResponse;
+import io.vantage.server.api.SeerApi.PastMove;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.TopologyApi.HostResponse;
+import io.vantage.server.client.ApiClient;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.lab.LabNetwork;
 import io.vantage.testbed.wan.WanEmulator;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +54,7 @@ final class Demo {
   private final Transcript transcript;
 
   /** The partition whose leader the demo watches, with its switches and their hosts. */
-  private record Region(String partition, List<String> switches, List<InetAddress> hosts) {}
+  private record Region(String partition, List<DatapathId> switches, List<InetAddress> hosts) {}
 
   private Region region = new Region("", List.of(), List.of());
 
@@ -56,19 +66,21 @@ final class Demo {
   }
 
   /** Runs all steps. Afterwards, one replica is down. */
-  DemoReport run() throws IOException, InterruptedException {
+  DemoReport run() throws InterruptedException {
     transcript.step("Ping between all hosts");
     LabNetwork.PingReport first = pingAll();
     region = largestRegion();
     int clients = cluster.replicas().size();
     try (CommandLoad rules =
-        new CommandLoad(cluster.rest(), region.switches, clients, CLIENT_PAUSE)) {
+        new CommandLoad(cluster.clients(), region.switches, clients, CLIENT_PAUSE)) {
       DemoReport.Move move = showSeer(rules);
       int killed = leader();
       double failoverMillis = kill(killed, rules);
       LabNetwork.PingReport second = pingAll();
       rules.close();
-      int lost = rules.lostAt(cluster.rest().without(killed), TIMEOUT).size();
+      List<ApiClient> survivors = new ArrayList<>(cluster.clients());
+      survivors.remove(killed);
+      int lost = rules.lostAt(survivors, TIMEOUT).size();
       checkState(lost == 0, "%s acknowledged flow rules are missing on a replica", lost);
       transcript.say("All %d acknowledged flow rules are still there.", rules.acknowledgedCount());
       LabNetwork.Size size = network.size();
@@ -131,47 +143,46 @@ final class Demo {
   }
 
   /** Returns the partition with the most hosts. The pings have made the hosts known. */
-  private Region largestRegion() throws IOException {
+  private Region largestRegion() {
     ClusterProcesses.await(
         "the controller to know all hosts",
         TIMEOUT,
         () ->
-            list("hosts").stream().filter(host -> ipv4(host).isPresent()).count()
+            hosts().stream().filter(host -> ipv4(host).isPresent()).count()
                 >= network.size().hosts());
-    Map<String, List<String>> switches =
-        list("switches").stream()
+    Map<String, List<DatapathId>> switches =
+        cluster.api(0, SwitchApi.class).listSwitches().stream()
+            .filter(sw -> sw.partition().isPresent())
             .collect(
                 groupingBy(
-                    sw -> sw.path("partition").asText(),
+                    sw -> sw.partition().orElseThrow().name(),
                     TreeMap::new,
-                    mapping(sw -> sw.path("id").asText(), toList())));
-    List<JsonNode> hosts = list("hosts");
+                    mapping(SwitchResponse::id, toList())));
+    List<HostResponse> hosts = hosts();
     List<Region> regions = new ArrayList<>();
     switches.forEach((partition, ids) -> regions.add(new Region(partition, ids, at(ids, hosts))));
     return Collections.max(regions, Comparator.comparingInt(each -> each.hosts.size()));
   }
 
-  private static List<InetAddress> at(List<String> switches, List<JsonNode> hosts) {
+  private static List<InetAddress> at(List<DatapathId> switches, List<HostResponse> hosts) {
     return hosts.stream()
-        .filter(host -> switches.contains(host.at("/location/dpid").asText()))
+        .filter(host -> switches.contains(host.location().dpid()))
         .flatMap(host -> ipv4(host).stream())
         .toList();
   }
 
-  private static Optional<InetAddress> ipv4(JsonNode host) {
-    return host.path("addresses")
-        .valueStream()
-        .map(JsonNode::asText)
+  private static Optional<InetAddress> ipv4(HostResponse host) {
+    return host.addresses().stream()
         .filter(address -> address.contains("."))
         .findFirst()
         .map(InetAddresses::forString);
   }
 
-  private List<JsonNode> list(String kind) throws IOException {
-    return cluster.rest().get(0, "/api/v1/" + kind).path(kind).valueStream().toList();
+  private List<HostResponse> hosts() {
+    return cluster.api(0, TopologyApi.class).listHosts(Optional.empty());
   }
 
-  private DemoReport.Move showSeer(CommandLoad rules) throws IOException, InterruptedException {
+  private DemoReport.Move showSeer(CommandLoad rules) throws InterruptedException {
     ResponseTimer timer = new ResponseTimer(network, region.hosts);
     transcript.step("Measure the response time, while REST clients add flow rules");
     double normal = measureUnderOneLeader(timer);
@@ -231,8 +242,7 @@ final class Demo {
   }
 
   /** Returns the median response time until a replica has lost the leadership. */
-  private double measureUntilReplaced(int leader, ResponseTimer timer)
-      throws IOException, InterruptedException {
+  private double measureUntilReplaced(int leader, ResponseTimer timer) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     List<Double> samples = new ArrayList<>(List.of(timer.sample()));
     for (double millis = timer.sample(); leader(other(leader)) == leader; millis = timer.sample()) {
@@ -240,7 +250,7 @@ final class Demo {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             "SEER did not move the leader within %d s. It says: %s"
-                .formatted(TIMEOUT.toSeconds(), explanation().at("/decision/reason").asText()));
+                .formatted(TIMEOUT.toSeconds(), explanation().summary().decision().reason()));
       }
     }
     return Quantiles.median().compute(samples);
@@ -248,29 +258,28 @@ final class Demo {
 
   /** Returns why SEER moved the leader, and fails if an election has replaced it instead. */
   private String awaitSeersReason(int from, long sinceNanos) {
-    List<JsonNode> found = new ArrayList<>();
+    List<DecisionResponse> found = new ArrayList<>();
     ClusterProcesses.await(
         "SEER to report the move",
         TIMEOUT,
         () -> {
-          JsonNode moves = explanation().path("moves");
+          List<PastMove> moves = explanation().moves();
           // The move may have been ordered just before the delay began.
           double window = (System.nanoTime() - sinceNanos + MEASUREMENT.toNanos()) / 1e6;
-          moves
-              .valueStream()
-              .filter(move -> move.path("msAgo").asDouble() <= window)
-              .map(move -> move.path("decision"))
-              .filter(decision -> decision.path("from").asText().equals(id(from)))
+          moves.stream()
+              .filter(move -> move.msAgo().orElse(0.0) <= window)
+              .map(PastMove::decision)
+              .filter(decision -> decision.from().equals(Optional.of(new ReplicaId(id(from)))))
               .forEach(found::add);
           return !found.isEmpty();
         });
-    String reason = found.get(0).path("reason").asText();
-    checkState(found.get(0).path("expectedGainMs").isNumber(), "the leader was moved %s", reason);
+    String reason = found.get(0).reason();
+    checkState(found.get(0).expectedGainMs().isPresent(), "the leader was moved %s", reason);
     return reason;
   }
 
-  private JsonNode explanation() throws IOException {
-    return cluster.rest().get(0, "/api/v1/seer/partitions/" + region.partition);
+  private ExplanationResponse explanation() {
+    return cluster.api(0, SeerApi.class).explainPartition(new PartitionId(region.partition));
   }
 
   /** Returns the longest time for which a client waited, in milliseconds. */

@@ -4,6 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.Json;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.cluster.ReplicaProcess;
@@ -163,9 +165,10 @@ public final class DemoCommand extends LocalCommand {
       TopologySpec spec,
       ClusterProcesses cluster,
       WanEmulator wan,
-      Transcript transcript)
-      throws IOException {
-    cluster.rest().put(0, "/api/v1/apps/dhcp/settings", ResponseTimer.DHCP_SETTINGS);
+      Transcript transcript) {
+    cluster
+        .api(0, AppApi.class)
+        .putSettingsOfApp("dhcp", Json.MAPPER.valueToTree(ResponseTimer.DHCP_SETTINGS));
     String switches = emulated ? "emulated switches" : "Open vSwitch in Mininet";
     transcript.step("Start the topology '%s' on %s", spec.name(), switches);
     if (emulated) {

@@ -2,6 +2,7 @@ package io.vantage.testbed.experiment;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.model.DatapathId;
 import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
@@ -137,7 +138,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
             new ClusterProcesses(files.path(), plan, ReplicaProcess.Jit.QUICK);
         EmulatedNetwork network =
             new EmulatedNetwork(cell.sites().topology(), emulator::controllers)) {
-      List<String> switches = cluster.awaitNetwork(network.size());
+      List<DatapathId> switches = cluster.awaitNetwork(network.size());
       LiveRunner runner = new LiveRunner(cluster, switches, emulator.wan());
       runner.warmUp(cell, cell.experiment(seed).trace().endSeconds());
       return Trial.run(cell, seed, runner.withProgress(new ProgressLine(err()), cell.runs()));

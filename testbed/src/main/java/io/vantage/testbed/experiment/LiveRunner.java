@@ -1,21 +1,30 @@
 package io.vantage.testbed.experiment;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.measurement.MachineLoad;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PartitionApi.PartitionResponse;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.experiment.Run.Lead;
 import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.wan.Wan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +38,7 @@ import org.apache.commons.math3.stat.StatUtils;
  *
  * @param switches the datapath IDs of the switches, which must be connected
  */
-record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) implements Runner {
+record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) implements Runner {
   private static final PartitionId PARTITION = PartitionId.data(1);
 
   private static final int MAX_ROUNDS = 6;
@@ -167,15 +176,19 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
     /** Sends a request until it succeeds. Its delay includes all attempts. */
     private void request(int number) {
       Experiment.Request request = experiment.requests().get(number);
-      String path = "/api/v1/switches/" + switches.get(number % switches.size()) + "/flows";
-      String match = "eth_dst=" + new MacAddress(FIRST_ADDRESS + number % ADDRESSES);
-      Map<String, Object> rule = Map.of("priority", 78, "match", match, "actions", "drop");
+      FlowRule rule =
+          FlowRule.on(switches.get(number % switches.size()))
+              .priority(78)
+              .match(Field.ETH_DST.is(new MacAddress(FIRST_ADDRESS + number % ADDRESSES)))
+              .owner(CommandLoad.OWNER)
+              .build();
+      ApiClient replica = cluster.clients().get(request.source());
       while (!Thread.currentThread().isInterrupted()) {
         try {
-          cluster.rest().post(request.source(), path, rule);
+          CommandLoad.addRules(replica, List.of(rule), Optional.empty());
           delaysMillis[number] = (System.nanoTime() - begin - request.atNanos()) / 1e6;
           return;
-        } catch (IOException e) {
+        } catch (ApiException e) {
           failures.incrementAndGet();
           LockSupport.parkNanos(RETRY_NANOS);
         }
@@ -192,19 +205,19 @@ record LiveRunner(ClusterProcesses cluster, List<String> switches, Wan wan) impl
      */
     private void watch() {
       try {
-        String path = "/api/v1/partitions/" + PARTITION.name();
+        PartitionApi api = cluster.api(polls++ % cluster.replicas().size(), PartitionApi.class);
         long sent = System.nanoTime();
-        JsonNode now = cluster.rest().get(polls++ % cluster.replicas().size(), path);
+        PartitionResponse now = api.getPartition(PARTITION);
         httpNanos.accept(System.nanoTime() - sent);
         List<String> ids = cluster.replicas().stream().map(LocalReplica::id).toList();
-        int leaderNumber = ids.indexOf(now.path("leader").asText());
-        if (leaderNumber >= 0 && now.path("term").asLong() > term) {
-          term = now.path("term").asLong();
+        int leaderNumber = now.leader().map(ReplicaId::name).map(ids::indexOf).orElse(-1);
+        if (leaderNumber >= 0 && now.term() > term) {
+          term = now.term();
           if (leaderNumber != Iterables.getLast(leads).replica()) {
             leads.add(new Lead((System.nanoTime() - begin) / 1e9, 0, leaderNumber));
           }
         }
-      } catch (IOException e) {
+      } catch (ApiException e) {
         // The replica is busy. The next poll asks another one.
       }
     }

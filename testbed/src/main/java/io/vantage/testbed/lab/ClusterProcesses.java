@@ -1,11 +1,26 @@
 package io.vantage.testbed.lab;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.ConfigurationApi;
+import io.vantage.server.api.ConfigurationApi.ConfigurationRequest;
+import io.vantage.server.api.HealthApi;
+import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.api.Key;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PartitionApi.TransferRequest;
+import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.SeerApi.StrategyRequest;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.TopologyApi.TopologyResponse;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.cluster.PortUserFinder;
 import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.cli.cluster.RunningReplica;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -17,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -58,7 +74,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private final List<String> jvmOptions;
   private final LocalCluster cluster;
   private final List<LocalReplica> replicas;
-  private final RestClient rest;
+  private final List<ApiClient> clients;
 
   /** Starts the replicas and waits until all are ready. */
   public ClusterProcesses(Path directory, LocalClusterPlan plan) {
@@ -85,7 +101,8 @@ public final class ClusterProcesses implements AutoCloseable {
     } catch (IOException e) {
       throw new IllegalStateException("the replicas cannot be set up: " + e.getMessage(), e);
     }
-    rest = new RestClient(replicas.stream().map(LocalReplica::url).toList(), REQUEST_TIMEOUT);
+    clients =
+        replicas.stream().map(each -> new ApiClient(List.of(each.url()), REQUEST_TIMEOUT)).toList();
     try {
       replicas.forEach(this::start);
       IntStream.range(0, replicas.size()).forEach(this::awaitReady);
@@ -103,9 +120,19 @@ public final class ClusterProcesses implements AutoCloseable {
     return true;
   }
 
-  /** Returns a client for the REST API of the replicas. Number 0 is replica {@code r1}. */
-  public RestClient rest() {
-    return rest;
+  /** Returns a part of the REST API of one replica. Number 0 is replica {@code r1}. */
+  public <T> T api(int replica, Class<T> api) {
+    return clients.get(replica).of(api);
+  }
+
+  /** Returns a client for each replica, in the order of the replicas. */
+  public List<ApiClient> clients() {
+    return clients;
+  }
+
+  /** Returns a client for one replica with another timeout than the usual 30 seconds. */
+  public ApiClient client(int replica, Duration timeout) {
+    return clients.get(replica).withExtraTime(timeout.minus(REQUEST_TIMEOUT));
   }
 
   public List<LocalReplica> replicas() {
@@ -148,7 +175,11 @@ public final class ClusterProcesses implements AutoCloseable {
             throw new IllegalStateException(
                 "replica " + replica.id() + " has ended; see " + replica.outputFile());
           }
-          return rest.get(number, "/health") != null;
+          HealthResponse health = api(number, HealthApi.class).getHealth();
+          if (!health.ready()) { // The message of a timeout quotes this exception.
+            throw ApiException.unavailable(String.join("; ", health.reasons()));
+          }
+          return true;
         });
   }
 
@@ -157,37 +188,36 @@ public final class ClusterProcesses implements AutoCloseable {
    *
    * @return the datapath IDs of the switches
    */
-  public List<String> awaitNetwork(LabNetwork.Size size) {
-    List<String> ids = new ArrayList<>();
+  public List<DatapathId> awaitNetwork(LabNetwork.Size size) {
+    List<DatapathId> ids = new ArrayList<>();
     for (int i = 0; i < replicas.size(); i++) {
       int replica = i;
       await(
           size.switches() + " switches and " + size.links() + " links at " + replicas.get(i).id(),
           DISCOVERY_TIMEOUT,
           () -> {
-            JsonNode found = rest.get(replica, "/api/v1/topology");
+            TopologyResponse found = api(replica, TopologyApi.class).getTopology();
             ids.clear();
-            for (JsonNode sw : found.path("switches")) {
-              if (sw.path("connected").asBoolean()) {
-                ids.add(sw.path("id").asText());
-              }
-            }
-            return ids.size() == size.switches() && found.path("links").size() == 2 * size.links();
+            found.switches().stream()
+                .filter(SwitchResponse::connected)
+                .forEach(sw -> ids.add(sw.id()));
+            return ids.size() == size.switches() && found.links().size() == 2 * size.links();
           });
     }
     return ids;
   }
 
   /** Sets the strategy that places leaders. */
-  public void setStrategy(String name) throws IOException {
-    rest.put(0, "/api/v1/seer/strategy", Map.of("strategy", name));
+  public void setStrategy(String name) {
+    api(0, SeerApi.class).chooseStrategy(new StrategyRequest(name));
   }
 
   /** Sets configuration values of the cluster. */
-  public void configure(Map<String, String> values) throws IOException {
-    for (String key : values.keySet()) {
-      rest.put(0, "/api/v1/configuration/" + key, Map.of("value", values.get(key)));
-    }
+  public void configure(Map<String, String> values) {
+    ConfigurationApi api = api(0, ConfigurationApi.class);
+    values.forEach(
+        (key, value) ->
+            api.putConfiguration(new Key(key), Optional.empty(), new ConfigurationRequest(value)));
   }
 
   /**
@@ -203,8 +233,9 @@ public final class ClusterProcesses implements AutoCloseable {
         "a leader of " + partition,
         READY_TIMEOUT,
         () -> {
-          JsonNode answer = rest.get(at, "/api/v1/partitions/" + partition);
-          leader[0] = ids.indexOf(answer.path("leader").asText());
+          Optional<ReplicaId> id =
+              api(at, PartitionApi.class).getPartition(new PartitionId(partition)).leader();
+          leader[0] = id.map(ReplicaId::name).map(ids::indexOf).orElse(-1);
           return leader[0] >= 0;
         });
     return leader[0];
@@ -224,16 +255,20 @@ public final class ClusterProcesses implements AutoCloseable {
         name + " to lead " + partition,
         READY_TIMEOUT,
         () -> {
-          String path = "/api/v1/partitions/" + partition + "/leader";
-          pause[0] = rest.post(replica, path, Map.of("replica", name)).path("pauseMs").asDouble();
+          TransferRequest transfer = new TransferRequest(new ReplicaId(name), Optional.empty());
+          pause[0] =
+              api(replica, PartitionApi.class)
+                  .transferLeadership(new PartitionId(partition), transfer)
+                  .pauseMs()
+                  .orElse(0.0);
           return true;
         });
     return pause[0];
   }
 
   /**
-   * Waits until a condition holds. An {@link IOException} or {@link CliException} from the
-   * condition counts as false.
+   * Waits until a condition holds. An {@link ApiException}, {@link IOException} or {@link
+   * CliException} from the condition counts as false.
    *
    * @throws IllegalStateException if it does not hold before the timeout
    */

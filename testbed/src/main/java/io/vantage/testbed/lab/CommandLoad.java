@@ -3,18 +3,28 @@ package io.vantage.testbed.lab;
 import static com.google.common.util.concurrent.Uninterruptibles.joinUninterruptibly;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
-import java.io.IOException;
+import io.vantage.model.Match;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.FlowApi.FlowRequest;
+import io.vantage.server.api.FlowApi.Wait;
+import io.vantage.server.api.schema.OneOrMany;
+import io.vantage.server.client.ApiClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /**
  * Generates load with clients that add distinct flow rules through the REST API, and records every
@@ -24,6 +34,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * an acknowledgement is the outage that a user would see.
  */
 public final class CommandLoad implements AutoCloseable {
+  /** The owner that the REST API gives to rules that name none. */
+  public static final String OWNER = "rest";
+
   private static final int PRIORITY = 77;
   private static final long FIRST_ADDRESS = 0x020d_0000_0000L;
 
@@ -33,9 +46,8 @@ public final class CommandLoad implements AutoCloseable {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  private final RestClient rest;
-
-  private final List<String> switches;
+  private final List<ApiClient> replicas;
+  private final List<DatapathId> switches;
   private final List<Thread> clients = new ArrayList<>();
   private final AtomicInteger retries = new AtomicInteger();
   private final List<LongestGap> gaps = new ArrayList<>();
@@ -43,17 +55,19 @@ public final class CommandLoad implements AutoCloseable {
   private volatile boolean running = true;
 
   /** A rule that the cluster has acknowledged. */
-  public record Acknowledged(String dpid, String ethDst) {}
+  public record Acknowledged(DatapathId dpid, Match match) {}
 
   /**
    * Starts the load.
    *
+   * @param replicas a client for each replica that gets requests
    * @param switches the switches that get the rules, in turn
    * @param clients the number of concurrent clients
    * @param pause the pause between two requests of a client
    */
-  public CommandLoad(RestClient rest, List<String> switches, int clients, Duration pause) {
-    this.rest = rest;
+  public CommandLoad(
+      List<ApiClient> replicas, List<DatapathId> switches, int clients, Duration pause) {
+    this.replicas = List.copyOf(replicas);
     this.switches = List.copyOf(switches);
     for (int i = 0; i < clients; i++) {
       int first = i;
@@ -66,22 +80,19 @@ public final class CommandLoad implements AutoCloseable {
   }
 
   private void run(int client, Duration pause, LongestGap gap) {
-    int replica = client % rest.replicas();
+    int replica = client % replicas.size();
     while (running) {
       int number = SEQUENCE.incrementAndGet();
-      String address = new MacAddress(FIRST_ADDRESS + number).toString();
-      Acknowledged rule = new Acknowledged(switches.get(number % switches.size()), address);
-      Map<String, Object> match = Map.of("eth_dst", rule.ethDst());
-      Object body = List.of(Map.of("priority", PRIORITY, "match", match, "actions", List.of()));
+      FlowRule rule = dropRule(switches.get(number % switches.size()), number).build();
       while (running) {
         try {
-          rest.post(replica, "/api/v1/switches/" + rule.dpid() + "/flows", body);
-          acknowledged.add(rule);
+          addRules(replicas.get(replica), List.of(rule), Optional.empty());
+          acknowledged.add(new Acknowledged(rule.dpid(), rule.match()));
           gap.answered();
           break;
-        } catch (IOException e) {
+        } catch (ApiException e) {
           retries.incrementAndGet();
-          replica = (replica + 1) % rest.replicas();
+          replica = (replica + 1) % replicas.size();
           sleepUninterruptibly(RETRY_PAUSE);
         }
       }
@@ -120,41 +131,56 @@ public final class CommandLoad implements AutoCloseable {
    * Returns the acknowledged rules that are missing on at least one replica.
    *
    * @param catchUp how long each replica may take to catch up
-   * @throws IOException if a replica does not respond
+   * @throws ApiException if a replica does not respond
    */
-  public Set<Acknowledged> lost(Duration catchUp) throws IOException {
-    return lostAt(rest, catchUp);
+  public Set<Acknowledged> lost(Duration catchUp) {
+    return lostAt(replicas, catchUp);
   }
 
   /** Returns the acknowledged rules that are missing on at least one of the given replicas. */
-  public Set<Acknowledged> lostAt(RestClient api, Duration catchUp) throws IOException {
+  public Set<Acknowledged> lostAt(List<ApiClient> asked, Duration catchUp) {
     Set<Acknowledged> lost = new HashSet<>();
-    for (int i = 0; i < api.replicas(); i++) {
-      int replica = i;
+    for (ApiClient replica : asked) {
       try {
-        ClusterProcesses.await("every update", catchUp, () -> missingAt(api, replica).isEmpty());
+        ClusterProcesses.await("every update", catchUp, () -> missingAt(replica).isEmpty());
       } catch (IllegalStateException e) {
-        lost.addAll(missingAt(api, replica));
+        lost.addAll(missingAt(replica));
       }
     }
     return lost;
   }
 
-  private Set<Acknowledged> missingAt(RestClient api, int replica) throws IOException {
+  private Set<Acknowledged> missingAt(ApiClient replica) {
     Set<Acknowledged> missing = new HashSet<>(acknowledged);
-    for (String dpid : switches) {
-      String path = "/api/v1/switches/" + dpid + "/flows";
-      for (JsonNode flow : api.get(replica, path).path("flows")) {
-        missing.remove(new Acknowledged(dpid, flow.at("/match/eth_dst").asText()));
-      }
+    FlowApi api = replica.of(FlowApi.class);
+    for (DatapathId dpid : switches) {
+      api.listFlows(Optional.of(dpid), EntryFilter.ALL, Optional.empty(), false)
+          .forEach(flow -> missing.remove(new Acknowledged(dpid, flow.rule().match())));
     }
     return missing;
   }
 
-  /** Returns the body of a request that adds a flow rule. Each number gives a different rule. */
-  public static Map<String, Object> numberedRule(int number) {
-    Map<String, String> match =
-        Map.of("eth_dst", new MacAddress(FIRST_ADDRESS + number).toString());
-    return Map.of("priority", PRIORITY, "match", match, "actions", List.of("output:1"));
+  /** Returns a different rule for each number from {@code from} up to, but without, {@code to}. */
+  public static List<FlowRule> numberedRules(DatapathId dpid, int from, int to) {
+    return IntStream.range(from, to)
+        .mapToObj(number -> dropRule(dpid, number).output(1).build())
+        .toList();
+  }
+
+  private static FlowRule.Builder dropRule(DatapathId dpid, int number) {
+    return FlowRule.on(dpid)
+        .priority(PRIORITY)
+        .match(Field.ETH_DST.is(new MacAddress(FIRST_ADDRESS + number)))
+        .owner(OWNER);
+  }
+
+  /**
+   * Adds rules with one request.
+   *
+   * @param wait the state that the rules must reach before the replica responds
+   */
+  public static void addRules(ApiClient replica, List<FlowRule> rules, Optional<Wait> wait) {
+    OneOrMany<FlowRequest> body = new OneOrMany<>(rules.stream().map(FlowRequest::of).toList());
+    replica.of(FlowApi.class).addFlows(Optional.empty(), wait, Optional.empty(), body);
   }
 }

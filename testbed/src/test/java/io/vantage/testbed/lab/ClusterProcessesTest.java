@@ -4,7 +4,9 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vantage.server.api.HealthApi;
 import io.vantage.server.cli.cluster.ReplicaProcess;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -25,7 +27,7 @@ class ClusterProcessesTest {
         new LocalCluster(directory)
             .setUp(new LocalClusterPlan(1, 1, List.of("forwarding"), "text"))
             .get(0);
-    RestClient client = new RestClient(List.of(replica.url()), TIMEOUT);
+    HealthApi health = new ApiClient(List.of(replica.url()), TIMEOUT).of(HealthApi.class);
     Process user = new ProcessBuilder("sleep", "600").start();
     try {
       ProcessHandle process =
@@ -34,8 +36,7 @@ class ClusterProcessesTest {
                   user.toHandle(), replica, ReplicaProcess.Jit.QUICK, List.of()));
       await()
           .ignoreExceptions()
-          .untilAsserted(
-              () -> assertThat(client.get(0, "/health").path("ready").asBoolean()).isTrue());
+          .untilAsserted(() -> assertThat(health.getHealth().ready()).isTrue());
       assertThat(process.isAlive()).isTrue();
       user.destroyForcibly();
       assertThat(process.onExit()).succeedsWithin(TIMEOUT);

@@ -6,11 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.FlowApi.FlowChangeResponse;
+import io.vantage.server.api.Json;
+import io.vantage.server.client.ApiClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,12 +24,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class CommandLoadTest {
+  private static final List<DatapathId> SWITCHES = List.of(new DatapathId(1), new DatapathId(2));
+
   private final AtomicLong heldSince = new AtomicLong();
   private final CountDownLatch over = new CountDownLatch(1);
 
   /** Holds the first command for the second switch, and acknowledges all others at once. */
   private void acknowledge(HttpExchange exchange) throws IOException {
-    boolean isOut = exchange.getRequestURI().getPath().contains("/2/");
+    String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+    boolean isOut = body.contains(SWITCHES.get(1).toString());
     if (isOut && heldSince.compareAndSet(0, System.nanoTime())) {
       try {
         assertThat(over.await(1, TimeUnit.MINUTES)).isTrue();
@@ -32,8 +40,10 @@ class CommandLoadTest {
         throw new IOException(e);
       }
     }
-    exchange.getRequestBody().readAllBytes();
-    byte[] answer = "{}".getBytes(UTF_8);
+    byte[] answer =
+        Json.write(
+            new FlowChangeResponse(
+                Optional.empty(), Optional.empty(), 1, List.of(), Optional.empty(), List.of()));
     exchange.sendResponseHeaders(200, answer.length);
     exchange.getResponseBody().write(answer);
     exchange.close();
@@ -48,8 +58,8 @@ class CommandLoadTest {
     replica.createContext("/", this::acknowledge);
     replica.start();
     String url = "http://127.0.0.1:" + replica.getAddress().getPort();
-    RestClient rest = new RestClient(List.of(url), Duration.ofMinutes(1));
-    try (CommandLoad load = new CommandLoad(rest, List.of("1", "2"), 2, Duration.ofMillis(1))) {
+    ApiClient client = new ApiClient(List.of(url), Duration.ofMinutes(1));
+    try (CommandLoad load = new CommandLoad(List.of(client), SWITCHES, 2, Duration.ofMillis(1))) {
       await().until(() -> heldSince.get() != 0);
       int before = load.acknowledgedCount();
       await().until(() -> load.acknowledgedCount() > before + 100);

@@ -5,10 +5,17 @@ import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
 import io.vantage.server.cli.cluster.ReplicaProcess;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.security.Credentials;
@@ -16,7 +23,6 @@ import io.vantage.server.security.Pem;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
-import io.vantage.testbed.lab.RestClient;
 import io.vantage.testbed.topology.Topologies;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -71,7 +77,7 @@ class OverloadTest {
 
   private static ClusterProcesses cluster;
   private static EmulatedNetwork network;
-  private static List<String> switches;
+  private static List<DatapathId> switches;
   private static Credentials credentials;
 
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -95,10 +101,15 @@ class OverloadTest {
     network = new EmulatedNetwork(Topologies.of("ring,30"), cluster.controllers());
     switches = cluster.awaitNetwork(network.size());
     for (int first = 0; first < RULES; first += 1000) {
-      List<?> body =
-          IntStream.range(first, first + 1000).mapToObj(CommandLoad::numberedRule).toList();
-      String path = "/api/v1/switches/" + switches.get(first / 1000 % switches.size()) + "/flows";
-      ClusterProcesses.await("rules", TIMEOUT, () -> cluster.rest().post(0, path, body) != null);
+      DatapathId dpid = switches.get(first / 1000 % switches.size());
+      List<FlowRule> rules = CommandLoad.numberedRules(dpid, first, first + 1000);
+      ClusterProcesses.await(
+          "rules",
+          TIMEOUT,
+          () -> {
+            CommandLoad.addRules(cluster.clients().get(0), rules, Optional.empty());
+            return true;
+          });
     }
   }
 
@@ -110,8 +121,8 @@ class OverloadTest {
 
   @BeforeEach
   void startOthers() {
-    RestClient attacked = new RestClient(cluster.rest().urls().subList(0, 1), TIMEOUT);
-    others = new CommandLoad(attacked, switches, 1, Duration.ofMillis(20));
+    ApiClient attacked = cluster.client(0, TIMEOUT);
+    others = new CommandLoad(List.of(attacked), switches, 1, Duration.ofMillis(20));
   }
 
   private void awaitUpdates(int count) {
@@ -237,9 +248,13 @@ class OverloadTest {
         .contains(200)
         .isSubsetOf(0, 200, 503);
 
-    RestClient patient = new RestClient(cluster.rest().urls(), TIMEOUT);
+    FlowApi flows = cluster.client(0, TIMEOUT).of(FlowApi.class);
     ClusterProcesses.await(
-        "all rules", TIMEOUT, () -> patient.get(0, "/api/v1/flows").path("flows").size() >= RULES);
+        "all rules",
+        TIMEOUT,
+        () ->
+            flows.listFlows(Optional.empty(), EntryFilter.ALL, Optional.empty(), false).size()
+                >= RULES);
   }
 
   @Test
@@ -310,18 +325,13 @@ class OverloadTest {
   @Test
   void shouldNotKeepSixThousandUnreadAnswers() throws Exception {
     String subject = "user/listed-rules"; // each answer has thousands
-    String dpid =
-        cluster
-            .rest()
-            .get(0, "/api/v1/switches")
-            .path("switches")
-            .valueStream()
-            .filter(it -> it.path("master").asText().equals("r1"))
+    DatapathId dpid =
+        cluster.api(0, SwitchApi.class).listSwitches().stream()
+            .filter(it -> it.master().equals(Optional.of(new ReplicaId("r1"))))
+            .map(SwitchResponse::id)
             .findFirst()
-            .orElse(cluster.rest().get(0, "/api/v1/switches/1"))
-            .path("id")
-            .asText();
-    byte[] question = RecordCodec.forMessages(DatapathId.class).encode(DatapathId.parse(dpid));
+            .orElse(new DatapathId(1));
+    byte[] question = RecordCodec.forMessages(DatapathId.class).encode(dpid);
     DataOutputStream peer = peer();
     for (int id = 0; id < 6000; id++) {
       peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);

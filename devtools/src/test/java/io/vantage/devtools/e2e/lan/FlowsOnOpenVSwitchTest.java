@@ -5,12 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
 import io.vantage.model.Stage;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.FlowApi.FlowRequest;
+import io.vantage.server.api.FlowApi.FlowResponse;
+import io.vantage.server.api.FlowApi.Wait;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PartitionApi.PartitionResponse;
+import io.vantage.server.api.schema.OneOrMany;
 import io.vantage.server.cli.Main;
-import io.vantage.server.local.LocalReplica;
-import io.vantage.testbed.lab.RestClient;
+import io.vantage.server.text.ActionText;
+import io.vantage.server.text.MatchText;
+import io.vantage.testbed.lab.CommandLoad;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,6 +30,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FlowsOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String DPID = "0000000000000001";
+  private static final DatapathId DPID = new DatapathId(1);
   private static final int RULES = 1000;
 
   /** One for each rule with a port, and one that has fragments sent to the controller. */
@@ -46,8 +60,11 @@ class FlowsOnOpenVSwitchTest {
       lab.awaitTopology(TIMEOUT);
 
       long start = System.nanoTime();
-      String path = "/api/v1/switches/" + DPID + "/flows?wait=ADDED&timeoutMs=120000";
-      patient(lab).post(1, path, rules());
+      // The client waits longer for the response than the replica waits for the switch.
+      lab.cluster()
+          .client(1, TIMEOUT.multipliedBy(2))
+          .of(FlowApi.class)
+          .addFlows(Optional.of(DPID), Optional.of(Wait.ADDED), Optional.of(120_000), rules());
       long millis = (System.nanoTime() - start) / 1_000_000;
       System.out.printf("%d rules in one request are ADDED after %d ms%n", RULES, millis);
       awaitAgreement(lab, "after adding");
@@ -67,49 +84,36 @@ class FlowsOnOpenVSwitchTest {
     }
   }
 
-  /** Waits longer for an answer than the answer may wait for the switch. */
-  private static RestClient patient(Laboratory lab) {
-    List<String> urls = lab.cluster().replicas().stream().map(LocalReplica::url).toList();
-    return new RestClient(urls, TIMEOUT.multipliedBy(2));
-  }
-
   private static ObjectNode command(String name) {
     return JSON.createObjectNode().put("cmd", name);
   }
 
   /** Rules of five shapes. */
-  private static ArrayNode rules() {
-    ArrayNode rules = JSON.createArrayNode();
-    for (int i = 0; i < RULES; i++) {
-      ObjectNode rule = rules.addObject().put("priority", 300 + i % 7).put("cookie", i);
-      ObjectNode match = rule.putObject("match");
-      ArrayNode actions = rule.putArray("actions");
-      String address = "02:00:00:00:%02x:%02x".formatted(i >> 8, i & 255);
-      switch (i % 5) {
-        case 0 -> {
-          match.put("eth_dst", address);
-          actions.add("output:1");
-        }
-        case 1 -> {
-          match.put("in_port", 2).put("eth_src", address);
-          actions.add("output:1").add("output:controller");
-        }
-        case 2 ->
-            match
-                .put("eth_type", "0x0800")
-                .put("ip_dst", "10.%d.%d.0/24".formatted(i >> 8, i & 255));
-        case 3 -> {
-          match.put("eth_type", "0x0800").put("ip_proto", 6).put("tcp_dst", i);
-          actions.add("set_field:eth_dst=" + address).add("output:2");
-        }
-        default -> {
-          match.put("vlan_vid", i);
-          actions.add("pop_vlan").add("output:1");
-          rule.put("idleTimeoutSeconds", 3000 + i);
-        }
-      }
-    }
-    return rules;
+  private static OneOrMany<FlowRequest> rules() {
+    return new OneOrMany<>(
+        IntStream.range(0, RULES).mapToObj(i -> FlowRequest.of(rule(i))).toList());
+  }
+
+  private static FlowRule rule(int i) {
+    FlowRule.Builder rule =
+        FlowRule.on(DPID).priority(300 + i % 7).cookie(i).owner(CommandLoad.OWNER);
+    String address = "02:00:00:00:%02x:%02x".formatted(i >> 8, i & 255);
+    String subnet = "10.%d.%d.0/24".formatted(i >> 8, i & 255);
+    return switch (i % 5) {
+      case 0 -> complete(rule, "eth_dst=" + address, "output:1");
+      case 1 -> complete(rule, "in_port=2,eth_src=" + address, "output:1,output:controller");
+      case 2 -> complete(rule, "eth_type=0x0800,ip_dst=" + subnet, "drop");
+      case 3 ->
+          complete(
+              rule,
+              "eth_type=0x0800,ip_proto=6,tcp_dst=" + i,
+              "set_field:eth_dst=" + address + ",output:2");
+      default -> complete(rule.idleTimeoutSeconds(3000 + i), "vlan_vid=" + i, "pop_vlan,output:1");
+    };
+  }
+
+  private static FlowRule complete(FlowRule.Builder rule, String match, String actions) {
+    return rule.match(MatchText.parse(match)).actions(ActionText.parseList(actions)).build();
   }
 
   private void awaitAgreement(Laboratory lab, String when) {
@@ -188,21 +192,30 @@ class FlowsOnOpenVSwitchTest {
     return line + " actions=" + (actions.isEmpty() ? "drop" : String.join(",", actions));
   }
 
-  private static void moveLeadership(Laboratory lab) throws IOException {
-    for (JsonNode partition : lab.list("partitions")) {
-      String id = partition.path("id").asText();
+  private static void moveLeadership(Laboratory lab) {
+    for (PartitionResponse partition : lab.api(PartitionApi.class).listPartitions()) {
+      String id = partition.id().name();
       lab.cluster().lead(id, (lab.cluster().leaderOf(id, 0) + 1) % 3);
     }
   }
 
-  private static void refuse(Laboratory lab) throws IOException {
-    ObjectNode rule = JSON.createObjectNode().put("priority", 1);
-    rule.putArray("actions").add("group:99");
-    lab.cluster().rest().post(0, "/api/v1/switches/" + DPID + "/flows", rule);
-    JsonNode failed =
+  private static void refuse(Laboratory lab) {
+    FlowRule rule =
+        FlowRule.on(DPID)
+            .priority(1)
+            .actions(new Action.ToGroup(99))
+            .owner(CommandLoad.OWNER)
+            .build();
+    CommandLoad.addRules(lab.cluster().clients().get(0), List.of(rule), Optional.empty());
+    EntryFilter onlyFailed = new EntryFilter(Optional.of(FlowState.FAILED), Optional.empty());
+    List<FlowResponse> failed =
         Awaitility.await("the refused rule to be FAILED")
             .ignoreExceptions()
-            .until(() -> lab.flows(DPID, "?state=FAILED"), found -> found.size() == 1);
-    assertThat(failed.path(0).path("reason").asText()).contains("OFPBAC_BAD_OUT_GROUP");
+            .until(
+                () ->
+                    lab.api(FlowApi.class)
+                        .listFlows(Optional.of(DPID), onlyFailed, Optional.empty(), false),
+                found -> found.size() == 1);
+    assertThat(failed.get(0).status().reason()).contains("OFPBAC_BAD_OUT_GROUP");
   }
 }

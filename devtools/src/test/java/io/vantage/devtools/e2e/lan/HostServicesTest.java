@@ -6,6 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.AlarmApi;
+import io.vantage.server.api.AlarmApi.AlarmKind;
+import io.vantage.server.api.AlarmApi.AlarmResponse;
+import io.vantage.server.api.CounterApi;
+import io.vantage.server.api.PortApi;
+import io.vantage.server.api.PortNumber;
+import io.vantage.server.api.SwitchApi;
 import io.vantage.server.cli.Main;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;
@@ -14,7 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +48,8 @@ class HostServicesTest {
         ;;
       esac
       """;
+
+  private static final DatapathId S1 = new DatapathId(1);
 
   @TempDir Path directory;
 
@@ -74,7 +85,7 @@ class HostServicesTest {
 
       awaitCountersAtEveryReplica(lab);
 
-      int leader = leaderOf(lab, "0000000000000001");
+      int leader = leaderOf(lab, S1);
       int survivor = (leader + 1) % 3;
       lab.cluster().kill(leader);
       assertThat(lease(lab, "h1")).isEqualTo(one);
@@ -115,20 +126,11 @@ class HostServicesTest {
       ClusterProcesses.await(
           "port " + port + " to be " + state,
           TIMEOUT,
-          () -> ofSwitch(lab, replica, "ports", port).path("up").asBoolean() == state.equals("up"));
+          () ->
+              lab.cluster().api(replica, PortApi.class).listPorts(Optional.of(S1)).stream()
+                  .anyMatch(
+                      each -> each.port().number() == port && each.up() == state.equals("up")));
     }
-  }
-
-  /** What a replica knows of a port of s1. */
-  private static JsonNode ofSwitch(Laboratory lab, int replica, String kind, int port)
-      throws IOException {
-    JsonNode answer = lab.cluster().rest().get(replica, "/api/v1/switches/1/" + kind);
-    for (JsonNode each : answer.path(kind.replaceFirst(".*/", ""))) {
-      if (each.path("port").asInt() == port) {
-        return each;
-      }
-    }
-    throw new IOException("no port " + port + " in " + answer);
   }
 
   /** About flapping, at these ports of s1 and at no others. */
@@ -137,12 +139,12 @@ class HostServicesTest {
         "alarms about ports " + List.of(ports),
         TIMEOUT,
         () -> {
-          List<String> found = new ArrayList<>();
-          for (JsonNode alarm :
-              lab.cluster().rest().get(replica, "/api/v1/alarms?dpid=1").path("alarms")) {
-            found.add(alarm.path("kind").asText() + " " + alarm.path("port").asInt());
-          }
-          return found.equals(Stream.of(ports).map(port -> "flaps " + port).toList());
+          List<AlarmResponse> alarms =
+              lab.cluster().api(replica, AlarmApi.class).listAlarms(Optional.of(S1));
+          List<Integer> found =
+              alarms.stream().map(alarm -> alarm.port().map(PortNumber::number).orElse(0)).toList();
+          return found.equals(List.of(ports))
+              && alarms.stream().allMatch(alarm -> alarm.kind() == AlarmKind.FLAPS);
         });
   }
 
@@ -153,10 +155,18 @@ class HostServicesTest {
       ClusterProcesses.await(
           "counters of port 1 at replica " + (replica + 1),
           TIMEOUT,
-          () -> {
-            JsonNode port = ofSwitch(lab, replica, "ports/counters", 1);
-            return port.path("receivedPackets").asInt() > 0 && port.path("sentBytes").asInt() > 0;
-          });
+          () ->
+              lab
+                  .cluster()
+                  .api(replica, CounterApi.class)
+                  .getCounters(Optional.of(S1), Optional.empty())
+                  .counters()
+                  .stream()
+                  .filter(port -> port.port().number() == 1)
+                  .anyMatch(
+                      port ->
+                          port.receivedPackets().orElse(0L) > 0
+                              && port.sentBytes().orElse(0L) > 0));
     }
   }
 
@@ -223,13 +233,14 @@ class HostServicesTest {
     throw new AssertionError("no host " + host);
   }
 
-  private static int leaderOf(Laboratory lab, String dpid) throws IOException {
+  private static int leaderOf(Laboratory lab, DatapathId dpid) {
     String[] leader = {""};
     ClusterProcesses.await(
         "a leader of " + dpid,
         TIMEOUT,
         () -> {
-          leader[0] = lab.get("switches/" + dpid).path("master").asText("");
+          leader[0] =
+              lab.api(SwitchApi.class).getSwitch(dpid).master().map(ReplicaId::name).orElse("");
           return leader[0].startsWith("r");
         });
     return Integer.parseInt(leader[0].substring(1)) - 1;

@@ -7,6 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.kit.AppJars;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppApi.AppResponse;
+import io.vantage.server.api.AppApi.RunState;
+import io.vantage.server.api.AppOnReplica;
 import io.vantage.server.cli.Main;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
@@ -15,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +100,8 @@ class InstalledAppTest {
       ClusterProcesses.await(
           "the restarted replica to run the second release",
           TIMEOUT,
-          () -> state(lab, "my-switch", "r3").path("version").asText().equals("2.0"));
+          () ->
+              state(lab, "my-switch", "r3").filter(app -> app.version().equals("2.0")).isPresent());
       Mininet.Pings pings = lab.network().stopPings();
       System.out.println("during the upgrade and a failure: " + pings);
       assertAllAnswered(lab, "after the upgrade and a failure");
@@ -117,27 +124,27 @@ class InstalledAppTest {
         lab,
         "throws on every packet",
         onPacket("throw new IllegalStateException(\"a mistake\");"),
-        neighbour -> total(neighbour, "failures") > 0);
+        neighbour -> total(neighbour, AppOnReplica::failures) > 0);
     endure(
         lab,
         "sleeps for an hour with every packet",
         onPacket(
             "try { Thread.sleep(3_600_000); } catch (InterruptedException e) { return false; }"
                 + " return false;"),
-        neighbour -> total(neighbour, "skippedPackets") > 0);
+        neighbour -> total(neighbour, AppOnReplica::skippedPackets) > 0);
     endure(
         lab,
         "takes memory without end, until it is stopped",
         "java.util.List<byte[]> kept = new java.util.ArrayList<>();"
             + "context.every(java.time.Duration.ofMillis(50), () -> kept.add(new byte[4 << 20]));",
-        neighbour -> neighbour.path("desiredState").asText().equals("stopped"));
+        neighbour -> neighbour.desiredState() == RunState.STOPPED);
   }
 
   /**
    * Pings since before an app comes until it has shown its habit. By its name it gets packets
    * before all others.
    */
-  private void endure(Laboratory lab, String habit, String start, Predicate<JsonNode> shown)
+  private void endure(Laboratory lab, String habit, String start, Predicate<AppResponse> shown)
       throws IOException {
     lab.network().startPings(INTERVAL);
     assertThat(install("neighbour.jar", AppJars.app("a-neighbour", "1.0", start))).isZero();
@@ -146,7 +153,7 @@ class InstalledAppTest {
         TIMEOUT,
         () -> {
           lab.network().run(REQUEST_FOR_NOBODY);
-          return shown.test(lab.get("apps/a-neighbour"));
+          return shown.test(lab.api(AppApi.class).getApp("a-neighbour"));
         });
     assertAllAnswered(lab, "beside an app that " + habit);
     JsonNode pings = lab.network().run(END_OF_PINGS);
@@ -164,16 +171,12 @@ class InstalledAppTest {
   }
 
   /** Sum of what the replicas have counted. */
-  private static long total(JsonNode app, String counter) {
-    long sum = 0;
-    for (JsonNode replica : app.path("replicas")) {
-      sum += replica.path(counter).asLong();
-    }
-    return sum;
+  private static long total(AppResponse app, Function<AppOnReplica, Optional<Long>> counter) {
+    return app.replicas().values().stream().mapToLong(each -> counter.apply(each).orElse(0L)).sum();
   }
 
-  private static JsonNode state(Laboratory lab, String app, String replica) throws IOException {
-    return lab.get("apps/" + app).path("replicas").path(replica);
+  private static Optional<AppOnReplica> state(Laboratory lab, String app, String replica) {
+    return Optional.ofNullable(lab.api(AppApi.class).getApp(app).replicas().get(replica));
   }
 
   /** A busy machine may lose pings while its replicas find each other again; not for long. */

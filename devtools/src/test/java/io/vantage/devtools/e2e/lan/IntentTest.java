@@ -6,10 +6,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.IntentId;
+import io.vantage.apps.intent.IntentStatus;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.network.HostKey;
+import io.vantage.path.Constraints;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppApi.AppStateRequest;
+import io.vantage.server.api.AppApi.RunState;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.IntentApi;
+import io.vantage.server.api.IntentApi.IntentPath;
+import io.vantage.server.api.IntentApi.IntentResponse;
+import io.vantage.server.api.IntentRequest;
+import io.vantage.server.api.Key;
 import io.vantage.testbed.lab.ClusterProcesses;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class IntentTest {
   private static final Duration INTERVAL = Duration.ofMillis(50);
-  private static final String INTENT = "/api/v1/intents/pair";
+  private static final Key INTENT = new Key("pair");
   private static final String TOPOLOGY = System.getProperty("vantage.topology", "ring,6");
 
   @TempDir Path directory;
@@ -46,7 +65,7 @@ class IntentTest {
   }
 
   /** Has two hosts learned with the help of forwarding, and then does without it. */
-  private void connect() throws IOException {
+  private void connect() {
     JsonNode hosts = lab.network().topology().path("hosts");
     JsonNode a = hosts.path(0);
     JsonNode b = hosts.path(hosts.size() / 2);
@@ -55,27 +74,35 @@ class IntentTest {
     awaitPings(1);
     introduce(a, b);
     introduce(b, a);
-    ObjectNode intent = JsonNodeFactory.instance.objectNode().put("type", "host-to-host");
-    intent.put("a", a.path("mac").asText()).put("b", b.path("mac").asText()).put("protect", true);
+    IntentRequest intent =
+        IntentRequest.of(
+            new Intent.HostToHost(new IntentId(1), keyOf(a), keyOf(b), Constraints.NONE, true));
     ClusterProcesses.await(
         "both hosts to be known",
         TIMEOUT,
         () -> {
-          lab.cluster().rest().put(1, INTENT, intent);
+          lab.cluster().api(1, IntentApi.class).putIntent(INTENT, intent);
           return true;
         });
     awaitProtected(0);
-    lab.cluster()
-        .rest()
-        .put(
-            0,
-            "/api/v1/apps/forwarding/state",
-            JsonNodeFactory.instance.objectNode().put("state", "stopped"));
+    lab.api(AppApi.class).setStateOfApp("forwarding", new AppStateRequest(RunState.STOPPED));
     ClusterProcesses.await(
         "the rules of forwarding to go",
         TIMEOUT,
-        () -> lab.get("flows?owner=forwarding").path("total").asInt() == 0);
+        () ->
+            lab.api(FlowApi.class)
+                .listFlows(
+                    Optional.empty(), EntryFilter.ownedBy("forwarding"), Optional.empty(), false)
+                .isEmpty());
     awaitPings(3);
+  }
+
+  private static HostKey keyOf(JsonNode mininetHost) {
+    return new HostKey(MacAddress.parse(mininetHost.path("mac").asText()), 0);
+  }
+
+  private IntentResponse intentAt(int replica) {
+    return lab.cluster().api(replica, IntentApi.class).getIntent(INTENT);
   }
 
   /**
@@ -106,9 +133,9 @@ class IntentTest {
         "the intent to be installed on two paths",
         TIMEOUT,
         () -> {
-          JsonNode intent = lab.cluster().rest().get(replica, INTENT);
-          return intent.path("state").asText().equals("INSTALLED")
-              && intent.path("paths").path(0).has("backup");
+          IntentResponse intent = intentAt(replica);
+          return intent.state() == IntentStatus.State.INSTALLED
+              && intent.paths().stream().findFirst().flatMap(IntentPath::backup).isPresent();
         });
   }
 
@@ -119,13 +146,13 @@ class IntentTest {
    * @param victim replica that is killed at that moment, or none if negative
    * @param witness another one
    */
-  private void cutAndAwaitDetour(String what, int victim, int witness) throws IOException {
+  private void cutAndAwaitDetour(String what, int victim, int witness) {
     awaitProtected(witness);
-    JsonNode links = lab.cluster().rest().get(witness, INTENT).at("/paths/0/links");
+    List<Link> links = intentAt(witness).paths().get(0).links();
     assertThat(links).as("a link in the middle").hasSizeGreaterThan(2);
-    JsonNode middle = links.path(1);
-    String from = name(middle.path("from"));
-    String to = name(middle.path("to"));
+    Link middle = links.get(1);
+    String from = name(middle.from());
+    String to = name(middle.to());
     lab.network().startPings(first, second, INTERVAL);
     awaitPings(5);
 
@@ -148,22 +175,22 @@ class IntentTest {
     awaitProtected(witness);
   }
 
-  private boolean isAround(JsonNode cut, int replica) throws IOException {
-    JsonNode intent = lab.cluster().rest().get(replica, INTENT);
-    for (JsonNode path : intent.path("paths")) {
-      for (JsonNode link : path.path("links")) {
-        if (link.equals(cut) || link.path("from").equals(cut.path("to"))) {
+  private boolean isAround(Link cut, int replica) {
+    IntentResponse intent = intentAt(replica);
+    for (IntentPath path : intent.paths()) {
+      for (Link link : path.links()) {
+        if (link.equals(cut) || link.from().equals(cut.to())) {
           return false;
         }
       }
     }
-    return intent.path("state").asText().equals("INSTALLED");
+    return intent.state() == IntentStatus.State.INSTALLED;
   }
 
   /** The name in Mininet of the switch of a port. */
-  private String name(JsonNode port) {
+  private String name(ConnectPoint port) {
     for (JsonNode each : lab.network().topology().path("switches")) {
-      if (each.path("dpid").asText().equals(port.path("dpid").asText())) {
+      if (each.path("dpid").asText().equals(port.dpid().toString())) {
         return each.path("name").asText();
       }
     }

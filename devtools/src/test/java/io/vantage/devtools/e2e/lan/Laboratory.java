@@ -3,9 +3,11 @@ package io.vantage.devtools.e2e.lan;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.TopologyApi;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,22 +77,9 @@ final class Laboratory implements AutoCloseable {
     return done.path("out").asText();
   }
 
-  JsonNode get(String path) throws IOException {
-    return cluster.rest().get(0, "/api/v1/" + path);
-  }
-
-  /** All of one kind, as the first replica knows them. */
-  JsonNode list(String kind) throws IOException {
-    return list(0, kind);
-  }
-
-  private JsonNode list(int replica, String kind) throws IOException {
-    return cluster.rest().get(replica, "/api/v1/" + kind).path(kind);
-  }
-
-  /** Desired rules of a switch. */
-  JsonNode flows(String dpid, String query) throws IOException {
-    return get("switches/" + dpid + "/flows" + query).path("flows");
+  /** Returns a part of the REST API of the first replica. */
+  <T> T api(Class<T> api) {
+    return cluster.api(0, api);
   }
 
   /**
@@ -106,16 +95,15 @@ final class Laboratory implements AutoCloseable {
           timeout,
           () ->
               connectedSwitches(replica) == size.switches()
-                  && list(replica, "links").size() == 2 * size.links());
+                  && cluster.api(replica, TopologyApi.class).listLinks(Optional.empty()).size()
+                      == 2 * size.links());
     }
   }
 
-  private int connectedSwitches(int replica) throws IOException {
-    int connected = 0;
-    for (JsonNode sw : list(replica, "switches")) {
-      connected += sw.path("connected").asBoolean() ? 1 : 0;
-    }
-    return connected;
+  private long connectedSwitches(int replica) {
+    return cluster.api(replica, SwitchApi.class).listSwitches().stream()
+        .filter(SwitchResponse::connected)
+        .count();
   }
 
   /**

@@ -3,14 +3,17 @@ package io.vantage.devtools.e2e.lan;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.TopologyApi.HostResponse;
 import io.vantage.server.cli.Main;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,11 +63,11 @@ class PingAllTest {
   }
 
   @Test
-  void shouldConnectEveryPairOfHostsWithTheLearningSwitch() throws IOException {
+  void shouldConnectEveryPairOfHostsWithTheLearningSwitch() {
     replace("forwarding", "learning-switch");
     try {
       pingAll("ring,4", "OpenFlow13");
-      assertThat(lab.list("hosts")).as("hosts, which the learning switch does not tell").isEmpty();
+      assertThat(hosts()).as("hosts, which the learning switch does not tell").isEmpty();
     } finally {
       replace("learning-switch", "forwarding");
     }
@@ -86,34 +89,34 @@ class PingAllTest {
     Laboratory.await(
         "every host to be known with its address",
         TIMEOUT,
-        () -> {
-          int known = 0;
-          for (JsonNode host : lab.list("hosts")) {
-            known += host.path("addresses").toString().contains("\"10.0.") ? 1 : 0;
-          }
-          return known == lab.network().size().hosts();
-        },
-        () -> lab.list("hosts"));
+        () ->
+            hosts().stream()
+                    .filter(
+                        host -> host.addresses().stream().anyMatch(ip -> ip.startsWith("10.0.")))
+                    .count()
+                == lab.network().size().hosts(),
+        PingAllTest::hosts);
+  }
+
+  private static List<HostResponse> hosts() {
+    return lab.api(TopologyApi.class).listHosts(Optional.empty());
   }
 
   private static void replace(String app, String by) {
-    run("stop", app, "stopped");
-    run("start", by, "running");
+    run("stop", app, AppOnReplica.State.STOPPED);
+    run("start", by, AppOnReplica.State.RUNNING);
   }
 
-  private static void run(String verb, String app, String state) {
+  private static void run(String verb, String app, AppOnReplica.State state) {
     assertThat(Main.commandLine().execute("app", verb, app)).isZero();
     for (LocalReplica replica : lab.cluster().replicas()) {
       ClusterProcesses.await(
           app + " to be " + state + " at " + replica.id(),
           TIMEOUT,
-          () ->
-              lab.get("apps/" + app)
-                  .path("replicas")
-                  .path(replica.id())
-                  .path("state")
-                  .asText()
-                  .equals(state));
+          () -> {
+            AppOnReplica there = lab.api(AppApi.class).getApp(app).replicas().get(replica.id());
+            return there != null && there.state() == state;
+          });
     }
   }
 }

@@ -7,12 +7,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowState;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.EntryFilter;
+import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.FlowApi.FlowRequest;
+import io.vantage.server.api.FlowApi.FlowResponse;
+import io.vantage.server.api.MeterApi;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.TopologyApi;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,6 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class PoliciesOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final DatapathId S1 = new DatapathId(1);
+  private static final EntryFilter ADDED =
+      new EntryFilter(Optional.of(FlowState.ADDED), Optional.empty());
   private static final int PINGS = 60;
 
   /** Seconds after which an answer is lost, and not only that of a busy machine. */
@@ -143,7 +158,7 @@ class PoliciesOnOpenVSwitchTest {
    * Denies h1 and h5 each other, limits h2 and copies to it what h1 sends, all at s1, whose leader
    * then dies; the one who takes over changes all of it.
    */
-  private void outliveALeader() throws IOException {
+  private void outliveALeader() {
     assertThat(megabits("h2", "h5", 1)).as("Mbit/s without a limit").isGreaterThan(FAST);
     assertThat(copies()).as("frames to h2 without a mirror").isLessThan(PINGS);
     configure(
@@ -155,7 +170,7 @@ class PoliciesOnOpenVSwitchTest {
     awaitLimit(5000);
     assertInForce("with the leader");
 
-    int victim = leadTogether("system", partitionOf(dpid(1)));
+    int victim = leadTogether("system", partitionOf(S1));
     lab.cluster().kill(victim);
     witness = (victim + 1) % 3;
     assertThat(answered("h1", "h3", 5)).as("across segments").isZero();
@@ -195,7 +210,9 @@ class PoliciesOnOpenVSwitchTest {
     ClusterProcesses.await(
         "the mirror to " + (wanted ? "come" : "go"),
         TIMEOUT,
-        () -> rules(wanted ? "?state=ADDED" : "").contains("\"mirror\"") == wanted);
+        () ->
+            rules(wanted ? ADDED : EntryFilter.ALL).anyMatch(rule -> rule.owner().equals("mirror"))
+                == wanted);
   }
 
   private void awaitLimit(int kbps) {
@@ -204,34 +221,29 @@ class PoliciesOnOpenVSwitchTest {
         TIMEOUT,
         () ->
             ofctl("dump-meters", "s1").contains("rate=" + kbps)
-                && rules("?state=ADDED").contains("\"meter\":"),
+                && rules(ADDED).anyMatch(rule -> rule.meter().isPresent()),
         this::clues);
   }
 
   /** Desired rules of s1. */
-  private String rules(String query) throws IOException {
-    return get("switches/" + dpid(1) + "/flows" + query).toString();
+  private Stream<FlowRequest> rules(EntryFilter filter) {
+    return api(FlowApi.class).listFlows(Optional.of(S1), filter, Optional.empty(), false).stream()
+        .map(FlowResponse::rule);
   }
 
   /** Whatever may explain that a limit is not there. */
-  private String clues() throws IOException {
-    StringBuilder clues = new StringBuilder();
-    for (String path :
-        new String[] {
-          "switches/" + dpid(1),
-          "switches/" + dpid(1) + "/meters",
-          "partitions",
-          "apps/limits",
-          "apps/limits/settings",
-          "hosts"
-        }) {
-      clues.append(path).append(": ").append(get(path)).append('\n');
-    }
-    return clues.toString();
+  private List<Object> clues() {
+    return List.of(
+        api(SwitchApi.class).getSwitch(S1),
+        api(MeterApi.class).listMeters(Optional.of(S1), EntryFilter.ALL),
+        api(PartitionApi.class).listPartitions(),
+        api(AppApi.class).getApp("limits"),
+        api(AppApi.class).getSettingsOfApp("limits"),
+        api(TopologyApi.class).listHosts(Optional.empty()));
   }
 
   private void balance() throws IOException {
-    int victim = leadTogether("system", partitionOf(dpid(1)));
+    int victim = leadTogether("system", partitionOf(S1));
     try (WebServers web = new WebServers(lab, directory, "h3", "h5", "h7")) {
       configure("balancer", "services", "dst=" + SERVICE + WEB);
       awaitServers(web, "h3", "h5", "h7");
@@ -297,8 +309,8 @@ class PoliciesOnOpenVSwitchTest {
     return lab.network().run(command).path("out").asText();
   }
 
-  private JsonNode get(String path) throws IOException {
-    return lab.cluster().rest().get(witness, "/api/v1/" + path);
+  private <T> T api(Class<T> api) {
+    return lab.cluster().api(witness, api);
   }
 
   /** A cluster that is between two leaders may refuse, and is asked again. */
@@ -312,7 +324,7 @@ class PoliciesOnOpenVSwitchTest {
         "settings of " + app,
         TIMEOUT,
         () -> {
-          lab.cluster().rest().put(witness, "/api/v1/apps/" + app + "/settings", settings);
+          api(AppApi.class).putSettingsOfApp(app, settings);
           return true;
         });
   }
@@ -345,11 +357,7 @@ class PoliciesOnOpenVSwitchTest {
     return JSON.createObjectNode().put("cmd", name);
   }
 
-  private static String dpid(int number) {
-    return "%016x".formatted(number);
-  }
-
-  private String partitionOf(String dpid) throws IOException {
-    return get("switches/" + dpid).path("partition").asText();
+  private String partitionOf(DatapathId dpid) {
+    return api(SwitchApi.class).getSwitch(dpid).partition().orElseThrow().name();
   }
 }

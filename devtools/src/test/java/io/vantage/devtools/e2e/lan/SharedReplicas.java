@@ -2,14 +2,25 @@ package io.vantage.devtools.e2e.lan;
 
 import static io.vantage.Timeouts.TIMEOUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppApi.AppResponse;
+import io.vantage.server.api.AppApi.AppStateRequest;
+import io.vantage.server.api.AppApi.RunState;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.IntentApi;
+import io.vantage.server.api.IntentApi.IntentResponse;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.Key;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.TopologyApi;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -74,20 +85,18 @@ final class SharedReplicas {
   }
 
   /** Asks for what is still to go; returns whether that was nothing. */
-  private boolean removeIntentsAndApps() throws IOException {
-    JsonNode intents = list(cluster, "intents");
-    for (JsonNode intent : intents) {
-      cluster.rest().delete(0, "/api/v1/intents/" + intent.path("id").asText());
-    }
+  private boolean removeIntentsAndApps() {
+    IntentApi intentApi = cluster.api(0, IntentApi.class);
+    List<IntentResponse> intents = intentApi.listIntents(Optional.empty());
+    intents.forEach(intent -> intentApi.removeIntent(new Key(intent.id())));
     boolean none = intents.isEmpty();
-    for (JsonNode app : list(cluster, "apps")) {
-      String name = app.path("name").asText();
-      if (!app.path("builtIn").asBoolean()) {
-        cluster.rest().delete(0, path(name));
+    for (AppResponse app : apps().listApps()) {
+      if (!app.builtIn()) {
+        apps().removeApp(app.name());
         none = false;
-      } else if (!name.equals(FRAGMENTS) && !isEverywhere(app, "stopped")) {
-        if (app.path("desiredState").asText().equals("running")) {
-          ask(name, "stopped");
+      } else if (!app.name().equals(FRAGMENTS) && !isEverywhere(app, AppOnReplica.State.STOPPED)) {
+        if (app.desiredState() == RunState.RUNNING) {
+          setState(app.name(), RunState.STOPPED);
         }
         none = false;
       }
@@ -101,21 +110,21 @@ final class SharedReplicas {
         app + " to be started",
         TIMEOUT,
         () -> {
-          ask(app, "running");
+          setState(app, RunState.RUNNING);
           return true;
         });
     ClusterProcesses.await(
         app + " to run at every replica",
         TIMEOUT,
-        () -> isEverywhere(cluster.rest().get(0, path(app)), "running"));
+        () -> isEverywhere(apps().getApp(app), AppOnReplica.State.RUNNING));
     ClusterProcesses.await(
         app + " to forget its settings",
         TIMEOUT,
         () -> {
           try {
-            cluster.rest().put(0, path(app) + "/settings", Map.of());
-          } catch (IOException e) {
-            if (!e.getMessage().contains("answered 404")) { // it has none
+            apps().putSettingsOfApp(app, Json.MAPPER.createObjectNode());
+          } catch (ApiException e) {
+            if (e.status() != ApiException.NOT_FOUND) { // it has none
               throw e;
             }
           }
@@ -124,53 +133,36 @@ final class SharedReplicas {
   }
 
   /** Every such request starts an app anew, also one that runs. */
-  private void ask(String app, String state) throws IOException {
-    cluster.rest().put(0, path(app) + "/state", Map.of("state", state));
+  private void setState(String app, RunState state) {
+    apps().setStateOfApp(app, new AppStateRequest(state));
   }
 
   /** Returns whether the latest request has led to this state at all replicas. */
-  private static boolean isEverywhere(JsonNode app, String state) {
-    for (JsonNode replica : app.path("replicas")) {
-      if (!replica.path("state").asText().equals(state)
-          || replica.path("attempt").asLong() != app.path("attempt").asLong()) {
-        return false;
-      }
-    }
-    return true;
+  private static boolean isEverywhere(AppResponse app, AppOnReplica.State state) {
+    return app.replicas().values().stream()
+        .allMatch(replica -> replica.state() == state && replica.attempt() == app.attempt());
   }
 
-  private static String path(String app) {
-    return "/api/v1/apps/" + app;
+  private AppApi apps() {
+    return cluster.api(0, AppApi.class);
   }
 
   /** Has the cluster forget a network that is gone; nothing of it may be left then. */
   static void forgetNetwork(ClusterProcesses cluster, Duration timeout) {
+    SwitchApi switches = cluster.api(0, SwitchApi.class);
+    TopologyApi topology = cluster.api(0, TopologyApi.class);
     ClusterProcesses.await(
         "all switches to go",
         timeout,
-        () -> {
-          for (JsonNode sw : list(cluster, "switches")) {
-            if (sw.path("connected").asBoolean()) {
-              return false;
-            }
-          }
-          return true;
-        });
+        () -> switches.listSwitches().stream().noneMatch(SwitchResponse::connected));
     ClusterProcesses.await(
         "nothing to be left of the network",
         timeout,
         () -> {
-          for (JsonNode sw : list(cluster, "switches")) {
-            cluster.rest().delete(0, "/api/v1/switches/" + sw.path("id").asText());
-          }
-          return list(cluster, "switches").isEmpty()
-              && list(cluster, "links").isEmpty()
-              && list(cluster, "hosts").isEmpty();
+          switches.listSwitches().forEach(sw -> switches.forgetSwitch(sw.id()));
+          return switches.listSwitches().isEmpty()
+              && topology.listLinks(Optional.empty()).isEmpty()
+              && topology.listHosts(Optional.empty()).isEmpty();
         });
-  }
-
-  /** All of one kind, as the first replica knows them. */
-  private static JsonNode list(ClusterProcesses cluster, String kind) throws IOException {
-    return cluster.rest().get(0, "/api/v1/" + kind).path(kind);
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.devtools.e2e.lan;
 
 import static io.vantage.Timeouts.TIMEOUT;
 
+import io.vantage.server.api.TopologyApi;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +32,10 @@ class SilentLinkTest {
       lab.network()
           .run(Map.of("cmd", "ofctl", "args", List.of("mod-port", "s1", "2", "no-forward")));
       long begin = System.nanoTime();
-      ClusterProcesses.await("the link to go", TIMEOUT, () -> lab.list("links").size() == 5);
+      ClusterProcesses.await(
+          "the link to go",
+          TIMEOUT,
+          () -> lab.api(TopologyApi.class).listLinks(Optional.empty()).size() == 5);
       System.out.printf(
           "%s: gone after %d ms%n", protocol, (System.nanoTime() - begin) / 1_000_000);
 

@@ -6,16 +6,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Group;
+import io.vantage.model.Meter;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.CounterApi;
+import io.vantage.server.api.CounterApi.CountersResponse;
+import io.vantage.server.api.CounterApi.PortCountersResponse;
+import io.vantage.server.api.GroupApi;
+import io.vantage.server.api.GroupApi.GroupBucket;
+import io.vantage.server.api.GroupApi.GroupRequest;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.MeterApi;
+import io.vantage.server.api.MeterApi.MeterRequest;
+import io.vantage.server.api.PortApi;
+import io.vantage.server.api.PortApi.QueueRates;
+import io.vantage.server.api.PortNumber;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.api.TraceApi;
+import io.vantage.server.api.TraceApi.TracedExchange;
 import io.vantage.server.cli.Main;
-import io.vantage.testbed.lab.RestClient;
+import io.vantage.testbed.lab.CommandLoad;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -75,15 +97,14 @@ class SwitchFeaturesTest {
   }
 
   @Test
-  void shouldCountWhatGroupsAndMetersHandle() throws IOException {
+  void shouldCountWhatGroupsAndMetersHandle() {
     awaitPings("h4", "h3");
-    List<?> buckets = List.of(Map.of("actions", "drop"), Map.of("actions", "drop"));
-    RestClient rest = lab.cluster().rest();
-    rest.put(0, "/api/v1/switches/4/groups/7", Map.of("type", "all", "buckets", buckets));
-    rest.put(
-        0,
-        "/api/v1/switches/4/meters/3",
-        Map.of("unit", "packets-per-second", "rate", 1, "burst", 5));
+    DatapathId dpid = new DatapathId(4);
+    GroupBucket drop = new GroupBucket(Optional.empty(), Optional.empty(), List.of());
+    GroupRequest group = new GroupRequest(Group.Type.ALL, List.of(drop, drop), CommandLoad.OWNER);
+    MeterRequest meter = new MeterRequest(Meter.Unit.PACKETS_PER_SECOND, 1, 5, CommandLoad.OWNER);
+    lab.api(GroupApi.class).putGroup(dpid, 7, Optional.empty(), group);
+    lab.api(MeterApi.class).putMeter(dpid, 3, Optional.empty(), meter);
     vantage(4, "flow add %d --match udp,udp_dst=7 --actions group:7 --wait ADDED");
     vantage(4, "flow add %d --match udp,udp_dst=3 --meter 3 --actions output:1 --wait ADDED");
 
@@ -100,7 +121,7 @@ class SwitchFeaturesTest {
 
   /** Only the kernel datapath lets rules choose a queue; the other one always takes queue 0. */
   @Test
-  void shouldLimitTheRateOfAQueue() throws IOException {
+  void shouldLimitTheRateOfAQueue() {
     boolean inKernel = !root("ovs-vsctl get bridge s3 datapath_type").contains("netdev");
     awaitPings("h4", "h3");
     vantage(3, "queue set %d 1 0 --max-kbps 1000 --port-kbps 50000");
@@ -134,10 +155,13 @@ class SwitchFeaturesTest {
     root("kill " + sender.path("pid").asLong());
   }
 
-  private static double sentKbps() throws IOException {
-    return lab.get("switches/3/ports/counters?seconds=1")
-            .at("/counters/0/sentBitsPerSecond")
-            .asDouble()
+  private static double sentKbps() {
+    CountersResponse rates =
+        lab.api(CounterApi.class).getCounters(Optional.of(new DatapathId(3)), Optional.of(1));
+    return rates.counters().stream()
+            .findFirst()
+            .flatMap(PortCountersResponse::sentBitsPerSecond)
+            .orElse(0.0)
         / 1000;
   }
 
@@ -145,9 +169,11 @@ class SwitchFeaturesTest {
   void shouldLeaveQueuesOfOthersAlone() {
     root("ovs-vsctl set port s1-eth1 qos=@q -- --id=@q create qos type=linux-htb");
 
+    QueueRates rates = new QueueRates(Optional.empty(), Optional.empty(), Optional.empty());
     assertThatThrownBy(
-            () -> lab.cluster().rest().put(0, "/api/v1/switches/1/ports/1/queues/1", Map.of()))
-        .hasMessageContainingAll("409", "sudo ovs-vsctl clear port s1-eth1 qos");
+            () -> lab.api(PortApi.class).putQueue(new DatapathId(1), new PortNumber(1), 1, rates))
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(409))
+        .hasMessageContaining("sudo ovs-vsctl clear port s1-eth1 qos");
     root("ovs-vsctl destroy qos s1-eth1 -- clear port s1-eth1 qos");
   }
 
@@ -157,7 +183,7 @@ class SwitchFeaturesTest {
     String control = "ovs-appctl -t ovsdb-server ovsdb-server/%s-remote ptcp:6640:127.0.0.1";
     Files.move(Path.of(socket), Path.of(socket + ".away"));
     try {
-      assertThatThrownBy(() -> lab.get("switches/1/queues"))
+      assertThatThrownBy(() -> lab.api(PortApi.class).listQueues(new DatapathId(1)))
           .hasMessageContaining(control.formatted("add"));
       root(control.formatted("add"));
       eventually(() -> assertThat(vantage(1, "queue list %d")).contains("QUEUE"));
@@ -168,8 +194,9 @@ class SwitchFeaturesTest {
   }
 
   @Test
-  void shouldSpreadConnectionsOverBothWaysAndSurviveTheLossOfOne() throws IOException {
-    lab.cluster().rest().put(0, "/api/v1/apps/forwarding/settings", Map.of("multipath", true));
+  void shouldSpreadConnectionsOverBothWaysAndSurviveTheLossOfOne() {
+    AppApi apps = lab.api(AppApi.class);
+    apps.putSettingsOfApp("forwarding", Json.MAPPER.createObjectNode().put("multipath", true));
     String connections = "bash -c 'for p in {6000..6063}; do echo >/dev/tcp/10.0.0.3/$p; done; :'";
     awaitPings("h1", "h3");
     eventually(
@@ -177,8 +204,9 @@ class SwitchFeaturesTest {
           lab.shell("h1", connections);
           assertThat(vantage(1, "groups %d")).containsPattern(" [1-9]\\d+, [1-9]\\d+ +forwarding");
         });
-    assertThat(lab.get("trace?from=h1&to=h3").path("desired").toString())
-        .contains("\"works\":true", "group:");
+    TracedExchange trace = lab.api(TraceApi.class).tracePacket("h1", "h3", "ping").desired();
+    assertThat(trace.works()).as("%s", trace).isTrue();
+    assertThat(trace.packet().steps()).anyMatch(step -> step.rule().actions().contains("group:"));
 
     for (String neighbour : List.of("s2", "s4")) {
       lab.network().setLink(neighbour, "s3", false);
@@ -186,14 +214,17 @@ class SwitchFeaturesTest {
       lab.network().setLink(neighbour, "s3", true);
       lab.awaitTopology(TIMEOUT);
     }
-    lab.cluster().rest().put(0, "/api/v1/apps/forwarding/settings", Map.of());
+    apps.putSettingsOfApp("forwarding", Json.MAPPER.createObjectNode());
   }
 
   private static void speak(String protocols, String version) {
     root("ovs-vsctl set bridge s2 protocols=" + protocols);
-    eventually(
-        () -> assertThat(lab.get("switches/2").path("openflow").asText()).isEqualTo(version));
+    eventually(() -> assertThat(getSwitch(2).openflow()).hasValue(version));
     lab.awaitTopology(TIMEOUT);
+  }
+
+  private static SwitchResponse getSwitch(int dpid) {
+    return lab.api(SwitchApi.class).getSwitch(new DatapathId(dpid));
   }
 
   private static void awaitPings(String from, String to) {
@@ -213,14 +244,11 @@ class SwitchFeaturesTest {
   private static String vantage(int dpid, String command) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    try {
-      String master = lab.get("switches/" + dpid).path("master").asText();
-      String url = lab.cluster().replicas().get(master.equals("r1") ? 1 : 0).url();
-      String[] words = (command.formatted(dpid) + " --url " + url).split(" ");
-      assertThat(Main.commandLine().setOut(out).setErr(out).execute(words)).as("%s", text).isZero();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    String master = getSwitch(dpid).master().map(ReplicaId::name).orElse("");
+    String url = lab.cluster().replicas().get(master.equals("r1") ? 1 : 0).url();
+    String[] words = (command.formatted(dpid) + " --url " + url).split(" ");
+    assertThat(Main.commandLine().setOut(out).setErr(out).execute(words)).as("%s", text).isZero();
+
     return text.toString();
   }
 }

@@ -3,10 +3,14 @@ package io.vantage.devtools.e2e.lan;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.devtools.e2e.EmulatedPings;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchMoveRequest;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
@@ -14,6 +18,7 @@ import io.vantage.testbed.lab.LabNetwork;
 import io.vantage.testbed.topology.Topologies;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,12 +44,12 @@ class SwitchMoveTest {
         new EmulatedNetwork(Topologies.of("ring," + SWITCHES), cluster.controllers())) {
       cluster.awaitNetwork(network.size());
       assertThat(network.pingAll().lossPercent()).isZero();
-      List<String> switches = List.of("0000000000000001", "0000000000000002", "0000000000000003");
-      try (CommandLoad load = new CommandLoad(cluster.rest(), switches, 4, PAUSE)) {
+      List<DatapathId> switches = List.of(new DatapathId(1), new DatapathId(2), new DatapathId(3));
+      try (CommandLoad load = new CommandLoad(cluster.clients(), switches, 4, PAUSE)) {
         EmulatedPings running = new EmulatedPings(network, Duration.ofMillis(20));
         for (int round = 1; round <= 3; round++) {
           for (int dpid = 1; dpid <= SWITCHES; dpid++) {
-            move(cluster, dpid, "p" + (1 + (dpid + round) % 3));
+            move(cluster, dpid, PartitionId.data(1 + (dpid + round) % 3));
           }
         }
         LabNetwork.PingReport pings = running.stop();
@@ -77,27 +82,27 @@ class SwitchMoveTest {
    * At any replica, to which the answer must then be true. A move is refused while one of the two
    * partitions has no leader: it is asked for again.
    */
-  private static void move(ClusterProcesses cluster, int dpid, String partition) {
+  private static void move(ClusterProcesses cluster, int dpid, PartitionId partition) {
     int replica = dpid % 3;
-    String path = "/api/v1/switches/" + dpid;
-    ObjectNode wish = JsonNodeFactory.instance.objectNode().put("partition", partition);
+    DatapathId id = new DatapathId(dpid);
+    SwitchApi switches = cluster.api(replica, SwitchApi.class);
     ClusterProcesses.await(
         "switch " + dpid + " to move to " + partition,
         TIMEOUT,
         () -> {
-          JsonNode answer = cluster.rest().put(replica, path + "/partition", wish);
-          return List.of("moved", "already-there").contains(answer.path("outcome").asText());
+          switches.moveSwitch(id, new SwitchMoveRequest(partition, 15_000));
+          return true;
         });
     ClusterProcesses.await(
         "the leader of " + partition + " to be the master of switch " + dpid,
         TIMEOUT,
         () -> {
-          JsonNode seen = cluster.rest().get(replica, path);
-          JsonNode leader =
-              cluster.rest().get(replica, "/api/v1/partitions/" + partition).path("leader");
-          return seen.path("partition").asText().equals(partition)
-              && leader.isTextual()
-              && seen.path("master").equals(leader);
+          SwitchResponse seen = switches.getSwitch(id);
+          Optional<ReplicaId> leader =
+              cluster.api(replica, PartitionApi.class).getPartition(partition).leader();
+          return seen.partition().equals(Optional.of(partition))
+              && leader.isPresent()
+              && seen.master().equals(leader);
         });
   }
 }

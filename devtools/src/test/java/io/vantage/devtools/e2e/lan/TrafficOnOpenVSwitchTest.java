@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.server.api.AppApi;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class TrafficOnOpenVSwitchTest {
       lab = started;
       lab.awaitTopology(TIMEOUT);
       ObjectNode settings = JsonNodeFactory.instance.objectNode().put("pollSeconds", 1);
-      lab.cluster().rest().put(0, "/api/v1/apps/traffic/settings", settings);
+      lab.api(AppApi.class).putSettingsOfApp("traffic", settings);
       ClusterProcesses.await(
           "paths",
           TIMEOUT,
@@ -44,7 +45,7 @@ class TrafficOnOpenVSwitchTest {
       assertThat(megabits("s4")).isLessThan(1);
 
       // Only from here on is the link crowded: no leader before the next one can have moved a flow.
-      lab.cluster().rest().put(0, "/api/v1/apps/traffic/settings", settings.put("linkMbps", 40));
+      lab.api(AppApi.class).putSettingsOfApp("traffic", settings.put("linkMbps", 40));
       lab.cluster().kill(lab.cluster().leaderOf("system", 0));
 
       ClusterProcesses.await(
