@@ -59,7 +59,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   /** Tracks switches that share a datapath ID. */
   public final DuplicateDpids duplicates;
 
-  /** Tracks which ports have settled as edge ports or link ports. */
+  /** Tracks which ports are settled, which means known to be either edge ports or link ports. */
   public final LinkDiscovery discovery;
 
   private final Cluster cluster;
@@ -95,7 +95,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   public record Environment(ScheduledExecutorService timers, Clock clock, RandomGenerator random) {}
 
   /**
-   * Starts to follow leadership and the network state immediately. Connect switches afterwards.
+   * Starts to watch leadership and the network state immediately. Connect switches afterwards.
    *
    * @param packetInCounter receives the datapath ID of every packet-in that the listener receives
    */
@@ -143,7 +143,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.network = network;
     this.clock = environment.clock();
     this.subscription = view.subscribe(this::onEvent);
-    cluster.onLeadership(now -> leadershipChanged(now.partition()));
+    cluster.onLeadership(leadership -> leadershipChanged(leadership.partition()));
     timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
     timers.every(Reachability.INTERVAL, reachability::broadcast);
     timers.every(CHECK_INTERVAL, this::check);
@@ -156,7 +156,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             && sessions.keySet().stream().allMatch(this::hasMaster);
     long rules =
         sessions.values().stream()
-            .mapToLong(session -> session.reconciler.found().map(List::size).orElse(0))
+            .mapToLong(session -> session.reconciler.lastListedRules().map(List::size).orElse(0))
             .sum();
     sessions.forEach((id, session) -> session.check(hasMaster(id), allHaveMasters, rules));
   }
@@ -167,8 +167,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /** Sets the provider of relayed connections. Call it before any switch connects. */
-  public void setRelays(SwitchRelays by) {
-    relays = by;
+  public void setRelays(SwitchRelays newRelays) {
+    relays = newRelays;
   }
 
   /** Returns the leader of a switch's partition, according to this replica's view. */
@@ -195,7 +195,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * result is empty if this replica is not the master, or has not read the rules yet.
    */
   public Optional<List<FlowCounters>> rulesOn(DatapathId dpid) {
-    return session(dpid).flatMap(session -> session.reconciler.found());
+    return session(dpid).flatMap(session -> session.reconciler.lastListedRules());
   }
 
   @Override
@@ -206,10 +206,10 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     SwitchContext context = new SwitchContext(channel, network, clock);
     SwitchSession session = new SwitchSession(services, context, sw, ports);
     rtt.watch(context);
-    SwitchSession before = sessions.put(channel.dpid(), session);
-    if (before != null) {
-      before.end();
-      before.channel.close("the switch has connected again");
+    SwitchSession previous = sessions.put(channel.dpid(), session);
+    if (previous != null) {
+      previous.end();
+      previous.channel.close("the switch has connected again");
     }
     if (!channel.isRelayed()) {
       reachability.connected(channel.dpid());
@@ -228,15 +228,15 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /**
-   * Passes the packet to the listener, so that it can be sent to the new master. This waits until
-   * this replica knows that it has lost mastership, because until then the switch would only refuse
-   * the packet again.
+   * Passes the packet to the listener, so that it can be sent to the new master. The listener is
+   * called only when this replica knows that it has lost mastership. Until then, the packet would
+   * go to the switch from here again, and be refused again.
    */
   @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut packet) {
     withSession(
         channel,
-        session -> session.whenUnmastered(() -> listener.packetOutRefused(channel, packet)));
+        session -> session.whenMastershipEnds(() -> listener.packetOutRefused(channel, packet)));
   }
 
   /**
@@ -254,7 +254,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       return reachability.of(dpid).stream().findFirst().equals(Optional.of(local));
     }
     return session != null
-        && (!session.role.isWithoutSlaves() || leaderOf(dpid).orElse(local).equals(local));
+        && (!session.role.lacksSlaveRole() || leaderOf(dpid).orElse(local).equals(local));
   }
 
   @Override
@@ -309,7 +309,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   /** Runs an action on the channel's session, unless the switch has reconnected since. */
   private void withSession(SwitchChannel channel, Consumer<SwitchSession> action) {
-    session(channel.dpid()).filter(now -> now.channel == channel).ifPresent(action);
+    session(channel.dpid()).filter(current -> current.channel == channel).ifPresent(action);
   }
 
   private void leadershipChanged(PartitionId partition) {

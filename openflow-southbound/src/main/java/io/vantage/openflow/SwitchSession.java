@@ -76,9 +76,11 @@ final class SwitchSession {
     this.channel = context.channel();
     this.listener = services.listener();
     this.baseRules = BaseRules.of(sw);
-    this.role = new RoleKeeper(context, services.mastership(), this::mastered, this::unmastered);
+    this.role =
+        new RoleKeeper(
+            context, services.mastership(), this::onMastershipStarted, this::onMastershipEnded);
     this.reporter = new SwitchReporter(context, sw, ports, baseRules);
-    this.programmer = new FlowProgrammer(context, role::challenge);
+    this.programmer = new FlowProgrammer(context, role::reclaimMasterRole);
     this.reconciler = new FlowReconciler(context, programmer, services.ruleMemory());
     this.duplicateCheck =
         new DuplicateDpidCheck(
@@ -108,24 +110,24 @@ final class SwitchSession {
    */
   Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> describe() {
     return context.isMaster()
-        ? Optional.of(duplicateCheck.describeConnection(reconciler.found()))
+        ? Optional.of(duplicateCheck.describeConnection(reconciler.lastListedRules()))
         : Optional.empty();
   }
 
   /**
-   * Runs the periodic checks, which make up for missed events. Thread-safe.
+   * Runs the periodic checks, which correct the state if an event was missed. Thread-safe.
    *
-   * @param served whether the switch has a master
-   * @param networkServed whether all partitions have a leader, and all switches have a master
+   * @param hasMasterNow whether the switch has a master
+   * @param allHaveMasters whether all partitions have a leader, and all switches have a master
    * @param rules the number of rules that this replica last read from all its switches
    */
-  void check(boolean served, boolean networkServed, long rules) {
+  void check(boolean hasMasterNow, boolean allHaveMasters, long rules) {
     context.run(
         () -> {
           role.reconsider();
           reporter.check();
-          reconciler.share(rules);
-          reconciler.tick(served, networkServed);
+          reconciler.adjustInterval(rules);
+          reconciler.tick(hasMasterNow, allHaveMasters);
         });
   }
 
@@ -162,7 +164,7 @@ final class SwitchSession {
    * Runs a task as soon as this replica is no longer the switch's master. The task is dropped if
    * that takes longer than two seconds, or if too many tasks are waiting.
    */
-  void whenUnmastered(Runnable task) {
+  void whenMastershipEnds(Runnable task) {
     if (!context.isMaster()) {
       task.run();
     } else if (afterMastership.size() < MAX_WAITING && afterMastership.add(task)) {
@@ -170,7 +172,7 @@ final class SwitchSession {
     }
   }
 
-  private void mastered(Leadership confirmed) {
+  private void onMastershipStarted(Leadership confirmed) {
     context.setMaster(true);
     clearEphemeralRules();
     reporter.start();
@@ -180,8 +182,8 @@ final class SwitchSession {
   }
 
   /**
-   * Removes the ephemeral rules of earlier masters. This must be sent first, so that it does not
-   * remove new rules.
+   * Removes the ephemeral rules of earlier masters. The deletion must be the first message of a
+   * mastership, so that it does not remove new rules.
    */
   private void clearEphemeralRules() {
     ClearCookies all = Cookies.clearEphemeral(0, 0);
@@ -197,7 +199,7 @@ final class SwitchSession {
     }
   }
 
-  private void unmastered() {
+  private void onMastershipEnded() {
     context.setMaster(false);
     listener.unmastered(channel);
     reconciler.stop();

@@ -3,9 +3,9 @@ package io.vantage.simulator;
 import java.util.concurrent.Semaphore;
 
 /**
- * A real thread that runs simulated code. Only one carrier of a simulation runs at a time, and is
- * said to have the turn. The others wait, and most of them hold the stack of simulated code that is
- * blocked.
+ * A real thread that runs simulated code. Only one carrier of a simulation runs at a time: it "has
+ * the turn". Each of the other carriers is either idle, or keeps the call stack of simulated code
+ * that is blocked.
  */
 final class Carrier extends Thread {
   final Simulation simulation;

@@ -33,7 +33,7 @@ public final class Disk {
   private record Region(Path file, int from) {}
 
   private final SplittableRandom random;
-  private final Map<Path, byte[]> flushed = new HashMap<>();
+  private final Map<Path, byte[]> flushedContents = new HashMap<>();
 
   /** The file region of each channel, file descriptor and mapped buffer. */
   private final Map<Object, Region> handles = new IdentityHashMap<>();
@@ -44,13 +44,13 @@ public final class Disk {
    */
   private final Set<FileChannel> channels = Collections.newSetFromMap(new WeakHashMap<>());
 
-  private final Map<Path, Integer> failing = new HashMap<>();
-  private final Set<Path> full = new HashSet<>();
+  private final Map<Path, Integer> failuresLeftByDirectory = new HashMap<>();
+  private final Set<Path> fullDirectories = new HashSet<>();
 
   /** The contents that each file had when a flush of it failed. */
-  private final Map<Path, byte[]> unwritten = new HashMap<>();
+  private final Map<Path, byte[]> contentsAtFailedFlush = new HashMap<>();
 
-  private boolean tracks;
+  private boolean isTracking;
 
   Disk(SplittableRandom random) {
     this.random = random;
@@ -58,32 +58,33 @@ public final class Disk {
 
   /** Starts tracking flushes, as {@link #losePower} requires. */
   public void track() {
-    tracks = true;
+    isTracking = true;
   }
 
   /** Makes the next {@code times} flushes of files in this directory fail. */
   public void fail(Path directory, int times) {
-    failing.put(normalize(directory), times);
+    failuresLeftByDirectory.put(normalize(directory), times);
   }
 
   /** Fills the disk, so that files in this directory cannot grow. */
   public void fill(Path directory) {
-    full.add(normalize(directory));
+    fullDirectories.add(normalize(directory));
   }
 
   /** Ends the failures in this directory and frees disk space. */
   public void repair(Path directory) {
-    failing.remove(normalize(directory));
-    full.remove(normalize(directory));
+    failuresLeftByDirectory.remove(normalize(directory));
+    fullDirectories.remove(normalize(directory));
   }
 
   /** Returns whether this directory is affected by neither {@link #fail} nor {@link #fill}. */
   public boolean isValid(Path directory) {
-    return !failing.containsKey(normalize(directory)) && !full.contains(normalize(directory));
+    return !failuresLeftByDirectory.containsKey(normalize(directory))
+        && !fullDirectories.contains(normalize(directory));
   }
 
   boolean isFull(Path file) {
-    return isIn(full, normalize(file));
+    return isIn(fullDirectories, normalize(file));
   }
 
   private static boolean isIn(Set<Path> directories, Path file) {
@@ -96,19 +97,19 @@ public final class Disk {
 
   /** Fails a write if the disk is full and the write extends the file beyond its flushed length. */
   void write(FileChannel channel, long position, int length) throws IOException {
-    if (full.isEmpty() && unwritten.isEmpty()) {
+    if (fullDirectories.isEmpty() && contentsAtFailedFlush.isEmpty()) {
       return;
     }
     Region region = handles.get(channel);
     if (region == null) {
       return;
     }
-    if (isIn(full, region.file)
-        && position + length > flushed.getOrDefault(region.file, EMPTY).length) {
+    if (isIn(fullDirectories, region.file)
+        && position + length > flushedContents.getOrDefault(region.file, EMPTY).length) {
       throw new IOException("No space left on device");
     }
-    if (position == 0 && length >= unwritten.getOrDefault(region.file, EMPTY).length) {
-      unwritten.remove(region.file);
+    if (position == 0 && length >= contentsAtFailedFlush.getOrDefault(region.file, EMPTY).length) {
+      contentsAtFailedFlush.remove(region.file);
     }
   }
 
@@ -117,7 +118,7 @@ public final class Disk {
     if (handle instanceof FileChannel channel) {
       channels.add(channel);
     }
-    if (tracks) {
+    if (isTracking) {
       handles.put(handle, new Region(normalize(file), 0));
     }
     return handle;
@@ -136,8 +137,9 @@ public final class Disk {
   }
 
   /**
-   * Makes everything that was written through a handle durable. Bytes that an earlier flush failed
-   * to write are excluded, because the operating system considers them written.
+   * Flushes everything that was written through a handle, so that it survives a power failure.
+   * Bytes that an earlier flush failed to write are excluded, because the operating system
+   * considers them written.
    */
   void flush(Object handle) throws IOException {
     Region region = handles.get(handle);
@@ -145,38 +147,38 @@ public final class Disk {
       return;
     }
     Path file = region.file;
-    if (isIn(failing.keySet(), file) || unwritten.containsKey(file)) {
+    if (isIn(failuresLeftByDirectory.keySet(), file) || contentsAtFailedFlush.containsKey(file)) {
       flushAfterFailure(file);
     } else if (handle instanceof MappedByteBuffer buffer) {
       int end = region.from + buffer.capacity();
-      byte[] image = flushed.getOrDefault(file, EMPTY);
+      byte[] image = flushedContents.getOrDefault(file, EMPTY);
       if (image.length < end) {
         image = Arrays.copyOf(image, end);
-        flushed.put(file, image);
+        flushedContents.put(file, image);
       }
       buffer.duplicate().clear().get(image, region.from, buffer.capacity());
     } else if (Files.exists(file)) {
-      flushed.put(file, read(file));
+      flushedContents.put(file, read(file));
     }
   }
 
   private void flushAfterFailure(Path file) throws IOException {
-    byte[] now = read(file);
-    for (Map.Entry<Path, Integer> each : failing.entrySet()) {
+    byte[] contents = read(file);
+    for (Map.Entry<Path, Integer> each : failuresLeftByDirectory.entrySet()) {
       if (file.startsWith(each.getKey()) && each.getValue() > 0) {
         each.setValue(each.getValue() - 1);
-        unwritten.put(file, now);
+        contentsAtFailedFlush.put(file, contents);
         throw new IOException("Input/output error");
       }
     }
-    byte[] lost = unwritten.getOrDefault(file, EMPTY);
-    byte[] durable = Arrays.copyOf(flushed.getOrDefault(file, EMPTY), now.length);
-    for (int i = 0; i < Math.min(lost.length, now.length); i++) {
-      if (now[i] == lost[i]) {
-        now[i] = durable[i];
+    byte[] lost = contentsAtFailedFlush.getOrDefault(file, EMPTY);
+    byte[] durable = Arrays.copyOf(flushedContents.getOrDefault(file, EMPTY), contents.length);
+    for (int i = 0; i < Math.min(lost.length, contents.length); i++) {
+      if (contents[i] == lost[i]) {
+        contents[i] = durable[i];
       }
     }
-    flushed.put(file, now);
+    flushedContents.put(file, contents);
   }
 
   /** Closes all files that are still open. */
@@ -191,7 +193,7 @@ public final class Disk {
   }
 
   void moved(Path from, Path to) {
-    for (Map<Path, byte[]> images : List.of(flushed, unwritten)) {
+    for (Map<Path, byte[]> images : List.of(flushedContents, contentsAtFailedFlush)) {
       byte[] image = images.remove(normalize(from));
       images.remove(normalize(to));
       if (image != null) {
@@ -201,8 +203,8 @@ public final class Disk {
   }
 
   void deleted(Path file) {
-    flushed.remove(normalize(file));
-    unwritten.remove(normalize(file));
+    flushedContents.remove(normalize(file));
+    contentsAtFailedFlush.remove(normalize(file));
   }
 
   /**
@@ -217,15 +219,15 @@ public final class Disk {
   public Map<Path, byte[]> copy(Path directory) {
     Map<Path, byte[]> copy = new LinkedHashMap<>();
     for (Path file : files(directory)) {
-      byte[] now = read(file);
-      byte[] durable = Arrays.copyOf(flushed.getOrDefault(file, EMPTY), now.length);
-      for (int from = 0; from < now.length; from += SECTOR) {
-        int to = Math.min(from + SECTOR, now.length);
-        if (!Arrays.equals(now, from, to, durable, from, to) && random.nextBoolean()) {
-          System.arraycopy(durable, from, now, from, to - from);
+      byte[] contents = read(file);
+      byte[] durable = Arrays.copyOf(flushedContents.getOrDefault(file, EMPTY), contents.length);
+      for (int from = 0; from < contents.length; from += SECTOR) {
+        int to = Math.min(from + SECTOR, contents.length);
+        if (!Arrays.equals(contents, from, to, durable, from, to) && random.nextBoolean()) {
+          System.arraycopy(durable, from, contents, from, to - from);
         }
       }
-      copy.put(file, now);
+      copy.put(file, contents);
     }
     return copy;
   }
@@ -240,7 +242,7 @@ public final class Disk {
       for (Map.Entry<Path, byte[]> each : copy.entrySet()) {
         Files.createDirectories(each.getKey().getParent());
         Files.write(each.getKey(), each.getValue());
-        flushed.put(each.getKey(), each.getValue());
+        flushedContents.put(each.getKey(), each.getValue());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

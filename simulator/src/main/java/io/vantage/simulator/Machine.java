@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * A simulated process with its own CPU cores, for which its threads compete. After it is killed,
- * none of its code continues.
+ * A simulated process with its own CPU cores. Its threads compete for those cores. After the
+ * process is killed, none of its code runs any more.
  */
 public final class Machine {
   /** The resolution of the kernel's CPU accounting, which is also the period of CPU limits. */
@@ -24,16 +24,16 @@ public final class Machine {
   private final ToLongFunction<String> taskNanos;
   private final int cores;
   private final Queue<SimulatedThread> ready = new ArrayDeque<>();
-  private int idle;
+  private int idleCores;
   private boolean killed;
   private boolean frozen;
   private double contention;
   private double limit = Double.MAX_VALUE;
   private long period;
   private double usedInPeriod;
-  private boolean stopped;
-  private double used;
-  private double usedBefore;
+  private boolean throttled;
+  private double usedNanos;
+  private double usedNanosAtLastSample;
   private double ownShare;
   private long sampledAt;
   private long clockOffsetMillis;
@@ -53,7 +53,7 @@ public final class Machine {
     this.simulation = simulation;
     this.name = name;
     this.cores = cores;
-    this.idle = cores;
+    this.idleCores = cores;
     this.taskNanos = taskNanos;
     this.random = simulation.stream(name);
   }
@@ -64,7 +64,7 @@ public final class Machine {
   }
 
   /**
-   * Sets the share of the cores that other processes use from now on.
+   * Sets the fraction of the CPU time that other processes use from now on.
    *
    * @param share at least 0 and less than 1
    */
@@ -76,8 +76,8 @@ public final class Machine {
   }
 
   /**
-   * Limits the process to this many cores from now on, as a control group does. In each period of
-   * 10 ms, the process stops when it has used its share.
+   * Limits the process to this many cores from now on, as a Linux cgroup does. In each period of 10
+   * ms, the process stops when it has used its share.
    */
   public void limit(double share) {
     if (!(share > 0)) {
@@ -95,13 +95,13 @@ public final class Machine {
     if (elapsed <= 0) {
       return contention;
     }
-    double mine = (used - usedBefore) / elapsed;
-    ownShare = Math.min(1, mine / Math.min(cores, limit));
+    double ownCores = (usedNanos - usedNanosAtLastSample) / elapsed;
+    ownShare = Math.min(1, ownCores / Math.min(cores, limit));
     sampledAt = simulation.now();
-    usedBefore = used;
+    usedNanosAtLastSample = usedNanos;
     double ticks = Math.max(1, (double) elapsed * cores / TICK_NANOS);
-    double ofCores = contention + mine / cores;
-    double counted = Math.floor(ofCores * ticks + random.nextDouble()) / ticks;
+    double totalShare = contention + ownCores / cores;
+    double counted = Math.floor(totalShare * ticks + random.nextDouble()) / ticks;
     return Math.min(1, Math.max(counted, ownShare));
   }
 
@@ -203,13 +203,13 @@ public final class Machine {
   /**
    * Returns how much simulated time passes while this machine's clock advances by the given time.
    */
-  long real(long nanos) {
+  long toSimulatedNanos(long nanos) {
     return clockRate == 1 ? nanos : (long) (nanos / clockRate);
   }
 
   void flushed(SimulatedThread thread) {
-    thread.waitsForDisk =
-        Math.max(thread.waitsForDisk + flushNanos, diskHangsUntil - simulation.now());
+    thread.diskWaitNanos =
+        Math.max(thread.diskWaitNanos + flushNanos, diskHangsUntil - simulation.now());
   }
 
   long wallNanos() {
@@ -217,9 +217,9 @@ public final class Machine {
   }
 
   void ready(SimulatedThread thread) {
-    if (thread.waitsForDisk > 0) {
-      long until = simulation.now() + thread.waitsForDisk;
-      thread.waitsForDisk = 0;
+    if (thread.diskWaitNanos > 0) {
+      long until = simulation.now() + thread.diskWaitNanos;
+      thread.diskWaitNanos = 0;
       simulation.at(until, () -> ready(thread));
     } else if (!killed) {
       ready.add(thread);
@@ -228,10 +228,10 @@ public final class Machine {
   }
 
   private void dispatch() {
-    while (idle > 0 && !frozen && !ready.isEmpty() && mayRun()) {
+    while (idleCores > 0 && !frozen && !ready.isEmpty() && mayRun()) {
       SimulatedThread next = ready.poll();
-      idle--;
-      simulation.at(simulation.now() + cost(next), () -> serve(next));
+      idleCores--;
+      simulation.at(simulation.now() + taskDurationNanos(next), () -> runTask(next));
     }
   }
 
@@ -240,20 +240,20 @@ public final class Machine {
    * next period.
    */
   private boolean mayRun() {
-    long now = simulation.now() / TICK_NANOS;
-    if (now > period) {
-      usedInPeriod = Math.max(0, usedInPeriod - (now - period) * limit * TICK_NANOS);
-      period = now;
+    long currentPeriod = simulation.now() / TICK_NANOS;
+    if (currentPeriod > period) {
+      usedInPeriod = Math.max(0, usedInPeriod - (currentPeriod - period) * limit * TICK_NANOS);
+      period = currentPeriod;
     }
     if (usedInPeriod < limit * TICK_NANOS) {
       return true;
     }
-    if (!stopped) {
-      stopped = true;
+    if (!throttled) {
+      throttled = true;
       simulation.at(
           (period + 1) * TICK_NANOS,
           () -> {
-            stopped = false;
+            throttled = false;
             dispatch();
           });
     }
@@ -261,19 +261,19 @@ public final class Machine {
   }
 
   /** Returns how long a task takes once it has a core. */
-  private long cost(SimulatedThread thread) {
+  private long taskDurationNanos(SimulatedThread thread) {
     long mean = taskNanos.applyAsLong(thread.javaThread.getName());
     if (mean == 0) {
       return 0;
     }
     double work = mean * (0.5 + random.nextDouble());
-    used += work;
+    usedNanos += work;
     usedInPeriod += work;
     return (long) (work / (1 - contention));
   }
 
-  private void serve(SimulatedThread thread) {
-    idle++;
+  private void runTask(SimulatedThread thread) {
+    idleCores++;
     if (killed) {
       return;
     }

@@ -59,7 +59,8 @@ public final class Replacements {
           Random.class, SimulatedRandom.class,
           SecureRandom.class, SimulatedSecureRandom.class,
           RandomAccessFile.class, SimulatedFile.class,
-          // Hash codes of classes and enums differ between JVMs, and so would the order.
+          // Hash codes of classes and enums differ between JVMs, so the iteration order of a hash
+          // table would differ too.
           HashMap.class, LinkedHashMap.class,
           HashSet.class, LinkedHashSet.class);
 
@@ -115,7 +116,7 @@ public final class Replacements {
 
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
   private static final long UPTIME_NANOS = 1_000_000_000_000L;
-  private static final long LARGE_DISK = 1L << 40;
+  private static final long USABLE_DISK_BYTES = 1L << 40;
 
   private Replacements() {}
 
@@ -157,7 +158,7 @@ public final class Replacements {
   // ---- time
 
   public static long System_nanoTime() {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     return simulation == null ? System.nanoTime() : UPTIME_NANOS + simulation.here().nanos();
   }
 
@@ -166,7 +167,7 @@ public final class Replacements {
   }
 
   public static Instant Instant_now() {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     return simulation == null
         ? Instant.now()
         : Instant.ofEpochMilli(EPOCH_MILLIS).plusNanos(simulation.here().wallNanos());
@@ -188,7 +189,7 @@ public final class Replacements {
    * number only once per JVM does not change the numbers of other classes.
    */
   static long seed() {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     return simulation == null ? new Random().nextLong() : simulation.here().seed(caller());
   }
 
@@ -204,7 +205,7 @@ public final class Replacements {
   }
 
   public static UUID UUID_randomUUID() {
-    return here() == null ? UUID.randomUUID() : new UUID(seed(), seed());
+    return simulationOrNull() == null ? UUID.randomUUID() : new UUID(seed(), seed());
   }
 
   /** Hashes classes by their name, because their own hash code differs between JVMs. */
@@ -220,13 +221,13 @@ public final class Replacements {
   // ---- threads
 
   public static Thread Thread_currentThread() {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     return simulation == null ? Thread.currentThread() : simulation.thread().javaThread;
   }
 
   /** Returns the simulated thread ID, because real IDs depend on the other threads of the JVM. */
   public static long Thread_getId(Thread thread) {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     if (simulation == null) {
       return thread.getId();
     }
@@ -234,7 +235,7 @@ public final class Replacements {
   }
 
   public static void Thread_start(Thread thread) {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     if (simulation == null) {
       thread.start();
     } else {
@@ -247,7 +248,7 @@ public final class Replacements {
   }
 
   public static void TimeUnit_sleep(TimeUnit unit, long time) throws InterruptedException {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     if (simulation == null) {
       unit.sleep(time);
     } else {
@@ -268,7 +269,7 @@ public final class Replacements {
   }
 
   public static ExecutorService Executors_newFixedThreadPool(int threads, ThreadFactory factory) {
-    return here() == null
+    return simulationOrNull() == null
         ? Executors.newFixedThreadPool(threads, factory)
         : new SimulatedExecutor(threads, factory);
   }
@@ -298,7 +299,7 @@ public final class Replacements {
    * block. Returns false on a timeout.
    */
   private static boolean await(BooleanSupplier until, long nanos) {
-    return here() == null || here().await(until, nanos);
+    return simulationOrNull() == null || simulationOrNull().await(until, nanos);
   }
 
   public static Object Future_get(Future<?> future)
@@ -334,7 +335,7 @@ public final class Replacements {
 
   public static <T> CompletableFuture<T> CompletableFuture_orTimeout(
       CompletableFuture<T> future, long time, TimeUnit unit) {
-    if (here() == null) {
+    if (simulationOrNull() == null) {
       return future.orTimeout(time, unit);
     }
     later(time, unit, future, () -> future.completeExceptionally(new TimeoutException()));
@@ -343,7 +344,7 @@ public final class Replacements {
 
   public static <T> CompletableFuture<T> CompletableFuture_completeOnTimeout(
       CompletableFuture<T> future, T value, long time, TimeUnit unit) {
-    if (here() == null) {
+    if (simulationOrNull() == null) {
       return future.completeOnTimeout(value, time, unit);
     }
     later(time, unit, future, () -> future.complete(value));
@@ -351,14 +352,16 @@ public final class Replacements {
   }
 
   public static Executor CompletableFuture_delayedExecutor(long time, TimeUnit unit) {
-    return here() == null
+    return simulationOrNull() == null
         ? CompletableFuture.delayedExecutor(time, unit)
         : task -> later(time, unit, Simulation.NEVER, task);
   }
 
   /** Returns the executor for {@code supplyAsync}, {@code thenRunAsync} and similar methods. */
   public static Executor commonPool() {
-    return here() == null ? new CompletableFuture<>().defaultExecutor() : Replacements::soon;
+    return simulationOrNull() == null
+        ? new CompletableFuture<>().defaultExecutor()
+        : Replacements::soon;
   }
 
   private static void soon(Runnable task) {
@@ -370,7 +373,7 @@ public final class Replacements {
    * because the real common pool usually has a free one.
    */
   private static void later(long time, TimeUnit unit, Future<?> unless, Runnable task) {
-    Simulation simulation = here();
+    Simulation simulation = simulationOrNull();
     Machine machine = simulation.here();
     simulation.at(
         simulation.now() + unit.toNanos(time), unless, () -> machine.execute("common-pool", task));
@@ -380,17 +383,19 @@ public final class Replacements {
 
   public static FileChannel FileChannel_open(Path file, OpenOption[] options) throws IOException {
     FileChannel channel = FileChannel.open(file, options);
-    return here() == null ? channel : here().disk().opened(channel, file);
+    return simulationOrNull() == null ? channel : simulationOrNull().disk().opened(channel, file);
   }
 
   public static MappedByteBuffer FileChannel_map(
       FileChannel channel, FileChannel.MapMode mode, long from, long length) throws IOException {
     MappedByteBuffer buffer = channel.map(mode, from, length);
-    return here() == null ? buffer : here().disk().derived(buffer, channel, from);
+    return simulationOrNull() == null
+        ? buffer
+        : simulationOrNull().disk().derived(buffer, channel, from);
   }
 
   public static MappedByteBuffer MappedByteBuffer_force(MappedByteBuffer buffer) {
-    if (here() == null) {
+    if (simulationOrNull() == null) {
       return buffer.force();
     }
     try {
@@ -402,34 +407,34 @@ public final class Replacements {
   }
 
   public static int FileChannel_write(FileChannel file, ByteBuffer bytes) throws IOException {
-    if (here() != null) {
-      here().disk().write(file, file.position(), bytes.remaining());
+    if (simulationOrNull() != null) {
+      simulationOrNull().disk().write(file, file.position(), bytes.remaining());
     }
     return file.write(bytes);
   }
 
   public static int FileChannel_write(FileChannel file, ByteBuffer bytes, long position)
       throws IOException {
-    if (here() != null) {
-      here().disk().write(file, position, bytes.remaining());
+    if (simulationOrNull() != null) {
+      simulationOrNull().disk().write(file, position, bytes.remaining());
     }
     return file.write(bytes, position);
   }
 
   /** Returns the current time, so that simulated files never look old. */
   public static long File_lastModified(File file) {
-    return here() == null ? file.lastModified() : System_currentTimeMillis();
+    return simulationOrNull() == null ? file.lastModified() : System_currentTimeMillis();
   }
 
   public static long File_getUsableSpace(File directory) {
-    if (here() == null) {
+    if (simulationOrNull() == null) {
       return directory.getUsableSpace();
     }
-    return here().disk().isFull(directory.toPath()) ? 0 : LARGE_DISK;
+    return simulationOrNull().disk().isFull(directory.toPath()) ? 0 : USABLE_DISK_BYTES;
   }
 
   public static void FileChannel_force(FileChannel file, boolean metadata) throws IOException {
-    if (here() == null) {
+    if (simulationOrNull() == null) {
       file.force(metadata);
     } else {
       flush(file);
@@ -437,12 +442,12 @@ public final class Replacements {
   }
 
   private static void flush(Object file) throws IOException {
-    here().disk().flush(file);
-    here().here().flushed(here().thread());
+    simulationOrNull().disk().flush(file);
+    simulationOrNull().here().flushed(simulationOrNull().thread());
   }
 
   public static void FileDescriptor_sync(FileDescriptor file) throws IOException {
-    if (here() == null) {
+    if (simulationOrNull() == null) {
       file.sync();
     } else {
       flush(file);
@@ -451,22 +456,22 @@ public final class Replacements {
 
   public static Path Files_move(Path from, Path to, CopyOption[] options) throws IOException {
     Path moved = Files.move(from, to, options);
-    if (here() != null) {
-      here().disk().moved(from, to);
+    if (simulationOrNull() != null) {
+      simulationOrNull().disk().moved(from, to);
     }
     return moved;
   }
 
   public static void Files_delete(Path file) throws IOException {
     Files.delete(file);
-    if (here() != null) {
-      here().disk().deleted(file);
+    if (simulationOrNull() != null) {
+      simulationOrNull().disk().deleted(file);
     }
   }
 
   public static boolean Files_deleteIfExists(Path file) throws IOException {
-    if (here() != null) {
-      here().disk().deleted(file);
+    if (simulationOrNull() != null) {
+      simulationOrNull().disk().deleted(file);
     }
     return Files.deleteIfExists(file);
   }
@@ -476,7 +481,7 @@ public final class Replacements {
    * process.
    */
   public static FileLock FileChannel_tryLock(FileChannel file) throws IOException {
-    return here() == null
+    return simulationOrNull() == null
         ? file.tryLock()
         : new FileLock(file, 0, Long.MAX_VALUE, false) {
           @Override
@@ -489,7 +494,7 @@ public final class Replacements {
         };
   }
 
-  private static Simulation here() {
+  private static Simulation simulationOrNull() {
     return Thread.currentThread() instanceof Carrier carrier ? carrier.simulation : null;
   }
 }

@@ -93,7 +93,8 @@ final class Rewriter implements ClassFileTransformer {
 
   private Rewriter() {
     Replacements.TYPES.forEach(
-        (type, ours) -> types.put(Type.getInternalName(type), Type.getInternalName(ours)));
+        (type, substitute) ->
+            types.put(Type.getInternalName(type), Type.getInternalName(substitute)));
   }
 
   /** Rewrites all classes from now on, including those already loaded. */
@@ -248,10 +249,10 @@ final class Rewriter implements ClassFileTransformer {
       return null; // the fast path for nearly all calls
     }
     for (String type : supertypes(owner)) {
-      String ourName = type.substring(type.lastIndexOf('/') + 1) + "_" + name;
-      String ours = isStatic ? descriptor : "(L" + type + ";" + descriptor.substring(1);
-      if (methods.contains(ourName + ours)) {
-        return new Handle(Opcodes.H_INVOKESTATIC, REPLACEMENTS, ourName, ours, false);
+      String substituteName = type.substring(type.lastIndexOf('/') + 1) + "_" + name;
+      String substitute = isStatic ? descriptor : "(L" + type + ";" + descriptor.substring(1);
+      if (methods.contains(substituteName + substitute)) {
+        return new Handle(Opcodes.H_INVOKESTATIC, REPLACEMENTS, substituteName, substitute, false);
       }
     }
     return null;
@@ -330,11 +331,11 @@ final class Rewriter implements ClassFileTransformer {
 
     @Override
     public void visitTypeInsn(int code, String type) {
-      String ours = code == Opcodes.NEW ? types.get(type) : null;
-      if (ours != null) {
+      String substitute = code == Opcodes.NEW ? types.get(type) : null;
+      if (substitute != null) {
         pendingConstructors.merge(type, 1, Integer::sum);
       }
-      super.visitTypeInsn(code, ours == null ? type : ours);
+      super.visitTypeInsn(code, substitute == null ? type : substitute);
     }
 
     @Override
@@ -345,10 +346,10 @@ final class Rewriter implements ClassFileTransformer {
         super.visitMethodInsn(code, types.get(owner), name, type, isInterface);
         return;
       }
-      Handle ours = replacement(owner, name, type, code == Opcodes.INVOKESTATIC);
-      if (ours != null && code != Opcodes.INVOKESPECIAL) {
+      Handle substitute = replacement(owner, name, type, code == Opcodes.INVOKESTATIC);
+      if (substitute != null && code != Opcodes.INVOKESPECIAL) {
         super.visitMethodInsn(
-            Opcodes.INVOKESTATIC, REPLACEMENTS, ours.getName(), ours.getDesc(), false);
+            Opcodes.INVOKESTATIC, REPLACEMENTS, substitute.getName(), substitute.getDesc(), false);
         return;
       }
       if (usesCommonPool(owner, name, type)) {
@@ -383,11 +384,11 @@ final class Rewriter implements ClassFileTransformer {
       String captured = type;
       for (int i = 0; i < arguments.length; i++) {
         if (arguments[i] instanceof Handle handle) {
-          Handle ours = replaced(handle);
-          arguments[i] = ours;
-          if (ours.getTag() != handle.getTag() && !type.startsWith("()")) {
+          Handle substitute = replaced(handle);
+          arguments[i] = substitute;
+          if (substitute.getTag() != handle.getTag() && !type.startsWith("()")) {
             // In object::method, the captured object must have the type of the first parameter.
-            Type object = Type.getArgumentTypes(ours.getDesc())[0];
+            Type object = Type.getArgumentTypes(substitute.getDesc())[0];
             captured = Type.getMethodDescriptor(Type.getReturnType(type), object);
           }
         }
@@ -402,9 +403,9 @@ final class Rewriter implements ClassFileTransformer {
       if (handle.getTag() == Opcodes.H_NEWINVOKESPECIAL && types.containsKey(owner)) {
         return new Handle(handle.getTag(), types.get(owner), name, type, false);
       }
-      Handle ours = replacement(owner, name, type, handle.getTag() == Opcodes.H_INVOKESTATIC);
-      if (ours != null) {
-        return ours;
+      Handle substitute = replacement(owner, name, type, handle.getTag() == Opcodes.H_INVOKESTATIC);
+      if (substitute != null) {
+        return substitute;
       }
       if (usesCommonPool(owner, name, type) || isRefused(owner, name, type)) {
         refuse(owner, name);

@@ -66,7 +66,7 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
     Task(Callable<V> work, long delay, long period) {
       super(work);
       this.period = period;
-      this.due = simulation.now() + simulation.here().real(Math.max(0, delay));
+      this.due = simulation.now() + simulation.here().toSimulatedNanos(Math.max(0, delay));
     }
 
     Task<V> enqueue() {
@@ -99,7 +99,10 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
         super.run();
       } else if (runAndReset()) {
         long now = simulation.now();
-        due = Math.max(now, (period > 0 ? due : now) + simulation.here().real(Math.abs(period)));
+        due =
+            Math.max(
+                now,
+                (period > 0 ? due : now) + simulation.here().toSimulatedNanos(Math.abs(period)));
         // If the pool is shut down, onDue cancels the task.
         simulation.at(isShutdown() ? now : due, this, this::onDue);
       }

@@ -25,7 +25,7 @@ public final class SimulatedFile extends RandomAccessFile {
     this(new File(file), mode);
   }
 
-  private void writes(int length) throws IOException {
+  private void checkDiskSpace(int length) throws IOException {
     if (disk.isPresent()) {
       disk.get().write(getChannel(), getFilePointer(), length);
     }
@@ -33,7 +33,7 @@ public final class SimulatedFile extends RandomAccessFile {
 
   @Override
   public void write(int value) throws IOException {
-    writes(1);
+    checkDiskSpace(1);
     super.write(value);
   }
 
@@ -44,7 +44,7 @@ public final class SimulatedFile extends RandomAccessFile {
 
   @Override
   public void write(byte[] bytes, int from, int length) throws IOException {
-    writes(length);
+    checkDiskSpace(length);
     super.write(bytes, from, length);
   }
 }

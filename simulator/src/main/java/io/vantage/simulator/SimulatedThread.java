@@ -11,7 +11,7 @@ final class SimulatedThread {
   final Thread javaThread;
 
   /** The time in nanoseconds to wait for the disk before the next task. */
-  long waitsForDisk;
+  long diskWaitNanos;
 
   final long id;
   private final Queue<Runnable> tasks;
@@ -51,7 +51,10 @@ final class SimulatedThread {
     }
   }
 
-  /** Runs the next task. Its CPU time has already passed, so it takes no simulated time. */
+  /**
+   * Runs the next task. The machine has already waited for the task's CPU time, so this call takes
+   * no simulated time.
+   */
   void runOne() {
     Runnable task = tasks.poll();
     if (task != null) {

@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A simulated world with its own clock. Everything that happens is an event in one queue; time
- * jumps from one event to the next and costs nothing. Simulated code may block: other code
- * continues meanwhile, one thread at a time.
+ * A simulated world with its own clock. Everything that happens is an event in one queue. The clock
+ * jumps from one event to the next, so waiting takes no real time. Simulated code runs on real
+ * threads, called {@linkplain Carrier carriers}, but only on one at a time. When that code blocks,
+ * another carrier continues with the next event.
  *
  * <pre>{@code
  * events, by time          carriers, of which one has the turn
@@ -38,8 +39,9 @@ import java.util.stream.Collectors;
  */
 public final class Simulation implements AutoCloseable {
   /**
-   * The real time after which a step counts as stuck, most likely on a lock that blocked code
-   * holds. The limit is generous, because one step may load many classes on a busy machine.
+   * The real time after which a step counts as stuck. The usual cause is that the step waits for a
+   * lock that is held by blocked code. The limit is generous, because one step may load many
+   * classes on a busy machine.
    */
   private static final int STUCK_SECONDS = 180;
 
@@ -47,7 +49,7 @@ public final class Simulation implements AutoCloseable {
    * The CPU time of a task outside any machine. If it were zero, a client that always has a request
    * in flight would stop the clock.
    */
-  private static final long OUTSIDE_TASK_NANOS = 50_000;
+  private static final long TASK_NANOS_OUTSIDE_MACHINES = 50_000;
 
   /** A future that is never done. */
   static final Future<?> NEVER = new CompletableFuture<>();
@@ -103,7 +105,8 @@ public final class Simulation implements AutoCloseable {
     Rewriter.install();
     this.seed = seed;
     this.trace = seed;
-    Machine outside = new Machine(this, "outside", Integer.MAX_VALUE, thread -> OUTSIDE_TASK_NANOS);
+    Machine outside =
+        new Machine(this, "outside", Integer.MAX_VALUE, thread -> TASK_NANOS_OUTSIDE_MACHINES);
     this.root = new SimulatedThread(outside, new Thread(null, null, "main"));
     this.current = root;
     this.disk = new Disk(random("disk"));
@@ -203,7 +206,7 @@ public final class Simulation implements AutoCloseable {
     long deadline =
         nanos > Long.MAX_VALUE - now
             ? Long.MAX_VALUE
-            : now + current.machine.real(Math.max(nanos, 0));
+            : now + current.machine.toSimulatedNanos(Math.max(nanos, 0));
     if (deadline < Long.MAX_VALUE) {
       at(deadline, () -> {});
     }
@@ -236,8 +239,10 @@ public final class Simulation implements AutoCloseable {
   // ---- randomness
 
   /**
-   * Returns a new random stream for a source. Each source has its own, so that drawing from one
-   * does not affect the others.
+   * Returns a new stream of random numbers. Each user has its own stream, so that drawing from one
+   * stream does not affect the others.
+   *
+   * @param source the name of the user, such as "disk"
    */
   public SplittableRandom random(String source) {
     return new SplittableRandom(mix(seed, source.hashCode()));
@@ -323,11 +328,11 @@ public final class Simulation implements AutoCloseable {
         finish(self);
         continue;
       }
-      Optional<Wait> over = failure == null ? next() : Optional.empty();
-      if (over.isPresent()) {
-        waits.remove(over.get());
+      Optional<Wait> resumable = failure == null ? nextResumable() : Optional.empty();
+      if (resumable.isPresent()) {
+        waits.remove(resumable.get());
         idle.push(self);
-        over.get().carrier().giveTurn();
+        resumable.get().carrier().giveTurn();
         self.awaitTurn();
       } else if (failure != null || events.isEmpty()) {
         fail(new IllegalStateException("deadlock: all threads wait, and no event is scheduled"));
@@ -343,7 +348,7 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  private Optional<Wait> next() {
+  private Optional<Wait> nextResumable() {
     for (Wait wait : waits) {
       if (wait.isOver(now)) {
         return Optional.of(wait);

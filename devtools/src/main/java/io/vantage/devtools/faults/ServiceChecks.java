@@ -99,7 +99,7 @@ final class ServiceChecks {
     Optional<ReplicaId> leader = view.partitionOf(sw.id()).flatMap(world.cluster::leader);
     Map<ReplicaId, Role> roles = new TreeMap<>();
     for (SimulatedReplica replica : world.cluster.running()) {
-      Optional.ofNullable(sw.controlledBy().get(replica.controller().southbound()))
+      Optional.ofNullable(sw.controllingReplicas().get(replica.controller().southbound()))
           .ifPresent(role -> roles.put(replica.id(), role));
     }
     if (leader.isEmpty() || !roles.equals(Map.of(leader.get(), Role.MASTER))) {

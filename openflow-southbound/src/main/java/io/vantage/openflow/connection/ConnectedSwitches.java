@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * Keeps track of the one valid connection of each switch.
  *
  * <p>A switch may reconnect before its old connection has ended, for example after a restart. Then
- * the new connection replaces the old one. The listener hears of the new connection only after the
- * old one has ended.
+ * the new connection replaces the old one. The listener is notified of the new connection only
+ * after the old one has ended.
  *
  * <p>If the old connection still answers, two switches have the same datapath ID. The new
  * connection then waits for the old one to end, and is closed if that does not happen. The wait
@@ -27,93 +27,98 @@ final class ConnectedSwitches {
   private final ConcurrentMap<DatapathId, Connection> bySwitch = new ConcurrentHashMap<>();
 
   /**
-   * Makes {@code next} the connection of its switch, unless it is relayed and the switch has a
-   * direct connection to this replica. Call it on the event loop of {@code next}.
+   * Makes {@code newcomer} the connection of its switch, unless it is relayed and the switch has a
+   * direct connection to this replica. Call it on the event loop of {@code newcomer}.
    *
    * @param activate runs on that event loop, after the listener has received the last event of all
    *     earlier connections
    */
-  void claim(Connection next, Runnable activate) {
-    if (!next.channel.isActive()) {
+  void claim(Connection newcomer, Runnable activate) {
+    if (!newcomer.channel.isActive()) {
       // A closed connection would never be released.
       return;
     }
-    Connection present = bySwitch.putIfAbsent(next.dpid(), next);
-    if (present == null) {
+    Connection existing = bySwitch.putIfAbsent(newcomer.dpid(), newcomer);
+    if (existing == null) {
       activate.run();
-    } else if (next.isRelayed() && !present.isRelayed()) {
-      next.close("the switch is connected to this replica itself");
-    } else if (present.isRelayed() && !present.fingerprint.contradict(next.fingerprint)) {
-      differInRules(present, next)
+    } else if (newcomer.isRelayed() && !existing.isRelayed()) {
+      newcomer.close("the switch is connected to this replica itself");
+    } else if (existing.isRelayed() && !existing.fingerprint.contradicts(newcomer.fingerprint)) {
+      differInRules(existing, newcomer)
           .thenAcceptAsync(
-              other -> {
-                if (other) {
-                  refuse(next, present, activate);
-                } else if (next.channel.isActive()) {
-                  replace(present, next, activate);
+              isAnotherSwitch -> {
+                if (isAnotherSwitch) {
+                  refuse(newcomer, existing, activate);
+                } else if (newcomer.channel.isActive()) {
+                  replace(existing, newcomer, activate);
                 }
               },
-              next.eventLoop());
+              newcomer.eventLoop());
     } else {
-      present
+      existing
           .echo()
           .orTimeout(REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .whenCompleteAsync(
               (roundTrip, timeout) -> {
-                if (!next.channel.isActive()) {
+                if (!newcomer.channel.isActive()) {
                   return;
                 }
                 if (timeout == null) {
-                  refuse(next, present, activate);
+                  refuse(newcomer, existing, activate);
                 } else {
-                  replace(present, next, activate);
+                  replace(existing, newcomer, activate);
                 }
               },
-              next.eventLoop());
+              newcomer.eventLoop());
     }
   }
 
   /**
-   * Returns whether the present switch has been served for a while and has rules, while the next
-   * one has none. They are then different switches.
+   * Returns whether the switch on the existing connection has been connected for a while and has
+   * rules, while the switch on the new connection has none. If so, they are different switches.
    */
-  private static CompletableFuture<Boolean> differInRules(Connection present, Connection next) {
-    if (System.nanoTime() - present.openedNanos < TimeUnit.SECONDS.toNanos(REPLY_TIMEOUT_SECONDS)) {
+  private static CompletableFuture<Boolean> differInRules(
+      Connection existing, Connection newcomer) {
+    if (System.nanoTime() - existing.openedNanos
+        < TimeUnit.SECONDS.toNanos(REPLY_TIMEOUT_SECONDS)) {
       return CompletableFuture.completedFuture(false);
     }
-    return present
+    return existing
         .flowStatistics()
         .thenCompose(
             served ->
                 SwitchFingerprint.hasRules(served)
-                    ? next.flowStatistics().thenApply(listed -> !SwitchFingerprint.hasRules(listed))
+                    ? newcomer
+                        .flowStatistics()
+                        .thenApply(listed -> !SwitchFingerprint.hasRules(listed))
                     : CompletableFuture.completedFuture(false))
         .orTimeout(REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .exceptionally(unknown -> false);
   }
 
-  private void replace(Connection present, Connection next, Runnable activate) {
-    if (bySwitch.get(next.dpid()) == present) {
-      present.warn("closing {}: replaced by {}", next);
-      present.close("replaced by a newer connection");
+  private void replace(Connection existing, Connection newcomer, Runnable activate) {
+    if (bySwitch.get(newcomer.dpid()) == existing) {
+      existing.warn("closing {}: replaced by {}", newcomer);
+      existing.close("replaced by a newer connection");
     }
-    present.gone.thenRunAsync(() -> claim(next, activate), next.eventLoop());
+    existing.gone.thenRunAsync(() -> claim(newcomer, activate), newcomer.eventLoop());
   }
 
-  private void refuse(Connection duplicate, Connection present, Runnable activate) {
-    Duration hold;
-    synchronized (present.duplicateBackoff) {
-      hold = present.duplicateBackoff.next();
+  private void refuse(Connection duplicate, Connection existing, Runnable activate) {
+    Duration holdTime;
+    synchronized (existing.duplicateBackoff) {
+      holdTime = existing.duplicateBackoff.next();
     }
-    duplicate.server.listener.duplicateRefused(present, duplicate.address(), duplicate.closed());
-    await(duplicate, present, activate, hold.toMillis() / POLL_MILLIS);
+    duplicate.server.listener.duplicateRefused(existing, duplicate.address(), duplicate.closed());
+    awaitEnd(duplicate, existing, activate, holdTime.toMillis() / POLL_MILLIS);
   }
 
   /**
-   * Waits for the present connection to end. It polls, because a callback would keep every refused
-   * connection in memory for as long as the present one lasts.
+   * Waits for the existing connection to end. This method polls, because a callback would keep
+   * every refused connection in memory until the existing connection ends.
    */
-  private void await(Connection duplicate, Connection present, Runnable activate, long checksLeft) {
+  private void awaitEnd(
+      Connection duplicate, Connection existing, Runnable activate, long checksLeft) {
     duplicate
         .eventLoop()
         .schedule(
@@ -121,12 +126,12 @@ final class ConnectedSwitches {
               if (!duplicate.channel.isActive()) {
                 return;
               }
-              if (bySwitch.get(duplicate.dpid()) != present) {
+              if (bySwitch.get(duplicate.dpid()) != existing) {
                 claim(duplicate, activate);
               } else if (checksLeft == 0) {
                 duplicate.close("another switch has its datapath id");
               } else {
-                await(duplicate, present, activate, checksLeft - 1);
+                awaitEnd(duplicate, existing, activate, checksLeft - 1);
               }
             },
             POLL_MILLIS,

@@ -52,8 +52,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a peer. When its {@link Handshake} is complete, it is the channel of a switch.
- * Sending is thread-safe, and everything else runs on the event loop.
+ * One OpenFlow connection to this replica. When the {@link Handshake} is complete, the connection
+ * serves as the {@link SwitchChannel} of its switch. Sending is thread-safe, and everything else
+ * runs on the event loop.
  *
  * <p>As the last handler of the Netty pipeline, it handles messages, failures and disconnection.
  * Packet-ins are checked first, because they are the most frequent message. An unreadable message
@@ -91,15 +92,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   Connection(OpenFlowServer server, Channel channel) {
     this.server = server;
     this.channel = channel;
-    this.queue = new OutboundQueue(channel, server.settings.queueBytes(), share("does not read"));
+    this.queue =
+        new OutboundQueue(channel, server.settings.queueBytes(), newAllocation("does not read"));
     this.transactions =
-        new Transactions(channel, queue, server.settings.deadlines().request(), server.memory);
-    this.liveness = new Liveness(this, server.settings.deadlines());
+        new Transactions(channel, queue, server.settings.timeouts().request(), server.memory);
+    this.liveness = new Liveness(this, server.settings.timeouts());
   }
 
-  /** Returns a share of the memory limit. If the share is evicted, the connection is closed. */
-  MemoryLimit.Share share(String fault) {
-    return server.memory.share(() -> reject(fault + ", and memory is low"));
+  /**
+   * Returns a new allocation within the memory limit. If the allocation is evicted, the connection
+   * is closed.
+   *
+   * @param fault what the switch did wrong, for the warning, such as "does not read"
+   */
+  MemoryLimit.Allocation newAllocation(String fault) {
+    return server.memory.newAllocation(() -> reject(fault + ", and memory is low"));
   }
 
   void negotiated(OpenFlowVersion negotiatedVersion) {
@@ -107,7 +114,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     channel.pipeline().get(FrameDecoder.class).expect(negotiatedVersion);
   }
 
-  void ownedBy(DatapathId owner, SwitchFingerprint reported) {
+  void setIdentity(DatapathId owner, SwitchFingerprint reported) {
     fingerprint = reported;
     dpid = Optional.of(owner);
   }
@@ -140,7 +147,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     warn("{} sent a malformed message of type {}: {}", MessageType.of(malformed), e.toString());
   }
 
-  /** Closes the connection of a misbehaving peer, with a warning. */
+  /**
+   * Closes the connection of a misbehaving peer, with a warning.
+   *
+   * @param reason the rest of a sentence that starts with "the switch"
+   */
   void reject(String reason) {
     warn("closing {}: it {}", reason);
     close("the switch " + reason);
@@ -212,7 +223,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       if (type == MessageType.PACKET_IN) {
         packetIn(Events.packetIn(frame, dpid()));
       } else if (type == MessageType.ECHO_REQUEST) {
-        queue.send(frame.copy().setByte(1, MessageType.ECHO_REPLY));
+        queue.send(frame.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY));
       } else if (type == MessageType.ERROR) {
         error(frame);
       } else if (type == MessageType.FLOW_REMOVED) {
@@ -390,11 +401,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
         Setup::role);
   }
 
-  /** Requests all items of a multipart type. The list is empty if the version lacks the type. */
-  <T> CompletableFuture<List<T>> statistics(MultipartType<T> type, DatapathId of) {
-    return version == OpenFlowVersion.OF_1_0 && !type.isIn10()
+  /**
+   * Requests all items of a multipart type. The list is empty if the switch's OpenFlow version does
+   * not have that type.
+   */
+  <T> CompletableFuture<List<T>> statistics(MultipartType<T> type, DatapathId switchId) {
+    return version == OpenFlowVersion.OF_1_0 && !type.existsInOpenFlow10()
         ? CompletableFuture.completedFuture(List.of())
-        : transactions.multipart(version, type, of);
+        : transactions.multipart(version, type, switchId);
   }
 
   @Override

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>An empty message ends a relay, and so does any failure to send a message. The relaying replica
- * then serves the connection itself again.
+ * then handles the switch's messages itself again.
  */
 public final class ConnectionRelays implements SwitchRelays {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelays.class);
@@ -45,6 +45,7 @@ public final class ConnectionRelays implements SwitchRelays {
   private final ClusterMessaging messaging;
   private final BiPredicate<ReplicaId, DatapathId> leads;
   private final Reachability reachability;
+  // Relay IDs start from the current time, so that a restarted replica does not reuse them.
   private final AtomicLong lastNumber = new AtomicLong(System.currentTimeMillis() << 16);
   private final Map<Relay, RelayedChannel> incoming = new ConcurrentHashMap<>();
   private final Map<DatapathId, RelayHandler> outgoing = new ConcurrentHashMap<>();
@@ -132,19 +133,19 @@ public final class ConnectionRelays implements SwitchRelays {
     if (existing != null) {
       return existing.redirectTo(relay);
     }
-    Optional<Connection> own = server.ownConnection(dpid);
-    if (own.isEmpty()) {
+    Optional<Connection> direct = server.ownConnection(dpid);
+    if (direct.isEmpty()) {
       return refused("switch " + dpid + " is not connected to " + local);
     }
     return CompletableFuture.supplyAsync(
-        () -> startRelaying(own.get(), relay), own.get().eventLoop());
+        () -> startRelaying(direct.get(), relay), direct.get().eventLoop());
   }
 
   /**
    * Starts to relay a connection, and returns the switch's encoded OpenFlow version.
    *
-   * @throws CompletionException if the connection is busy. A future would add the class name of any
-   *     other exception to the message.
+   * @throws CompletionException if the connection is busy. This type is used because a future would
+   *     wrap any other exception, and so add its class name to the message.
    */
   private byte[] startRelaying(Connection connection, Relay relay) {
     DatapathId dpid = relay.dpid();

@@ -19,7 +19,9 @@ import java.util.List;
 final class FrameDecoder extends ByteToMessageDecoder {
   private static final int NEWEST_VERSION = 6;
 
+  /** The negotiated wire version, or 0 while there is none yet. */
   private int version;
+
   private boolean broken;
 
   /** Accepts only messages of this version (and errors) from now on. */
@@ -40,10 +42,10 @@ final class FrameDecoder extends ByteToMessageDecoder {
       }
       return;
     }
-    int found = in.getUnsignedByte(start);
+    int messageVersion = in.getUnsignedByte(start);
     int length = in.getUnsignedShort(start + 2);
-    if (found != version && !isAcceptable(found, in.getUnsignedByte(start + 1))) {
-      fail(in, "a message of OpenFlow wire version " + found);
+    if (messageVersion != version && !isAcceptable(messageVersion, in.getUnsignedByte(start + 1))) {
+      fail(in, "a message of OpenFlow wire version " + messageVersion);
     } else if (length < MessageType.HEADER_BYTES) {
       fail(in, "a message of " + length + " bytes, less than its header");
     } else if (in.readableBytes() >= length) {
@@ -51,10 +53,10 @@ final class FrameDecoder extends ByteToMessageDecoder {
     }
   }
 
-  private boolean isAcceptable(int found, int type) {
-    boolean known = found >= 1 && found <= NEWEST_VERSION;
+  private boolean isAcceptable(int messageVersion, int type) {
+    boolean known = messageVersion >= 1 && messageVersion <= NEWEST_VERSION;
     return version == 0
-        ? known || (found > 0 && type == MessageType.HELLO)
+        ? known || (messageVersion > 0 && type == MessageType.HELLO)
         : known && type == MessageType.ERROR;
   }
 

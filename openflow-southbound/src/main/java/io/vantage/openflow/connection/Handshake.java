@@ -43,8 +43,8 @@ import java.util.concurrent.TimeoutException;
  *   |<---- MULTIPART, PORT_DESC ----->|  ports in OpenFlow 1.3
  * }</pre>
  *
- * <p>Until the handshake is complete, the {@link Connection} receives only echo requests and
- * replies. Packet-ins and port changes that arrive earlier are buffered.
+ * <p>Until the handshake is complete, the {@link Connection} receives only echo requests, and the
+ * replies to this replica's requests. Packet-ins and port changes that arrive earlier are buffered.
  *
  * <p>A peer is disconnected if it does not send its datapath ID in time, or if it does not list its
  * ports after two requests. The description is optional.
@@ -66,11 +66,14 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private static final double DESCRIPTION_TIMEOUT_FACTOR = 0.4;
 
   private final Connection connection;
+
+  /** Whether the switch has just connected. It is false when a relay starts or ends. */
   private final boolean isNew;
-  private final MemoryLimit.Share share;
+
+  private final MemoryLimit.Allocation memoryUse;
   private final Map<Integer, Port> ports = new LinkedHashMap<>();
 
-  /** The newest change of each port. */
+  /** The latest port-status message for each port that arrived during the handshake. */
   private final Map<Integer, Setup.PortStatus> portChanges = new LinkedHashMap<>();
 
   private final Queue<ByteBuf> earlyPackets = new ArrayDeque<>();
@@ -87,7 +90,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     this.connection = connection;
     this.version = negotiatedVersion;
     this.isNew = negotiatedVersion.isEmpty();
-    this.share = connection.share("has not completed its handshake");
+    this.memoryUse = connection.newAllocation("has not completed its handshake");
   }
 
   @Override
@@ -103,15 +106,15 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     connection.server.handshakes.addAndGet(isNew ? 1 : 0);
-    long deadlineMillis = connection.server.settings.deadlines().handshake().toMillis();
+    long timeoutMillis = connection.server.settings.timeouts().handshake().toMillis();
     context
         .executor()
-        .schedule(() -> checkDeadline(deadlineMillis), deadlineMillis, TimeUnit.MILLISECONDS);
+        .schedule(() -> checkTimeout(timeoutMillis), timeoutMillis, TimeUnit.MILLISECONDS);
   }
 
-  private void checkDeadline(long deadlineMillis) {
+  private void checkTimeout(long timeoutMillis) {
     if (dpid.isEmpty() && connection.channel.isActive()) {
-      connection.reject("did not complete the handshake within " + deadlineMillis + " ms");
+      connection.reject("did not complete the handshake within " + timeoutMillis + " ms");
     }
   }
 
@@ -151,7 +154,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void updateMemoryUse() {
-    share.set(earlyBytes + (long) PORT_BYTES * (ports.size() + portChanges.size()));
+    memoryUse.setBytes(earlyBytes + (long) PORT_BYTES * (ports.size() + portChanges.size()));
   }
 
   private void negotiate(ByteBuf frame, int type) {
@@ -225,13 +228,15 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   /**
    * Sends a multipart request, and repeats it once if the reply is late. The first reply is used.
    *
-   * @param timeout the timeout of each request, as a multiple of the handshake timeout
+   * @param timeoutFactor the timeout of each request, as a multiple of the handshake timeout
    * @return an empty list if the switch refuses the request or its reply is unreadable. The future
    *     fails with a {@link TimeoutException} if there is no reply.
    */
-  private <T> CompletableFuture<List<T>> requestWithRetry(MultipartType<T> type, double timeout) {
+  private <T> CompletableFuture<List<T>> requestWithRetry(
+      MultipartType<T> type, double timeoutFactor) {
     CompletableFuture<List<T>> result = new CompletableFuture<>();
-    long millis = (long) (timeout * connection.server.settings.deadlines().handshake().toMillis());
+    long millis =
+        (long) (timeoutFactor * connection.server.settings.timeouts().handshake().toMillis());
     Runnable giveUp =
         () ->
             result.completeExceptionally(
@@ -276,15 +281,15 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void addPort(Port port) {
-    boolean room = ports.size() < SwitchChannel.MAX_PORTS || ports.containsKey(port.number());
-    if (room && Connection.isInUse(port)) {
+    boolean hasRoom = ports.size() < SwitchChannel.MAX_PORTS || ports.containsKey(port.number());
+    if (hasRoom && Connection.isInUse(port)) {
       ports.put(port.number(), port);
     }
   }
 
   private void complete(Setup.Features features, SwitchDescription description) {
     updateMemoryUse();
-    connection.ownedBy(features.dpid(), SwitchFingerprint.of(description, ports.values()));
+    connection.setIdentity(features.dpid(), SwitchFingerprint.of(description, ports.values()));
     connection.server.switches.claim(connection, () -> activate(features.tables(), description));
   }
 
@@ -300,7 +305,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
     connection.server.handshakes.addAndGet(isNew ? -1 : 0);
-    share.set(0);
+    memoryUse.setBytes(0);
     if (!context.channel().isActive()) {
       earlyPackets.forEach(ByteBuf::release);
       earlyPackets.clear();

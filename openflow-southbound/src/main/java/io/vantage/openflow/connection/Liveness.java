@@ -1,6 +1,6 @@
 package io.vantage.openflow.connection;
 
-import io.vantage.openflow.connection.OpenFlowSettings.Deadlines;
+import io.vantage.openflow.connection.OpenFlowSettings.Timeouts;
 import io.vantage.openflow.protocol.MessageType;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,26 +12,27 @@ import java.util.concurrent.TimeUnit;
  * a while, it is sent an echo request. If no reply arrives in time, the connection is closed.
  *
  * <p>Unsolicited messages do not count as answers, because a switch that has stopped reading may
- * still send packet-ins, errors or old replies. While a long outbound queue pauses reading from the
- * switch, the switch counts as alive as long as that queue drains. Confined to the event loop.
+ * still send packet-ins, errors or old replies. If the {@link OutboundQueue} is long, reading from
+ * the switch is paused, so no reply can arrive. The switch then counts as alive as long as it takes
+ * data from that queue. Confined to the event loop.
  */
 final class Liveness {
   private final Connection connection;
-  private final Deadlines deadlines;
+  private final Timeouts timeouts;
   private Optional<Future<?>> timer = Optional.empty();
   private boolean answered;
   private boolean awaitingReply;
   private long drainedBytes;
 
-  Liveness(Connection connection, Deadlines deadlines) {
+  Liveness(Connection connection, Timeouts timeouts) {
     this.connection = connection;
-    this.deadlines = deadlines;
+    this.timeouts = timeouts;
   }
 
   void start() {
     awaitingReply = false;
     answered = false;
-    after(deadlines.echoIdle(), this::checkIdle);
+    after(timeouts.echoIdle(), this::checkIdle);
   }
 
   /** Records that the switch has answered a request. Call it for every reply. */
@@ -59,16 +60,16 @@ final class Liveness {
     awaitingReply = true;
     drainedBytes = connection.queue.drainedBytes();
     connection.transactions.send(connection.header(MessageType.ECHO_REQUEST));
-    after(deadlines.echoTimeout(), this::check);
+    after(timeouts.echoTimeout(), this::check);
   }
 
   private void check() {
-    boolean drains = connection.queue.drainedBytes() != drainedBytes;
-    if (!connection.channel.config().isAutoRead() && drains) {
+    boolean isDraining = connection.queue.drainedBytes() != drainedBytes;
+    if (!connection.channel.config().isAutoRead() && isDraining) {
       start();
     } else if (connection.channel.isActive()) {
       connection.reject(
-          "does not answer an echo request within " + deadlines.echoTimeout().toMillis() + " ms");
+          "does not answer an echo request within " + timeouts.echoTimeout().toMillis() + " ms");
     }
   }
 

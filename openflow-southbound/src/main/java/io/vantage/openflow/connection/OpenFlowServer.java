@@ -37,10 +37,13 @@ public final class OpenFlowServer implements AutoCloseable {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
-  /** This many small messages fill the write buffer, which is then flushed anyway. */
+  /**
+   * The maximum number of messages between two flushes. This many small messages fill the write
+   * buffer, which forces a flush anyway.
+   */
   private static final int MAX_UNFLUSHED = 1024;
 
-  private static final Duration SHUTDOWN_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   final OpenFlowSettings settings;
   final SwitchListener listener;
@@ -126,7 +129,7 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   private void accept(Channel channel) {
-    // From here on, the Handshake counts itself.
+    // From here on, the Handshake object updates this counter.
     handshakes.decrementAndGet();
     channel.closeFuture().addListener(closed -> openConnections.decrementAndGet());
     if (openConnections.incrementAndGet() > settings.maxConnections()) {
@@ -144,7 +147,7 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   /**
-   * Serves a channel, starting with its handshake.
+   * Starts to handle the OpenFlow messages of a channel, beginning with the handshake.
    *
    * @param negotiatedVersion the version, if it has already been negotiated. If it is present, this
    *     method must be called on the event loop.
@@ -162,7 +165,7 @@ public final class OpenFlowServer implements AutoCloseable {
     }
   }
 
-  /** Serves a connection that another replica relays to this one. */
+  /** Starts to handle a connection that another replica relays to this one. */
   void serveRelayed(RelayedChannel channel, OpenFlowVersion negotiatedVersion) {
     channel.pipeline().addLast(initializer(ready -> serve(ready, Optional.of(negotiatedVersion))));
     workers.register(channel);
@@ -192,7 +195,7 @@ public final class OpenFlowServer implements AutoCloseable {
     return true;
   }
 
-  /** Serves a connection again after its relay has ended. */
+  /** Handles a connection locally again after its relay has ended. */
   void resume(RelayHandler from) {
     serve(from.channel, Optional.of(from.version));
   }
@@ -206,7 +209,7 @@ public final class OpenFlowServer implements AutoCloseable {
     acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     switches.close("this replica shuts down");
     workers
-        .shutdownGracefully(0, SHUTDOWN_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
-        .awaitUninterruptibly(SHUTDOWN_DEADLINE.toMillis());
+        .shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(SHUTDOWN_TIMEOUT.toMillis());
   }
 }

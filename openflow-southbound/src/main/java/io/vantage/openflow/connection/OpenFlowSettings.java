@@ -13,12 +13,12 @@ import java.util.function.Supplier;
  * @param maxConnections the maximum number of connections. Further ones are closed immediately.
  * @param queueBytes the maximum number of bytes that wait to be sent to one switch
  * @param threads the number of event loops, which all switches share
- * @param tls if present, switches must use TLS. The context decides whether they need a
- *     certificate.
+ * @param tls if present, switches must use TLS. The TLS context decides whether switches need a
+ *     client certificate.
  */
 public record OpenFlowSettings(
     InetSocketAddress address,
-    Deadlines deadlines,
+    Timeouts timeouts,
     int maxConnections,
     int queueBytes,
     int threads,
@@ -32,7 +32,7 @@ public record OpenFlowSettings(
    * @param echoTimeout how long to wait for the echo reply before closing the connection
    * @param request how long to wait for a reply. Barriers and statistics get 12 times as long.
    */
-  public record Deadlines(
+  public record Timeouts(
       Duration handshake, Duration echoIdle, Duration echoTimeout, Duration request) {}
 
   /** Returns settings with the default timeouts, queue size and number of threads. */
@@ -41,7 +41,7 @@ public record OpenFlowSettings(
     Duration timeout = Duration.ofSeconds(5);
     return new OpenFlowSettings(
         address,
-        new Deadlines(timeout, timeout, Duration.ofSeconds(10), timeout),
+        new Timeouts(timeout, timeout, Duration.ofSeconds(10), timeout),
         maxConnections,
         4 << 20,
         Runtime.getRuntime().availableProcessors(),

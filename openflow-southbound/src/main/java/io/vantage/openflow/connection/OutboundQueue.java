@@ -26,7 +26,7 @@ final class OutboundQueue implements Runnable {
   private static final int STEP_BYTES = 32 * 1024;
 
   private final Channel channel;
-  private final MemoryLimit.Share share;
+  private final MemoryLimit.Allocation memoryUse;
   private final EventLoop loop;
   private final int capacityBytes;
   private final Queue<ByteBuf> queue;
@@ -37,8 +37,8 @@ final class OutboundQueue implements Runnable {
   /** Confined to the event loop. */
   private long drainedBytes;
 
-  OutboundQueue(Channel channel, int capacityBytes, MemoryLimit.Share share) {
-    this.share = share;
+  OutboundQueue(Channel channel, int capacityBytes, MemoryLimit.Allocation memoryUse) {
+    this.memoryUse = memoryUse;
     this.channel = channel;
     this.loop = channel.eventLoop();
     this.capacityBytes = capacityBytes;
@@ -93,6 +93,7 @@ final class OutboundQueue implements Runnable {
   private void enqueue(ByteBuf message) {
     queue.add(message);
     updateMemoryUse();
+    // Reading pauses above a quarter of the capacity, and resumes below an eighth.
     if (waitingBytes.get() > capacityBytes / 4) {
       channel.config().setAutoRead(false);
     }
@@ -100,7 +101,7 @@ final class OutboundQueue implements Runnable {
   }
 
   private void updateMemoryUse() {
-    share.set(waitingBytes.get() / STEP_BYTES * STEP_BYTES);
+    memoryUse.setBytes(waitingBytes.get() / STEP_BYTES * STEP_BYTES);
   }
 
   private void schedule() {

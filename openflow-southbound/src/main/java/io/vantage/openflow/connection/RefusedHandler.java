@@ -13,7 +13,9 @@ final class RefusedHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
     if (MessageType.of(frame) == MessageType.ECHO_REQUEST && context.channel().isWritable()) {
-      context.writeAndFlush(frame.copy().setByte(1, MessageType.ECHO_REPLY), context.voidPromise());
+      context.writeAndFlush(
+          frame.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY),
+          context.voidPromise());
     }
   }
 

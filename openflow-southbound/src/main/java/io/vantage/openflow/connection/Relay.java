@@ -19,8 +19,8 @@ record Relay(
   static final int HEADER_BYTES = 2 * Long.BYTES;
 
   /**
-   * The timeout for data is long, because data waits while the switch reads slowly. A lost
-   * connection is detected sooner.
+   * The timeout for sending data. It is long, because data waits while the switch reads slowly. A
+   * lost connection is detected sooner.
    */
   private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
 

@@ -48,7 +48,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
 
   /** Completes when there is room for more data from the leader. */
-  private CompletableFuture<byte[]> written = new CompletableFuture<>();
+  private CompletableFuture<byte[]> roomForMore = new CompletableFuture<>();
 
   private Relay relay;
   private boolean sending;
@@ -106,10 +106,13 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     return new byte[] {(byte) version.wire()};
   }
 
-  /** Notifies the leader, which may be waiting for its last message to be written. */
+  /**
+   * Notifies the leader that the relay has ended, and answers the leader's last write request if it
+   * is still waiting.
+   */
   private void endRelay() {
     relay.end();
-    written.complete(new byte[0]);
+    roomForMore.complete(new byte[0]);
   }
 
   /** Ends the relay. Thread-safe. */
@@ -164,8 +167,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
         // The switch is alive, and busy with the leader's requests.
         missedEchoes = Math.min(missedEchoes, 1);
       }
-      // Our own echo replies are forwarded too. The leader ignores them, but sending them reveals
-      // whether the leader has died.
+      // The replies to this handler's own echo requests are forwarded too. The leader ignores them,
+      // but if forwarding fails, this replica learns that the leader has died.
       frame.readBytes(buffered, frame.readableBytes());
     } finally {
       frame.release();
@@ -183,17 +186,18 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
       byte[] bytes = buffered.toByteArray();
       buffered.reset();
       sending = true;
-      Relay of = relay;
+      Relay sentOver = relay;
       relay
           .send(bytes)
           .whenComplete(
-              (accepted, error) -> channel.eventLoop().execute(() -> forwarded(of, error == null)));
+              (accepted, error) ->
+                  channel.eventLoop().execute(() -> forwarded(sentOver, error == null)));
     }
     channel.config().setAutoRead(buffered.size() < MAX_BYTES);
   }
 
-  private void forwarded(Relay of, boolean accepted) {
-    if (stopped || !of.equals(relay)) {
+  private void forwarded(Relay sentOver, boolean accepted) {
+    if (stopped || !sentOver.equals(relay)) {
       return;
     }
     sending = false;
@@ -224,9 +228,9 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
                 return;
               }
               channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
-              written = response;
+              roomForMore = response;
               if (channel.isWritable()) {
-                written.complete(new byte[0]);
+                roomForMore.complete(new byte[0]);
               }
             });
     return response;
@@ -237,7 +241,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     if (channel.isWritable()) {
       // The switch is still reading, so its echo reply will come.
       missedEchoes = Math.min(missedEchoes, 1);
-      written.complete(new byte[0]);
+      roomForMore.complete(new byte[0]);
     }
   }
 

@@ -21,8 +21,8 @@ import java.util.concurrent.RejectedExecutionException;
  * The leader's end of a relayed connection: a Netty channel to a switch that is connected to
  * another replica. Output is sent to that replica, and the switch's messages arrive from it.
  *
- * <p>At most one cluster message is in flight in each direction. Data that accumulates meanwhile
- * goes with the next message. Closing the channel ends the relay.
+ * <p>At most one cluster message is in flight in each direction. Data that accumulates meanwhile is
+ * sent with the next cluster message. Closing the channel ends the relay.
  */
 final class RelayedChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);

@@ -52,7 +52,9 @@ final class Transactions {
    */
   private static final int SLOW_REQUEST_FACTOR = 12;
 
-  /** A part of a multipart reply extends the timeout only if it is longer than this header. */
+  /**
+   * The length of a multipart header. A part that has only this header does not extend the timeout.
+   */
   private static final int MULTIPART_HEADER_BYTES = 16;
 
   /** A whole multipart reply may take this many times the timeout of one part. */
@@ -132,19 +134,19 @@ final class Transactions {
 
   /**
    * The next transaction ID. IDs are unsigned and ascending. They start at a value based on the
-   * time, so that late replies to a replica that used this connection before are not mistaken for
-   * ours.
+   * time, because another replica may have used this connection before, through a relay. Late
+   * replies to that replica must not match new requests.
    */
   private final AtomicInteger nextXid = new AtomicInteger((int) (System.nanoTime() >>> 10));
 
-  /** Confined to the event loop. */
+  /** The highest transaction ID that the switch has answered. Confined to the event loop. */
   private int newestAnswered = nextXid.get() - 1;
 
   private final ConcurrentSkipListMap<Integer, Pending<?>> pending =
       new ConcurrentSkipListMap<>(Integer::compareUnsigned);
-  private final AtomicInteger size = new AtomicInteger();
+  private final AtomicInteger pendingCount = new AtomicInteger();
   private volatile boolean ignoresBarriers;
-  private volatile Optional<String> closed = Optional.empty();
+  private volatile Optional<String> closeReason = Optional.empty();
 
   Transactions(Channel channel, OutboundQueue queue, Duration timeout, MemoryLimit memory) {
     this.memory = memory;
@@ -197,7 +199,7 @@ final class Transactions {
     private final int xid;
     private final MultipartType<T> type;
     private final DatapathId dpid;
-    private final MemoryLimit.Share share = memory.share(this::giveUp);
+    private final MemoryLimit.Allocation memoryUse = memory.newAllocation(this::onEvicted);
     private final List<T> items = new ArrayList<>();
     private int bytes;
 
@@ -211,12 +213,13 @@ final class Transactions {
               (all, error) -> {
                 // The caller may have cancelled the request.
                 remove(xid);
-                share.set(0);
+                memoryUse.setBytes(0);
               });
     }
 
-    private void giveUp() {
-      Exception cause = new OverloadedException("the reply is the largest, and memory is low");
+    private void onEvicted() {
+      Exception cause =
+          new OverloadedException("memory is low, so the largest incomplete reply was dropped");
       channel.eventLoop().execute(() -> fail(xid, cause));
     }
 
@@ -227,7 +230,7 @@ final class Transactions {
       items.addAll(type.read(frame, dpid));
       checkState(items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
       if (MultipartType.hasMore(frame)) {
-        share.set((long) MEMORY_PER_BYTE * bytes);
+        memoryUse.setBytes((long) MEMORY_PER_BYTE * bytes);
         return false;
       }
       future.complete(List.copyOf(items));
@@ -281,8 +284,8 @@ final class Transactions {
   }
 
   /**
-   * Confirms a batch by a get-config request, which every switch answers, and most switches answer
-   * in order.
+   * Confirms a batch with a get-config request instead of a barrier. Every switch answers that
+   * request, and most do so only after they have processed the earlier messages.
    */
   private void confirmByGetConfig(int barrier, Batch batch) {
     var unused =
@@ -312,18 +315,18 @@ final class Transactions {
 
   /** Registers a request, then sends it unless it has failed already. */
   private void submit(int xid, Pending<?> request, ByteBuf out) {
-    if (size.incrementAndGet() > MAX_PENDING) {
-      size.decrementAndGet();
+    if (pendingCount.incrementAndGet() > MAX_PENDING) {
+      pendingCount.decrementAndGet();
       request.future.completeExceptionally(
           new OverloadedException(MAX_PENDING + " requests are already waiting for a reply"));
     } else {
       try {
-        setDeadline(xid, request);
+        startTimeout(xid, request);
         pending.put(xid, request);
       } catch (RejectedExecutionException e) {
         request.future.completeExceptionally(gone("the event loop has ended"));
       }
-      closed.ifPresent(this::failAll);
+      closeReason.ifPresent(this::failAll);
     }
     if (request.future.isDone()) {
       out.release();
@@ -333,13 +336,13 @@ final class Transactions {
   }
 
   /** Starts the timeout for the next part of the reply. */
-  private void setDeadline(int xid, Pending<?> request) {
+  private void startTimeout(int xid, Pending<?> request) {
     boolean slow =
         request.replyType == MessageType.BARRIER_REPLY
             || request.replyType == MessageType.GET_CONFIG_REPLY
             || request.replyType == MessageType.MULTIPART_REPLY;
     long timeoutNanos = timeout.toNanos() * (slow ? SLOW_REQUEST_FACTOR : 1);
-    long left = request.beganNanos + MAX_EXTENSIONS * timeoutNanos - System.nanoTime();
+    long remainingNanos = request.beganNanos + MAX_EXTENSIONS * timeoutNanos - System.nanoTime();
     request.timer =
         channel
             .eventLoop()
@@ -350,7 +353,7 @@ final class Transactions {
                   request.future.completeExceptionally(
                       new TimeoutException("no answer from the switch in time"));
                 },
-                Math.min(timeoutNanos, left),
+                Math.min(timeoutNanos, remainingNanos),
                 TimeUnit.NANOSECONDS);
   }
 
@@ -361,7 +364,7 @@ final class Transactions {
   private Optional<Pending<?>> remove(int xid) {
     Optional<Pending<?>> request = Optional.ofNullable(pending.remove(xid));
     if (request.isPresent()) {
-      size.decrementAndGet();
+      pendingCount.decrementAndGet();
       request.get().timer.cancel(false);
     }
     return request;
@@ -374,6 +377,7 @@ final class Transactions {
    */
   boolean isProgress(ByteBuf frame) {
     int xid = MessageType.xid(frame);
+    // Compare differences, because transaction IDs wrap around.
     if (xid - newestAnswered > 0 && nextXid.get() - xid > 0) {
       newestAnswered = xid;
       return true;
@@ -410,7 +414,7 @@ final class Transactions {
       remove(xid);
     } else if (frame.readableBytes() > MULTIPART_HEADER_BYTES) {
       request.timer.cancel(false);
-      setDeadline(xid, request);
+      startTimeout(xid, request);
     }
   }
 
@@ -438,7 +442,7 @@ final class Transactions {
 
   /** Fails all pending and future requests. */
   void close(String reason) {
-    closed = Optional.of(reason);
+    closeReason = Optional.of(reason);
     failAll(reason);
   }
 

@@ -25,13 +25,16 @@ final class FlapDamping {
   private static final int WINDOW_ROUNDS = 10;
   private static final int STABLE_ROUNDS = 2;
 
-  /** The maximum number of entries written in one round. The rest follow in later rounds. */
+  /**
+   * The maximum number of {@link DampedPort} entries that are written to the replicated state in
+   * one round. The rest follow in later rounds.
+   */
   private static final int MAX_WRITES_PER_ROUND = 100;
 
   private final SwitchContext context;
   private final NetworkView view;
 
-  /** The rounds in which each port was last lost. */
+  /** For each port, the latest probe rounds in which it went down or its link went silent. */
   private final Map<Integer, Deque<Integer>> losses = new HashMap<>();
 
   /** The wall-clock time at which each port was damped. */
@@ -46,8 +49,8 @@ final class FlapDamping {
   }
 
   /**
-   * Starts a mastership. Ports that the previous master damped stay damped until this master has
-   * seen them stable.
+   * Called when this replica becomes the master. Ports that the previous master damped stay damped
+   * until this master has seen them stable.
    */
   void start() {
     losses.clear();
@@ -60,6 +63,7 @@ final class FlapDamping {
     }
   }
 
+  /** Records that a port has gone down, or that its link has gone silent. */
   void lost(int port) {
     Deque<Integer> rounds = losses.computeIfAbsent(port, first -> new ArrayDeque<>());
     rounds.add(round);
@@ -81,7 +85,7 @@ final class FlapDamping {
   boolean isDamped(Link link) {
     return isDamped(link.to().port())
         || DampedPort.at(link.from(), view)
-            .filter(far -> far.isValid(context.clock().millis()))
+            .filter(otherEnd -> otherEnd.isValid(context.clock().millis()))
             .isPresent();
   }
 

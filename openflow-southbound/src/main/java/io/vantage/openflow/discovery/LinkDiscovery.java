@@ -35,9 +35,12 @@ public final class LinkDiscovery implements DiscoveredPorts {
   public static final String KEY = "discovery.key";
 
   /** The time from a port's first probe until it counts as an edge port, if no link is found. */
-  static final Duration SETTLING = Duration.ofSeconds(1);
+  static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
-  /** The time between two probes over a known link. It is longer in very large networks. */
+  /**
+   * The time between two heartbeats, which are the extra probes over a known link. It is longer in
+   * very large networks.
+   */
   static final Duration HEARTBEAT = Duration.ofMillis(300);
 
   /** The maximum number of heartbeats in the whole cluster per probe interval. */
@@ -53,7 +56,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
   final Duration interval;
   private final RandomGenerator random;
   private final Set<ConnectPoint> settled = ConcurrentHashMap.newKeySet();
-  private final Set<ConnectPoint> direct = ConcurrentHashMap.newKeySet();
+  private final Set<ConnectPoint> directlyCabled = ConcurrentHashMap.newKeySet();
   private final AtomicLong version = new AtomicLong();
   private final ConcurrentMap<DatapathId, Long> connectedSince = new ConcurrentHashMap<>();
   private final ConcurrentMap<ConnectPoint, Long> upSince = new ConcurrentHashMap<>();
@@ -85,12 +88,13 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns whether this replica is the switch's master and the port's links cross an unmanaged
-   * switch.
+   * Returns whether the port is settled and is not cabled directly to a managed switch. Hosts may
+   * be attached to such a port, and any link on it crosses an unmanaged switch. It is false unless
+   * this replica is the switch's master.
    */
   @Override
   public boolean isShared(ConnectPoint port) {
-    return settled.contains(port) && !direct.contains(port);
+    return settled.contains(port) && !directlyCabled.contains(port);
   }
 
   /** Returns a counter that grows after every change of the settled or shared ports. */
@@ -129,12 +133,12 @@ public final class LinkDiscovery implements DiscoveredPorts {
    * Returns whether the port has been up, and its switch connected, long enough for the switch's
    * master to have found any link.
    */
-  boolean isLongKnown(ConnectPoint port) {
+  boolean hasBeenUpLongEnough(ConnectPoint port) {
     Long connected = connectedSince.get(port.dpid());
     Long up = upSince.get(port);
     return connected != null
         && up != null
-        && clock.millis() - Math.max(connected, up) >= SETTLING.toMillis();
+        && clock.millis() - Math.max(connected, up) >= SETTLING_TIME.toMillis();
   }
 
   /**
@@ -162,8 +166,9 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns the time between two probes over a known link. All replicas compute the same value. It
-   * grows with the network, up to the probe interval, at which point there are no extra heartbeats.
+   * Returns the time between two probes over a known link. All replicas compute the same value. The
+   * time grows with the size of the network, up to the probe interval. At that size, there are no
+   * extra heartbeats.
    */
   Duration heartbeat() {
     Topology topology = network.view().topology();
@@ -183,34 +188,38 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Takes a port out of use. Unlike {@link #unsettle}, it remembers whether the cable is direct.
+   * Makes a port unsettled, so that it is not used as an edge port. Unlike {@link #unsettle}, this
+   * method remembers whether the port is cabled directly to a managed switch.
+   *
+   * @return whether the port was settled
    */
   boolean suspend(ConnectPoint port) {
     boolean wasSettled = settled.remove(port);
-    changed(wasSettled);
+    updateVersionIf(wasSettled);
     return wasSettled;
   }
 
   void settle(ConnectPoint port) {
-    changed(settled.add(port));
+    updateVersionIf(settled.add(port));
   }
 
   void unsettle(ConnectPoint port) {
-    changed(settled.remove(port) | direct.remove(port));
+    // Use | and not ||, because the port must be removed from both sets.
+    updateVersionIf(settled.remove(port) | directlyCabled.remove(port));
   }
 
   /** Records whether the other end of the port's cable is a managed switch. */
-  void direct(ConnectPoint port, boolean isDirect) {
-    changed(isDirect ? direct.add(port) : direct.remove(port));
+  void setDirect(ConnectPoint port, boolean isDirect) {
+    updateVersionIf(isDirect ? directlyCabled.add(port) : directlyCabled.remove(port));
   }
 
-  private void changed(boolean hasChanged) {
+  private void updateVersionIf(boolean hasChanged) {
     if (hasChanged) {
       version.incrementAndGet();
     }
   }
 
-  void warnOfOldProbe(Link link, long ageMillis) {
+  void warnAboutOldProbe(Link link, long ageMillis) {
     warnings.warn(
         "Link {} -> {} is ignored: its probe arrived {} ms after it was sent. Are the clocks of"
             + " the replicas out of sync?",

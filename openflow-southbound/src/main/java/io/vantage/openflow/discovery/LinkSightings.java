@@ -25,12 +25,13 @@ import org.slf4j.LoggerFactory;
  * or replica may have failed to send the probes, so the other switch must first confirm that it
  * sent one. Without that confirmation, the link stays for ten rounds.
  *
- * <p>A link that is seen only by BDDP crosses an unmanaged switch, or a managed switch that has no
- * rules yet. It is accepted if the port has received BDDP in two rounds, and no LLDP for three.
- * Some unmanaged switches forward LLDP too, so only a direct probe proves a direct cable.
+ * <p>BDDP is the broadcast variant of LLDP (see {@link Probe.Kind}). A link that is seen only by
+ * BDDP crosses an unmanaged switch, or a managed switch that has no rules yet. It is accepted if
+ * the port has received BDDP in two rounds, and no LLDP for three. Some unmanaged switches forward
+ * LLDP too, so only a {@link Probe.Kind#DIRECT} probe proves that there is no switch in between.
  *
- * <p>An overloaded link loses most probes. So while its port receives other traffic, a link stays
- * for up to thirty rounds without a probe, and its cable still counts as direct.
+ * <p>An overloaded link loses most probes. So while its port receives other traffic, the link is
+ * kept for up to thirty rounds without a probe, and still counts as directly cabled.
  */
 final class LinkSightings {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSightings.class);
@@ -46,23 +47,23 @@ final class LinkSightings {
   private final Predicate<DatapathId> hasMaster;
 
   // The last round in which each link was seen, and in which each port received each kind of probe.
-  private final Map<Link, Integer> seen = new HashMap<>();
-  private final Map<Integer, Integer> lldp = new HashMap<>();
-  private final Map<Integer, Integer> direct = new HashMap<>();
+  private final Map<Link, Integer> lastSeenRound = new HashMap<>();
+  private final Map<Integer, Integer> lastLldpRound = new HashMap<>();
+  private final Map<Integer, Integer> lastDirectRound = new HashMap<>();
 
-  private final Map<Link, Indirect> indirect = new HashMap<>();
+  private final Map<Link, BddpSighting> bddpSightings = new HashMap<>();
 
   /** The round in which the other switch confirmed that it sent a probe over a missing link. */
-  private final Map<Link, Integer> probed = new HashMap<>();
+  private final Map<Link, Integer> probeConfirmedRound = new HashMap<>();
 
   /** The round in which the port of a link last received traffic, but no probe. */
-  private final Map<Link, Integer> congested = new HashMap<>();
+  private final Map<Link, Integer> lastCongestedRound = new HashMap<>();
 
   private final Set<NetworkCommand> inFlight = new HashSet<>();
   private int round;
 
   /** The last round in which BDDP arrived over a link, and the number of such rounds. */
-  private record Indirect(int lastRound, int rounds) {}
+  private record BddpSighting(int lastRound, int rounds) {}
 
   /**
    * Creates the link tracking of one switch.
@@ -84,14 +85,14 @@ final class LinkSightings {
     return context.network().view().topology();
   }
 
-  /** Starts a mastership. The timeout of every known link starts again. */
+  /** Called when this replica becomes the master. The timeout of every known link starts again. */
   void reset() {
-    seen.clear();
-    probed.clear();
-    congested.clear();
-    lldp.clear();
-    direct.clear();
-    indirect.clear();
+    lastSeenRound.clear();
+    probeConfirmedRound.clear();
+    lastCongestedRound.clear();
+    lastLldpRound.clear();
+    lastDirectRound.clear();
+    bddpSightings.clear();
     inFlight.clear();
   }
 
@@ -102,20 +103,20 @@ final class LinkSightings {
    */
   void seen(Link link, Probe.Kind kind, boolean usable) {
     if (kind == Probe.Kind.DIRECT) {
-      direct.put(link.to().port(), round);
-      discovery.direct(link.to(), true);
+      lastDirectRound.put(link.to().port(), round);
+      discovery.setDirect(link.to(), true);
     }
     if (!usable) {
       withdraw(link, "flaps");
       return;
     }
     if (kind != Probe.Kind.BDDP) {
-      lldp.put(link.to().port(), round);
-      direct.replace(link.to().port(), round);
-    } else if (!countsIndirectly(link)) {
+      lastLldpRound.put(link.to().port(), round);
+      lastDirectRound.replace(link.to().port(), round);
+    } else if (!acceptsBddpLink(link)) {
       return;
     }
-    seen.put(link, round);
+    lastSeenRound.put(link, round);
     if (context.network().view().partitionOf(link.from().dpid()).isPresent()
         && !isKnown(link)
         && propose(new NetworkCommand.UpdateLink(link))) {
@@ -125,8 +126,8 @@ final class LinkSightings {
 
   /** Records that a link loses its probes while its port receives other traffic. */
   void congested(Link link) {
-    congested.put(link, round);
-    direct.replace(link.to().port(), round);
+    lastCongestedRound.put(link, round);
+    lastDirectRound.replace(link.to().port(), round);
   }
 
   /**
@@ -135,25 +136,25 @@ final class LinkSightings {
    */
   void round() {
     round++;
-    for (int port : List.copyOf(direct.keySet())) {
-      if (isExpired(direct.get(port))) {
-        direct.remove(port);
-        discovery.direct(new ConnectPoint(context.dpid(), port), false);
+    for (int port : List.copyOf(lastDirectRound.keySet())) {
+      if (isExpired(lastDirectRound.get(port))) {
+        lastDirectRound.remove(port);
+        discovery.setDirect(new ConnectPoint(context.dpid(), port), false);
       }
     }
-    indirect.values().removeIf(probes -> isExpired(probes.lastRound()));
+    bddpSightings.values().removeIf(probes -> isExpired(probes.lastRound()));
     Set<Link> incoming = new HashSet<>();
     for (Link link : topology().linksTo(context.dpid())) {
       incoming.add(link);
       if (hasNoMaster(link.from().dpid())) {
-        seen.put(link, round);
+        lastSeenRound.put(link, round);
       } else if (isLost(link) && propose(new NetworkCommand.RemoveLink(link))) {
         LOG.info("Link {} -> {} is no longer seen", link.from(), link.to());
       }
     }
-    seen.keySet().retainAll(incoming);
-    probed.keySet().retainAll(incoming);
-    congested.keySet().retainAll(incoming);
+    lastSeenRound.keySet().retainAll(incoming);
+    probeConfirmedRound.keySet().retainAll(incoming);
+    lastCongestedRound.keySet().retainAll(incoming);
   }
 
   /**
@@ -161,22 +162,22 @@ final class LinkSightings {
    * send a probe and confirm it.
    */
   private boolean isLost(Link link) {
-    int last = seen.computeIfAbsent(link, unseen -> round - 1);
-    if (congested.containsKey(link) && !isExpired(congested.get(link))) {
+    int last = lastSeenRound.computeIfAbsent(link, unseen -> round - 1);
+    if (lastCongestedRound.containsKey(link) && !isExpired(lastCongestedRound.get(link))) {
       return round - last > ROUNDS_CONGESTED;
     }
-    int confirmed = probed.getOrDefault(link, last);
-    if (confirmed > last) {
+    int confirmedRound = probeConfirmedRound.getOrDefault(link, last);
+    if (confirmedRound > last) {
       // The confirmed probe has had a whole round to arrive.
-      return isExpired(last) && round - confirmed > 1;
+      return isExpired(last) && round - confirmedRound > 1;
     } else if (round - last >= ROUNDS_MISSED - 1) {
       // The echo proves that messages from this switch reach this replica.
       context.whenDone(
           requests.send(link.from()).thenCompose(sent -> context.channel().echo()),
           echoed -> {
-            if (seen.getOrDefault(link, round) == last) {
+            if (lastSeenRound.getOrDefault(link, round) == last) {
               // The probe has not arrived meanwhile.
-              probed.put(link, round);
+              probeConfirmedRound.put(link, round);
             }
           },
           error -> {});
@@ -190,10 +191,13 @@ final class LinkSightings {
 
   /** Records that the port may have a link, so that it does not settle as an edge port yet. */
   void markUndecided(Link link) {
-    indirect.put(link, new Indirect(round, 0));
+    bddpSightings.put(link, new BddpSighting(round, 0));
   }
 
-  /** Removes a link whose cable is still plugged in. Its port stays undecided for a while. */
+  /**
+   * Removes a link whose cable is still plugged in. For a while, its port counts as neither an edge
+   * port nor a link port.
+   */
   void withdraw(Link link, String why) {
     markUndecided(link);
     if (isKnown(link) && propose(new NetworkCommand.RemoveLink(link))) {
@@ -201,16 +205,17 @@ final class LinkSightings {
     }
   }
 
-  /** Returns whether probes that arrived on the port may still turn out to come from a link. */
+  /** Returns whether the port has recently received probes over a link that is not accepted yet. */
   boolean isUndecided(ConnectPoint port) {
-    return indirect.keySet().stream().anyMatch(link -> link.to().equals(port) && !isKnown(link));
+    return bddpSightings.keySet().stream()
+        .anyMatch(link -> link.to().equals(port) && !isKnown(link));
   }
 
   /** Removes all links that start or end at a port that has gone down. */
   void portDown(ConnectPoint port) {
-    lldp.remove(port.port());
-    direct.remove(port.port());
-    indirect.keySet().removeIf(link -> link.to().equals(port));
+    lastLldpRound.remove(port.port());
+    lastDirectRound.remove(port.port());
+    bddpSightings.keySet().removeIf(link -> link.to().equals(port));
     for (Link link :
         Iterables.concat(topology().linksFrom(port.dpid()), topology().linksTo(port.dpid()))) {
       if ((link.to().equals(port) || link.from().equals(port))
@@ -221,14 +226,17 @@ final class LinkSightings {
     }
   }
 
-  private boolean countsIndirectly(Link link) {
-    Indirect now =
-        indirect.merge(
+  /** Records a BDDP probe, and returns whether BDDP alone is now enough to accept the link. */
+  private boolean acceptsBddpLink(Link link) {
+    BddpSighting sighting =
+        bddpSightings.merge(
             link,
-            new Indirect(round, 1),
-            (old, first) -> old.lastRound() == round ? old : new Indirect(round, old.rounds() + 1));
-    int lastLldp = lldp.getOrDefault(link.to().port(), round - ROUNDS_MISSED);
-    return round - lastLldp >= ROUNDS_MISSED && (now.rounds() >= ROUNDS_OF_BDDP || isKnown(link));
+            new BddpSighting(round, 1),
+            (old, first) ->
+                old.lastRound() == round ? old : new BddpSighting(round, old.rounds() + 1));
+    int lastLldp = lastLldpRound.getOrDefault(link.to().port(), round - ROUNDS_MISSED);
+    return round - lastLldp >= ROUNDS_MISSED
+        && (sighting.rounds() >= ROUNDS_OF_BDDP || isKnown(link));
   }
 
   private boolean hasNoMaster(DatapathId other) {

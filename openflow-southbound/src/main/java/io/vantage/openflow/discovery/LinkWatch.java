@@ -41,9 +41,12 @@ import java.util.function.Predicate;
  */
 final class LinkWatch {
   private static final int PROBES = 5;
-  private static final Duration SPACING = Duration.ofMillis(30);
+  private static final Duration PROBE_SPACING = Duration.ofMillis(30);
 
-  /** A probe gets as long to cross the link as the last one took, within these bounds. */
+  /**
+   * The bounds of the time to wait for a probe to cross the link. Within them, the wait is as long
+   * as the last probe took.
+   */
   private static final long MIN_CROSSING_MILLIS = 100;
 
   private static final long MAX_CROSSING_MILLIS = 1000;
@@ -52,8 +55,8 @@ final class LinkWatch {
   private final SwitchContext context;
   private final LinkDiscovery discovery;
   private final ProbeRequests requests;
-  private final BiConsumer<Link, Boolean> silent;
-  private final Consumer<Link> congested;
+  private final BiConsumer<Link, Boolean> onSilent;
+  private final Consumer<Link> onCongested;
   private final Map<Link, Watched> watched = new HashMap<>();
 
   /** The loopbacks in flight, by their timestamp. */
@@ -64,21 +67,21 @@ final class LinkWatch {
   /**
    * Creates the watch for the links into one switch.
    *
-   * @param silent receives a link that carries no traffic, and whether the link has worked during
+   * @param onSilent receives a link that carries no traffic, and whether the link has worked during
    *     this mastership
-   * @param congested receives a link that loses its probes, but carries other traffic
+   * @param onCongested receives a link that loses its probes, but carries other traffic
    */
   LinkWatch(
       SwitchContext context,
       LinkDiscovery discovery,
       ProbeRequests requests,
-      BiConsumer<Link, Boolean> silent,
-      Consumer<Link> congested) {
+      BiConsumer<Link, Boolean> onSilent,
+      Consumer<Link> onCongested) {
     this.context = context;
     this.discovery = discovery;
     this.requests = requests;
-    this.silent = silent;
-    this.congested = congested;
+    this.onSilent = onSilent;
+    this.onCongested = onCongested;
   }
 
   /** Starts to expect probes over a link, unless it is already watched. */
@@ -86,6 +89,7 @@ final class LinkWatch {
     watched.computeIfAbsent(link, Watched::new);
   }
 
+  /** Records that a probe has arrived over a link, which ends any investigation of the link. */
   void heard(Link link, Probe.Kind kind, long ageMillis) {
     if (discovery.hasHeartbeats()) {
       watched.computeIfAbsent(link, Watched::new).heard(kind, ageMillis);
@@ -102,13 +106,13 @@ final class LinkWatch {
 
   private CompletableFuture<Void> loopback() {
     long time = lastLoopback = Math.max(lastLoopback + 1, context.clock().millis());
-    CompletableFuture<Void> back = new CompletableFuture<>();
-    loopbacks.put(time, back);
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    loopbacks.put(time, returned);
     context.after(
-        ProbeRequests.DEADLINE,
+        ProbeRequests.TIMEOUT,
         () -> {
           if (loopbacks.remove(time) != null) {
-            back.completeExceptionally(new TimeoutException());
+            returned.completeExceptionally(new TimeoutException());
           }
         });
     ConnectPoint self = new ConnectPoint(context.dpid(), PortNumbers.CONTROLLER);
@@ -117,7 +121,7 @@ final class LinkWatch {
         .codec()
         .map(codec -> codec.packetOut(probe, new MacAddress(0x0200_0000_0000L), PortNumbers.TABLE))
         .ifPresent(context.channel()::send);
-    return back;
+    return returned;
   }
 
   /** A watched link. It always has exactly one timer or one step of an investigation pending. */
@@ -135,7 +139,7 @@ final class LinkWatch {
 
     private boolean everHeard;
     private boolean carriesLldp;
-    private boolean suspected;
+    private boolean isUnderInvestigation;
     private CompletableFuture<Long> receivedBefore;
 
     Watched(Link link) {
@@ -145,13 +149,13 @@ final class LinkWatch {
 
     void heard(Probe.Kind kind, long ageMillis) {
       long now = context.clock().millis();
-      long late = suspected ? now - heardMillis - period().toMillis() : 0;
-      slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * late, MAX_SLACK_MILLIS));
+      long lateMillis = isUnderInvestigation ? now - heardMillis - period().toMillis() : 0;
+      slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * lateMillis, MAX_SLACK_MILLIS));
       heardMillis = now;
       crossingMillis = Longs.constrainToRange(ageMillis, MIN_CROSSING_MILLIS, MAX_CROSSING_MILLIS);
       everHeard = true;
       carriesLldp |= kind != Probe.Kind.BDDP;
-      suspected = false;
+      isUnderInvestigation = false;
       backoff.reset();
     }
 
@@ -174,17 +178,17 @@ final class LinkWatch {
       if (watched.get(link) != this) {
         return;
       }
-      Duration left = timeout().minusMillis(Math.abs(context.clock().millis() - heardMillis));
-      if (left.toMillis() > 0) {
-        context.after(left, this::check);
+      Duration remaining = timeout().minusMillis(Math.abs(context.clock().millis() - heardMillis));
+      if (remaining.toMillis() > 0) {
+        context.after(remaining, this::check);
       } else {
-        suspected = true;
-        then(loopback(), this::investigate);
+        isUnderInvestigation = true;
+        continueAfter(loopback(), this::investigate);
       }
     }
 
     private void investigate() {
-      receivedBefore = received();
+      receivedBefore = receivedPacketCount();
       requestProbes(new ArrayList<>());
     }
 
@@ -192,7 +196,7 @@ final class LinkWatch {
      * Returns the port's count of received packets. It is -1 if the port has no counter, or if
      * hosts share the link and may increase it.
      */
-    private CompletableFuture<Long> received() {
+    private CompletableFuture<Long> receivedPacketCount() {
       if (discovery.isShared(link.to())) {
         return CompletableFuture.completedFuture(-1L);
       }
@@ -213,39 +217,48 @@ final class LinkWatch {
       Collections.addAll(requested, requests.send(link.from()), loopback());
       if (requested.stream().anyMatch(CompletableFuture::isCompletedExceptionally)) {
         giveUp();
+        // Each probe adds two futures: one for the probe, and one for its loopback.
       } else if (requested.size() < 2 * PROBES) {
-        context.after(SPACING, () -> step(() -> requestProbes(requested)));
+        context.after(
+            PROBE_SPACING, () -> continueIfStillSuspected(() -> requestProbes(requested)));
       } else {
-        then(Async.allOf(requested), this::awaitCrossing);
+        continueAfter(Async.allOf(requested), this::awaitCrossing);
       }
     }
 
     private void awaitCrossing() {
-      context.after(Duration.ofMillis(crossingMillis), () -> step(this::finalCheck));
+      context.after(
+          Duration.ofMillis(crossingMillis), () -> continueIfStillSuspected(this::finalCheck));
     }
 
     private void finalCheck() {
-      CompletableFuture<Boolean> busy =
-          receivedBefore.thenCombine(received(), (before, now) -> before >= 0 && now > before);
-      then(CompletableFuture.allOf(loopback(), busy), () -> conclude(busy.join()));
+      CompletableFuture<Boolean> carriedTraffic =
+          receivedBefore.thenCombine(
+              receivedPacketCount(), (before, after) -> before >= 0 && after > before);
+      continueAfter(
+          CompletableFuture.allOf(loopback(), carriedTraffic),
+          () -> conclude(carriedTraffic.join()));
     }
 
     private void conclude(boolean carriesTraffic) {
       if (carriesTraffic) {
-        congested.accept(link);
+        onCongested.accept(link);
         giveUp();
       } else {
         watched.remove(link);
-        silent.accept(link, everHeard);
+        onSilent.accept(link, everHeard);
       }
     }
 
-    private void then(CompletableFuture<?> evidence, Runnable next) {
-      context.whenDone(evidence, done -> step(next), error -> step(this::giveUp));
+    private void continueAfter(CompletableFuture<?> evidence, Runnable next) {
+      context.whenDone(
+          evidence,
+          done -> continueIfStillSuspected(next),
+          error -> continueIfStillSuspected(this::giveUp));
     }
 
-    private void step(Runnable next) {
-      if (suspected && watched.get(link) == this) {
+    private void continueIfStillSuspected(Runnable next) {
+      if (isUnderInvestigation && watched.get(link) == this) {
         next.run();
       } else {
         check();

@@ -6,7 +6,7 @@ import io.vantage.model.MacAddress;
 /**
  * A link discovery probe.
  *
- * @param from the port out of which it was sent
+ * @param from the port that sent the probe
  * @param kind the frame type, which decides how far it travels
  * @param sentMillis the wall-clock time of the replica that sent it
  */
@@ -16,7 +16,8 @@ record Probe(ConnectPoint from, Kind kind, long sentMillis) {
     /** LLDP to the nearest bridge (IEEE 802.1AB). Most unmanaged switches do not forward it. */
     LLDP(0x88cc, 0x0180_c200_000eL),
     /**
-     * The same content as a broadcast, which crosses switches that are not under OpenFlow control.
+     * The Broadcast Domain Discovery Protocol: an LLDP payload in a broadcast frame. It crosses
+     * switches that are not under OpenFlow control.
      */
     BDDP(0x8942, 0xffff_ffff_ffffL),
     /**
@@ -43,6 +44,7 @@ record Probe(ConnectPoint from, Kind kind, long sentMillis) {
      * switches drop frames whose source equals their destination.
      */
     MacAddress source(MacAddress port) {
+      // Flip the "locally administered" bit of the address.
       return this == DIRECT ? new MacAddress(port.value() ^ 0x0200_0000_0000L) : port;
     }
   }

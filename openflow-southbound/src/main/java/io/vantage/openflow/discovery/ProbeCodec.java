@@ -77,7 +77,7 @@ final class ProbeCodec {
   /**
    * Returns the packet-out that sends a probe.
    *
-   * @param address the address of the port by which the probe leaves
+   * @param address the MAC address of the port that sends the probe
    */
   PacketOut packetOut(Probe probe, MacAddress address, int port) {
     List<Action> output = List.of(new Action.Output(port));
@@ -90,36 +90,37 @@ final class ProbeCodec {
     out.put(probe.kind().destination(port).toBytes());
     out.put(probe.kind().source(port).toBytes());
     out.putShort((short) probe.kind().etherType);
-    text(out, CHASSIS, "of:" + probe.from().dpid());
-    text(out, PORT, PortNumbers.text(probe.from().port()));
-    header(out, TTL, 2);
+    writeTextTlv(out, CHASSIS, "of:" + probe.from().dpid());
+    writeTextTlv(out, PORT, PortNumbers.text(probe.from().port()));
+    writeTlvHeader(out, TTL, 2);
     out.putShort((short) TTL_SECONDS);
-    header(out, SPECIFIC, SIGNED_BYTES + SIGNATURE_BYTES);
+    writeTlvHeader(out, SPECIFIC, SIGNED_BYTES + SIGNATURE_BYTES);
     int start = out.position();
     out.put(TLV_PREFIX).put(cluster);
     out.putLong(probe.from().dpid().value());
     out.putInt(probe.from().port());
     out.putLong(probe.sentMillis());
     out.put(sign(out.array(), start, probe.kind()));
-    header(out, END, 0);
+    writeTlvHeader(out, END, 0);
     return Arrays.copyOf(out.array(), out.position());
   }
 
   /** Decodes a link discovery frame. Returns empty if it is not a probe of this cluster. */
   Optional<Probe> decode(byte[] frame) {
-    byte[] unit = Arrays.copyOfRange(frame, EthernetHeader.LENGTH, frame.length);
+    byte[] lldpPayload = Arrays.copyOfRange(frame, EthernetHeader.LENGTH, frame.length);
     // The text TLVs before ours cannot contain these bytes.
-    int start = Bytes.indexOf(unit, TLV_PREFIX);
+    int start = Bytes.indexOf(lldpPayload, TLV_PREFIX);
     int end = start + SIGNED_BYTES;
-    if (start < 0 || unit.length < end + SIGNATURE_BYTES) {
+    if (start < 0 || lldpPayload.length < end + SIGNATURE_BYTES) {
       return Optional.empty();
     }
     Probe.Kind kind = kind(frame);
-    byte[] received = Arrays.copyOfRange(unit, end, end + SIGNATURE_BYTES);
-    if (!MessageDigest.isEqual(received, sign(unit, start, kind))) {
+    byte[] received = Arrays.copyOfRange(lldpPayload, end, end + SIGNATURE_BYTES);
+    if (!MessageDigest.isEqual(received, sign(lldpPayload, start, kind))) {
       return Optional.empty();
     }
-    ByteBuffer in = ByteBuffer.wrap(unit).position(start + TLV_PREFIX.length + CLUSTER_BYTES);
+    ByteBuffer in =
+        ByteBuffer.wrap(lldpPayload).position(start + TLV_PREFIX.length + CLUSTER_BYTES);
     ConnectPoint from = new ConnectPoint(new DatapathId(in.getLong()), in.getInt());
     return Optional.of(new Probe(from, kind, in.getLong()));
   }
@@ -142,13 +143,13 @@ final class ProbeCodec {
     return Arrays.copyOf(signature.hash().asBytes(), SIGNATURE_BYTES);
   }
 
-  private static void text(ByteBuffer out, int type, String text) {
+  private static void writeTextTlv(ByteBuffer out, int type, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-    header(out, type, 1 + bytes.length);
+    writeTlvHeader(out, type, 1 + bytes.length);
     out.put(LOCALLY_ASSIGNED).put(bytes);
   }
 
-  private static void header(ByteBuffer out, int type, int length) {
+  private static void writeTlvHeader(ByteBuffer out, int type, int length) {
     out.putShort((short) ((type << 9) | length));
   }
 }

@@ -17,8 +17,8 @@ import java.util.function.Function;
  * Thread-safe.
  */
 public final class ProbeRequests {
-  /** The timeout of each step of a link investigation. */
-  static final Duration DEADLINE = Duration.ofSeconds(2);
+  /** The timeout of each step of a link investigation (see {@link LinkWatch}). */
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final String SUBJECT = "probe";
 
@@ -60,7 +60,7 @@ public final class ProbeRequests {
     byte[] message = ProbeRequest.CODEC.encode(new ProbeRequest(port));
     return masters
         .apply(port.dpid())
-        .map(master -> messaging.request(master, SUBJECT, message, DEADLINE))
+        .map(master -> messaging.request(master, SUBJECT, message, TIMEOUT))
         .orElseGet(() -> CompletableFuture.completedFuture(new byte[1]))
         .thenAccept(sent -> checkState(sent[0] == 1, "port %s was not probed", port));
   }

@@ -29,13 +29,16 @@ import java.util.function.Predicate;
  * that arrive. Confined to the switch's event loop.
  */
 public final class SwitchDiscovery {
-  private static final List<Duration> MORE_PROBES =
+  private static final List<Duration> EXTRA_PROBE_DELAYS =
       List.of(Duration.ofMillis(200), Duration.ofMillis(500));
 
-  /** LLDP comes first, so that it arrives before the BDDP that it makes redundant. */
+  /**
+   * All kinds of probes. LLDP comes first, because a BDDP probe is ignored if LLDP has arrived
+   * before it.
+   */
   private static final List<Probe.Kind> ALL_KINDS = List.of(Probe.Kind.values());
 
-  private static final Duration RETRY = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
   /**
@@ -55,18 +58,21 @@ public final class SwitchDiscovery {
   private final Map<Integer, Integer> heartbeatsLeft = new HashMap<>();
 
   /** The ports whose direct link has gone silent, and has not returned yet. */
-  private final Set<Integer> silent = new HashSet<>();
+  private final Set<Integer> silentPorts = new HashSet<>();
 
-  private int masterships;
+  private int mastershipCount;
   private long intervals;
 
   /**
    * The ports that this round still has to probe. Thousands of probes at once would fill the
    * outbound queue.
    */
-  private final Queue<UpPort> due = new ArrayDeque<>();
+  private final Queue<UpPort> portsToProbe = new ArrayDeque<>();
 
-  /** A port, from when it comes up until it goes down. */
+  /**
+   * A port that is up. Each time the port comes up, it gets a new object, so that old timers can
+   * detect that they are outdated.
+   */
   private static final class UpPort {
     private Port port;
 
@@ -95,31 +101,31 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * Starts a mastership. Ports that have been up for long enough count as settled, because the
-   * previous master has probed them.
+   * Called when this replica becomes the master. Ports that have been up for long enough count as
+   * settled, because the previous master has probed them.
    */
-  public void start(Collection<Port> present) {
+  public void start(Collection<Port> currentPorts) {
     sightings.reset();
     damping.start();
     ports.clear();
-    for (Port port : present) {
+    for (Port port : currentPorts) {
       portChanged(port);
       if (port.up()
-          && discovery.isLongKnown(port.connectPoint())
+          && discovery.hasBeenUpLongEnough(port.connectPoint())
           && !damping.isDamped(port.number())) {
         discovery.settle(port.connectPoint());
       }
     }
-    int mastership = ++masterships;
+    int mastership = ++mastershipCount;
     context.run(() -> sendHeartbeats(mastership));
   }
 
-  /** Ends a mastership. */
+  /** Called when this replica stops being the master. */
   public void stop() {
     ports.values().forEach(up -> discovery.unsettle(up.port.connectPoint()));
     ports.clear();
     heartbeatsLeft.clear();
-    silent.clear();
+    silentPorts.clear();
     watch.forget(link -> true);
   }
 
@@ -142,7 +148,7 @@ public final class SwitchDiscovery {
       // No link can end at the LOCAL port.
       discovery.settle(port.connectPoint());
     } else {
-      context.run(() -> begin(up));
+      context.run(() -> startProbing(up));
     }
   }
 
@@ -152,7 +158,7 @@ public final class SwitchDiscovery {
       discovery.unsettle(before.port.connectPoint());
       sightings.portDown(before.port.connectPoint());
       heartbeatsLeft.remove(number);
-      silent.remove(number);
+      silentPorts.remove(number);
       watch.forget(link -> link.to().port() == number);
       damping.lost(number);
     }
@@ -183,7 +189,7 @@ public final class SwitchDiscovery {
       return;
     }
     if (Math.abs(age) > CLOCK_TOLERANCE.toMillis() && !sightings.isKnown(link)) {
-      discovery.warnOfOldProbe(link, age);
+      discovery.warnAboutOldProbe(link, age);
       sightings.markUndecided(link);
       if (discovery.isSettled(to)) {
         discovery.unsettle(to);
@@ -193,7 +199,7 @@ public final class SwitchDiscovery {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, probe.kind(), age);
-      silent.remove(to.port());
+      silentPorts.remove(to.port());
       heartbeatsLeft.put(to.port(), HEARTBEATS_WITHOUT_LINK);
       if (damped) {
         suspend(up);
@@ -211,7 +217,7 @@ public final class SwitchDiscovery {
     UpPort up = ports.get(link.to().port());
     if (up != null && !discovery.isShared(link.to())) {
       // Suspending a shared port would cut off its hosts.
-      silent.add(up.port.number());
+      silentPorts.add(up.port.number());
       suspend(up);
     }
     if (wasHeard && !sightings.sharesPort(link)) {
@@ -220,22 +226,23 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * Keeps a port whose link was withdrawn from becoming an edge port, because broadcasts could then
-   * loop.
+   * Takes a port out of use after its link was removed. The port must not become an edge port yet,
+   * because broadcasts could then loop.
    */
   private void suspend(UpPort up) {
     if (discovery.suspend(up.port.connectPoint())) {
-      context.after(RETRY.multipliedBy(4), () -> settle(up));
+      context.after(RETRY_DELAY.multipliedBy(4), () -> settle(up));
     }
   }
 
   /** Sends LLDP over known links, and all kinds of probes out of ports whose link may return. */
   private void sendHeartbeats(int mastership) {
-    if (mastership != masterships || !context.isMaster()) {
+    if (mastership != mastershipCount || !context.isMaster()) {
       return;
     }
     // All switches send at the same moment, because waking a thread costs more than sending a
-    // probe.
+    // probe. That moment is the next multiple of the period that is at least a quarter of a period
+    // away.
     long period = discovery.heartbeat().toMillis();
     long next = period - (context.clock().millis() + period / 4) % period + period / 4;
     context.after(Duration.ofMillis(next), () -> sendHeartbeats(mastership));
@@ -258,7 +265,10 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** Probes a port, and returns whether the switch has confirmed that. Thread-safe. */
+  /**
+   * Probes a port, and returns whether the switch has confirmed that it sent the probes.
+   * Thread-safe.
+   */
   CompletableFuture<Boolean> probeNow(int port) {
     CompletableFuture<Boolean> sent = new CompletableFuture<>();
     context.run(
@@ -277,16 +287,16 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * Runs a probe round. Without the key, probes can be neither sent nor checked, so all links then
-   * stay as they are.
+   * Runs a probe round. Without the cluster's signing key, probes can be neither sent nor checked,
+   * so all links then stay as they are.
    */
   private void round() {
     if (context.isMaster() && discovery.codec().isPresent()) {
-      // Switches take turns.
+      // In a large network, a round takes several intervals. Each switch probes in one of them.
       if (Math.floorMod(context.dpid().value() + intervals++, discovery.intervalsPerRound()) == 0) {
-        if (due.isEmpty()) {
-          due.addAll(ports.values());
-          probe();
+        if (portsToProbe.isEmpty()) {
+          portsToProbe.addAll(ports.values());
+          probeRemainingPorts();
         }
         sightings.round();
       }
@@ -295,15 +305,15 @@ public final class SwitchDiscovery {
   }
 
   /** Probes as many ports as the outbound queue has room for, and schedules the rest. */
-  private void probe() {
+  private void probeRemainingPorts() {
     if (!context.isMaster()) {
-      due.clear();
+      portsToProbe.clear();
     }
-    while (!due.isEmpty() && !context.channel().isCongested()) {
-      send(due.remove());
+    while (!portsToProbe.isEmpty() && !context.channel().isCongested()) {
+      send(portsToProbe.remove());
     }
-    if (!due.isEmpty()) {
-      context.after(RETRY, this::probe);
+    if (!portsToProbe.isEmpty()) {
+      context.after(RETRY_DELAY, this::probeRemainingPorts);
     }
   }
 
@@ -311,25 +321,25 @@ public final class SwitchDiscovery {
    * Starts to probe a port that has come up. The settling time starts with the first probe that is
    * sent, which may be late if the key is not known yet.
    */
-  private void begin(UpPort up) {
+  private void startProbing(UpPort up) {
     if (send(up)) {
-      MORE_PROBES.forEach(delay -> context.after(delay, () -> send(up)));
-      context.after(LinkDiscovery.SETTLING, () -> settle(up));
+      EXTRA_PROBE_DELAYS.forEach(delay -> context.after(delay, () -> send(up)));
+      context.after(LinkDiscovery.SETTLING_TIME, () -> settle(up));
     } else if (isStillUp(up)) {
-      context.after(RETRY, () -> begin(up));
+      context.after(RETRY_DELAY, () -> startProbing(up));
     }
   }
 
   /**
-   * Settles a port, or tries again later if it may still have a link. Treating such a port as an
-   * edge port would make flooded frames loop.
+   * Marks a port as settled (see {@link LinkDiscovery}), or tries again later if it may still have
+   * a link. Treating such a port as an edge port would make flooded frames loop.
    */
   private void settle(UpPort up) {
     if (isStillUp(up)
         && (damping.isDamped(up.port.number())
             || hasLostItsLink(up)
             || sightings.isUndecided(up.port.connectPoint()))) {
-      context.after(RETRY.multipliedBy(4), () -> settle(up));
+      context.after(RETRY_DELAY.multipliedBy(4), () -> settle(up));
     } else if (isStillUp(up)) {
       discovery.settle(up.port.connectPoint());
     }
@@ -340,7 +350,7 @@ public final class SwitchDiscovery {
    * floods would loop if its ports were edge ports by then.
    */
   private boolean hasLostItsLink(UpPort up) {
-    return silent.contains(up.port.number()) && heartbeatsLeft.containsKey(up.port.number());
+    return silentPorts.contains(up.port.number()) && heartbeatsLeft.containsKey(up.port.number());
   }
 
   private boolean isStillUp(UpPort up) {

@@ -18,8 +18,9 @@ import java.util.List;
 
 /**
  * Defines the rules that every switch has. They send discovery probes and unmatched packets to the
- * controller. On a switch with stages, they also pass unmatched packets from each stage to the
- * next, and remove priority tags in the segments stage.
+ * controller. Some switches have one flow table for each {@link Stage} of the pipeline. There, the
+ * base rules also pass unmatched packets from each table to the next, and remove VLAN priority tags
+ * in the table of {@link Stage#SEGMENTS}.
  */
 public final class BaseRules {
   public static final String OWNER = StateKey.CORE;
@@ -31,8 +32,8 @@ public final class BaseRules {
   /** Returns the rules for LLDP and BDDP, and the table-miss rules that only OpenFlow 1.3 needs. */
   public static List<FlowRule> of(SwitchInfo sw) {
     List<FlowRule> rules = new ArrayList<>();
-    rules.add(probes(sw.id(), MatchField.LLDP));
-    rules.add(probes(sw.id(), Field.ETH_TYPE.is(BDDP)));
+    rules.add(probeRule(sw.id(), MatchField.LLDP));
+    rules.add(probeRule(sw.id(), Field.ETH_TYPE.is(BDDP)));
     if (sw.version() == OpenFlowVersion.OF_1_3) {
       rules.add(toController(sw.id()).table(sw.table(Stage.FORWARDING)).priority(0).build());
     }
@@ -53,7 +54,10 @@ public final class BaseRules {
     return rules;
   }
 
-  /** Returns the rules that the desired state lacks, or has in another form. */
+  /**
+   * Returns those of the given rules that are missing from the desired state, or that differ from
+   * it.
+   */
   public static List<FlowRule> missing(NetworkView view, List<FlowRule> rules) {
     List<FlowRule> missing = new ArrayList<>(rules);
     missing.removeIf(
@@ -64,7 +68,7 @@ public final class BaseRules {
     return missing;
   }
 
-  private static FlowRule probes(DatapathId dpid, MatchField type) {
+  private static FlowRule probeRule(DatapathId dpid, MatchField type) {
     return toController(dpid).priority(TableLayout.PROBE_PRIORITY).match(type).build();
   }
 

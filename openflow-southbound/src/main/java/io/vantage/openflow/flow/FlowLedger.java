@@ -32,7 +32,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Tracks which rules, groups and meters must be sent to a switch, which are in flight, and which
- * the switch has answered (settled). Confined to the switch's event loop.
+ * are settled. An entry is settled when the switch has confirmed or refused it. Confined to the
+ * switch's event loop.
  *
  * <pre>{@code
  * markPending --> pending --take--> in flight --settle--> settled
@@ -54,15 +55,17 @@ final class FlowLedger {
   private final NetworkView view;
   private final BooleanSupplier hasUpcomingRules;
   private final Clock clock;
-  private final RuleQueue rules = new RuleQueue();
-  private final Set<Resource.Key> resources = new HashSet<>();
+  private final RuleQueue pendingRules = new RuleQueue();
+  private final Set<Resource.Key> pendingResourceKeys = new HashSet<>();
 
   /** The time at which each key in flight was sent, in milliseconds. */
   private final Map<DesiredKey, Long> inFlight = new HashMap<>();
 
   private final Map<DesiredKey, Settled> settled = new HashMap<>();
 
-  /** The keys in flight that were built for an earlier {@link Egress}. */
+  /**
+   * The keys in flight whose messages are outdated, because the {@link Egress} has changed since.
+   */
   private final Set<DesiredKey> outdated = new HashSet<>();
 
   private Egress egress = Egress.NONE;
@@ -90,7 +93,10 @@ final class FlowLedger {
       return command == Command.DELETE;
     }
 
-    /** Returns whether this adds a group or meter that refused rules may have been missing. */
+    /**
+     * Returns whether this adds a group or meter. Rules that were refused because it was missing
+     * may then succeed.
+     */
     boolean mayUnblockRules() {
       return key instanceof Resource.Key
           && !removes()
@@ -118,9 +124,9 @@ final class FlowLedger {
   /** Marks a key as pending. If it is in flight, it is sent again after the answer. */
   void markPending(DesiredKey key) {
     if (key instanceof FlowKey rule) {
-      rules.add(rule, view.flow(rule).map(entry -> entry.rule().owner()).orElse(""));
+      pendingRules.add(rule, view.flow(rule).map(entry -> entry.rule().owner()).orElse(""));
     } else {
-      resources.add((Resource.Key) key);
+      pendingResourceKeys.add((Resource.Key) key);
     }
   }
 
@@ -131,7 +137,7 @@ final class FlowLedger {
   }
 
   /** Returns a rule in the form in which it is sent to the switch. */
-  FlowRule onSwitch(FlowRule rule) {
+  FlowRule asSentToSwitch(FlowRule rule) {
     return Cookies.replicated(egress.apply(rule));
   }
 
@@ -147,7 +153,7 @@ final class FlowLedger {
   /**
    * Reads the desired {@link Egress}, and marks the rules and groups that it changes as pending.
    */
-  void followEgress() {
+  void updateEgress() {
     Egress before = egress;
     egress = Egress.of(view, dpid);
     if (egress.equals(before)) {
@@ -173,11 +179,11 @@ final class FlowLedger {
 
   /** Makes sure that the pending rules are sent before any later ones, whatever their owners. */
   void keepOrder() {
-    rules.keepOrder();
+    pendingRules.keepOrder();
   }
 
   boolean hasPending() {
-    return !rules.isEmpty() || !resources.isEmpty();
+    return !pendingRules.isEmpty() || !pendingResourceKeys.isEmpty();
   }
 
   private boolean isInFlight(DesiredKey key) {
@@ -195,12 +201,12 @@ final class FlowLedger {
     if (inFlight.keySet().stream().anyMatch(Resource.Key.class::isInstance)) {
       return List.of();
     }
-    List<Resource> pending = resources.isEmpty() ? List.of() : pendingResources();
+    List<Resource> pending = pendingResourceKeys.isEmpty() ? List.of() : pendingResources();
     List<Change> changes = takeResources(pending, false, max);
     if (changes.isEmpty()) {
       changes = takeRules(max);
     }
-    if (changes.isEmpty() && rules.isEmpty() && !hasUpcomingRules.getAsBoolean()) {
+    if (changes.isEmpty() && pendingRules.isEmpty() && !hasUpcomingRules.getAsBoolean()) {
       changes = takeResources(pending, true, max);
     }
     long now = clock.millis();
@@ -211,12 +217,12 @@ final class FlowLedger {
   private List<Resource> pendingResources() {
     List<Resource> pending =
         desiredResources().stream()
-            .filter(each -> resources.contains(each.key()))
+            .filter(each -> pendingResourceKeys.contains(each.key()))
             .filter(each -> !isSettled(each.key(), each.entry().revision()))
             .toList();
     // All other groups and meters are gone, or already as desired.
-    resources.clear();
-    pending.forEach(each -> resources.add(each.key()));
+    pendingResourceKeys.clear();
+    pending.forEach(each -> pendingResourceKeys.add(each.key()));
     return pending;
   }
 
@@ -227,13 +233,14 @@ final class FlowLedger {
   private List<Change> takeResources(List<Resource> pending, boolean removed, int max) {
     List<Resource> due = pending.stream().filter(each -> each.isRemoved() == removed).toList();
     Set<Resource.Key> keys = due.stream().map(Resource::key).collect(toSet());
-    Set<Resource.Key> needed = due.stream().flatMap(each -> each.needs().stream()).collect(toSet());
+    Set<Resource.Key> referenced =
+        due.stream().flatMap(each -> each.needs().stream()).collect(toSet());
     List<Resource> next =
         due.stream()
             .filter(
                 each ->
                     removed
-                        ? !needed.contains(each.key())
+                        ? !referenced.contains(each.key())
                         : Collections.disjoint(each.needs(), keys))
             .toList();
     // If none is ready, the groups refer to each other in a cycle, which the switch will refuse.
@@ -242,13 +249,13 @@ final class FlowLedger {
 
   private Change change(Resource resource) {
     Resource.Key key = resource.key();
-    resources.remove(key);
+    pendingResourceKeys.remove(key);
     boolean exists =
         settled.containsKey(key)
             ? !isSettled(key, DELETED)
             : resource.entry().state() == FlowState.ADDED;
-    Command written = exists ? Command.MODIFY : Command.ADD;
-    Command command = resource.isRemoved() ? Command.DELETE : written;
+    Command writeCommand = exists ? Command.MODIFY : Command.ADD;
+    Command command = resource.isRemoved() ? Command.DELETE : writeCommand;
     return new Change(
         key, Optional.of(resource.entry()), command, resource.message().apply(command));
   }
@@ -257,7 +264,7 @@ final class FlowLedger {
     List<Change> changes = new ArrayList<>();
     List<FlowKey> next;
     do {
-      next = rules.take(max - changes.size(), key -> !isInFlight(key));
+      next = pendingRules.take(max - changes.size(), key -> !isInFlight(key));
       next.forEach(key -> change(key).ifPresent(changes::add));
     } while (!next.isEmpty() && changes.size() < max);
     return changes;
@@ -278,7 +285,7 @@ final class FlowLedger {
     if (entry.state() == FlowState.PENDING_REMOVE) {
       return Optional.of(deletion(key, desired));
     }
-    FlowRule rule = onSwitch(entry.rule());
+    FlowRule rule = asSentToSwitch(entry.rule());
     return Optional.of(
         new Change(key, desired, Command.ADD, new FlowMod(FlowMod.Command.ADD, rule, true)));
   }
@@ -297,7 +304,8 @@ final class FlowLedger {
   /**
    * Processes the switch's answer to a change.
    *
-   * @return whether to report the answer. It is false if the change will be retried in another way.
+   * @return whether to report the answer to the replicated state. It is false if the change must be
+   *     retried, for example as MODIFY instead of ADD.
    */
   boolean answered(Change change, Optional<SwitchError> error) {
     DesiredKey key = change.key();
@@ -338,22 +346,23 @@ final class FlowLedger {
   }
 
   /**
-   * Removes a rule from the queue because the switch has listed it, unless the rule was sent after
-   * sequence number {@code then}.
+   * Removes a rule from the queue because the switch's statistics show that it is already
+   * installed, unless the rule was sent after sequence number {@code sinceSequence}.
    *
    * @return whether the rule was removed
    */
-  boolean skip(FlowKey key, long then) {
-    boolean skips = rules.contains(key) && !rules.isStrict() && isUnsentSince(key, then);
-    if (skips) {
-      rules.remove(key);
+  boolean skip(FlowKey key, long sinceSequence) {
+    boolean canSkip =
+        pendingRules.contains(key) && !pendingRules.isStrict() && isUnsentSince(key, sinceSequence);
+    if (canSkip) {
+      pendingRules.remove(key);
     }
-    return skips;
+    return canSkip;
   }
 
   /**
-   * Returns whether a rule's timeout may have passed since the rule was last sent. It allows for a
-   * switch whose clock is coarse or fast.
+   * Returns whether a rule's timeout may have passed since the rule was last sent. A switch's clock
+   * may be coarse or fast, so the rule may expire 10 % plus one second early.
    *
    * @param seconds the timeout, or 0 if the rule has none
    */
@@ -375,28 +384,34 @@ final class FlowLedger {
 
   /**
    * Returns whether the key is not pending, and has not been sent since sequence number {@code
-   * then}.
+   * sinceSequence}.
    */
-  boolean isUnchangedSince(DesiredKey key, long then) {
-    boolean waits = key instanceof FlowKey rule ? rules.contains(rule) : resources.contains(key);
-    return !waits && isUnsentSince(key, then);
+  boolean isUnchangedSince(DesiredKey key, long sinceSequence) {
+    boolean isPending =
+        key instanceof FlowKey rule
+            ? pendingRules.contains(rule)
+            : pendingResourceKeys.contains(key);
+    return !isPending && isUnsentSince(key, sinceSequence);
   }
 
-  private boolean isUnsentSince(DesiredKey key, long then) {
+  private boolean isUnsentSince(DesiredKey key, long sinceSequence) {
     Settled known = settled.get(key);
-    return !isInFlight(key) && (known == null || known.sequence() <= then);
+    return !isInFlight(key) && (known == null || known.sequence() <= sinceSequence);
   }
 
   /**
-   * Forgets the deletions up to sequence number {@code then}, because newer statistics cover them.
+   * Forgets the deletions up to sequence number {@code sinceSequence}, because the switch's latest
+   * statistics already reflect them.
    */
-  void prune(long then) {
-    settled.values().removeIf(last -> last.revision() == DELETED && last.sequence() <= then);
+  void prune(long sinceSequence) {
+    settled
+        .values()
+        .removeIf(last -> last.revision() == DELETED && last.sequence() <= sinceSequence);
   }
 
   void clear() {
-    rules.clear();
-    resources.clear();
+    pendingRules.clear();
+    pendingResourceKeys.clear();
     inFlight.clear();
     settled.clear();
     outdated.clear();

@@ -48,7 +48,7 @@ public final class FlowProgrammer {
 
   final FlowLedger ledger;
   final RepairBackoff repairBackoff;
-  final Barriers barriers;
+  final BarrierMonitor barriers;
   private final SwitchContext context;
   private final DatapathId dpid;
   private final NetworkView view;
@@ -57,7 +57,10 @@ public final class FlowProgrammer {
   private final FlowWindow window;
   private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
-  /** The keys that have changed, in order. Policies rely on this order. */
+  /**
+   * The keys that have changed, in order. Policy apps, such as access lists, rely on their rules
+   * being installed in this order.
+   */
   private final Queue<DesiredKey> changed = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean egressChanged = new AtomicBoolean();
@@ -80,30 +83,34 @@ public final class FlowProgrammer {
     this.window = new FlowWindow(context.clock());
     this.ledger = new FlowLedger(dpid, view, context.clock(), () -> !changed.isEmpty());
     this.repairBackoff = new RepairBackoff(context.clock());
-    this.barriers = new Barriers(context);
+    this.barriers = new BarrierMonitor(context);
   }
 
   /**
-   * Starts a mastership. It sends all rules that are not confirmed. It also sends all groups and
-   * meters, because their contents are never read from the switch.
+   * Called when this replica becomes the master. It sends all rules that are not confirmed. It also
+   * sends all groups and meters, because their contents are never read from the switch.
    */
   void start() {
     ledger.clear();
     repairBackoff.clear();
     ledger.desiredResources().forEach(each -> ledger.markPending(each.key()));
-    // A switch deletes the rules that use a group together with the group. The previous master may
-    // have left rules that still use an egress group that is being removed.
-    boolean rewrites = Egress.isShrinking(view, dpid);
-    view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewrites).stream()
+    // A switch deletes the rules that use a group together with the group. If a group that Egress
+    // added is being removed, the previous master may have left rules that still use it. So all
+    // rules must be written again first.
+    boolean rewritesAllRules = Egress.isShrinking(view, dpid);
+    view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewritesAllRules).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
         .forEach(entry -> ledger.markPending(entry.rule().key()));
-    if (rewrites) {
+    if (rewritesAllRules) {
       ledger.keepOrder();
     }
-    proceed();
+    sendPending();
   }
 
-  /** Ends a mastership. Answers to messages in flight are ignored from now on. */
+  /**
+   * Called when this replica stops being the master. Answers to messages in flight are ignored from
+   * now on.
+   */
   void stop() {
     outbox.clear();
     changed.clear();
@@ -120,19 +127,22 @@ public final class FlowProgrammer {
       wake();
     }
     if (event instanceof NetworkEvent.FlowChanged flow) {
-      follow(flow.entry().rule().key(), flow.change(), flow.entry());
+      onEntryChanged(flow.entry().rule().key(), flow.change(), flow.entry());
     } else if (event instanceof NetworkEvent.GroupChanged group) {
-      follow(new Resource.Key(true, group.entry().group().id()), group.change(), group.entry());
+      onEntryChanged(
+          new Resource.Key(true, group.entry().group().id()), group.change(), group.entry());
     } else if (event instanceof NetworkEvent.MeterChanged meter) {
-      follow(new Resource.Key(false, meter.entry().meter().id()), meter.change(), meter.entry());
+      onEntryChanged(
+          new Resource.Key(false, meter.entry().meter().id()), meter.change(), meter.entry());
     } else if (event instanceof NetworkEvent.PartitionRestored restored
         && view.partitionOf(dpid).equals(Optional.of(restored.partition()))) {
       context.run(this::start);
     }
   }
 
-  private void follow(DesiredKey key, Change change, DesiredEntry entry) {
-    // A rule whose removal was reported before this mastership may have been written again.
+  private void onEntryChanged(DesiredKey key, Change change, DesiredEntry entry) {
+    // Check removed entries too. An earlier master may have reported the removal after this replica
+    // wrote the rule again.
     if (change == Change.REMOVED || isPending(entry)) {
       changed.add(key);
       wake();
@@ -157,11 +167,11 @@ public final class FlowProgrammer {
     if (egressChanged.getAndSet(false)) {
       // This comes first, so that the confirmation of a later change implies that the egress change
       // is installed too.
-      ledger.followEgress();
+      ledger.updateEgress();
     }
     keys.forEach(repairBackoff::forget);
     keys.forEach(ledger::markPending);
-    proceed();
+    sendPending();
   }
 
   /** Reports that a rule has expired, which removes it from the desired state. */
@@ -174,11 +184,11 @@ public final class FlowProgrammer {
 
   /**
    * Records that the switch has lost an entry that it had confirmed. If repairs have not helped,
-   * the entry is reported as failed until it is {@link #found}.
+   * the entry is reported as failed until {@link #reportFound} is called.
    *
    * @param how how it was lost, as text for the user
    */
-  void missed(DesiredKey key, DesiredEntry entry, String how) {
+  void reportMissing(DesiredKey key, DesiredEntry entry, String how) {
     if (repairBackoff.isBackingOff(key) && repairBackoff.setLost(key, true)) {
       outbox.put(
           Report.failed(
@@ -193,15 +203,18 @@ public final class FlowProgrammer {
   }
 
   /** Reports that the switch lists an entry in its desired form. */
-  void found(DesiredKey key, DesiredEntry entry) {
+  void reportFound(DesiredKey key, DesiredEntry entry) {
     repairBackoff.setLost(key, false);
     ledger.seen(key, entry.revision());
     outbox.put(Report.added(key, entry.revision()));
     outbox.flushThrottled();
   }
 
-  /** Sends a pending entry again, unless its report is just waiting to be committed. */
-  void finish(DesiredKey key) {
+  /**
+   * Sends a pending entry again, unless the switch has answered and only the report is not
+   * committed yet.
+   */
+  void resendIfUnreported(DesiredKey key) {
     if (!outbox.contains(key)) {
       ledger.repair(key);
     }
@@ -220,11 +233,11 @@ public final class FlowProgrammer {
           wrong.size(),
           unwanted.size());
     }
-    proceed();
+    sendPending();
   }
 
   /** Sends as many pending changes as the window allows. */
-  void proceed() {
+  void sendPending() {
     while (context.isMaster() && !pausing && ledger.hasPending()) {
       if (context.channel().isCongested()) {
         pause();
@@ -260,13 +273,13 @@ public final class FlowProgrammer {
   }
 
   private void confirmed(List<FlowLedger.Change> changes, Map<Integer, SwitchError> errors) {
-    boolean slave = false;
+    boolean wasRefusedAsSlave = false;
     boolean added = false;
     for (int i = 0; i < changes.size(); i++) {
       FlowLedger.Change change = changes.get(i);
       Optional<SwitchError> error = Optional.ofNullable(errors.get(i));
       if (error.filter(each -> each.kind() == Kind.IS_SLAVE).isPresent()) {
-        slave = true;
+        wasRefusedAsSlave = true;
         ledger.notSent(change.key());
       } else if (ledger.answered(change, error)) {
         change.entry().ifPresent(entry -> report(change, entry, error));
@@ -281,12 +294,12 @@ public final class FlowProgrammer {
     if (added) {
       retryRefused();
     }
-    if (slave) {
+    if (wasRefusedAsSlave) {
       refusedAsSlave.run();
       pause();
     } else {
       backoff.reset();
-      proceed();
+      sendPending();
     }
   }
 
@@ -318,7 +331,9 @@ public final class FlowProgrammer {
         key instanceof FlowKey rule ? view.flow(rule) : change.entry();
     boolean isKnown =
         current
-            .filter(now -> now.state() == report.state() && now.reason().equals(report.reason()))
+            .filter(
+                stored ->
+                    stored.state() == report.state() && stored.reason().equals(report.reason()))
             .isPresent();
     if (!isKnown || outbox.contains(key)) {
       outbox.put(report);
@@ -332,7 +347,7 @@ public final class FlowProgrammer {
   private void retryRefused() {
     for (FlowEntry entry : view.flows(dpid)) {
       FlowKey key = entry.rule().key();
-      if (usesGroupOrMeter(ledger.onSwitch(entry.rule()))
+      if (usesGroupOrMeter(ledger.asSentToSwitch(entry.rule()))
           && (entry.state() != FlowState.ADDED || outbox.contains(key))) {
         ledger.repair(key);
       }
@@ -357,7 +372,7 @@ public final class FlowProgrammer {
           backoff.next(),
           () -> {
             pausing = false;
-            proceed();
+            sendPending();
           });
     }
   }

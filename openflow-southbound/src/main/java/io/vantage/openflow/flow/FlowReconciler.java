@@ -45,9 +45,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A switch may have leftover Vantage rules that this cluster does not know, for example from
  * another cluster, or from before this cluster lost its data. Leftovers still carry traffic, so
- * they stay until all switches have had time to connect and the links are known. Ingress rules are
- * deleted first. The next packet of each flow then goes to the controller, which learns the sender
- * and installs a new path. The remaining leftovers are deleted last.
+ * they stay until all switches have had time to connect and the links are known. Ingress rules,
+ * which match packets from an edge port, are deleted first. The next packet of each flow then goes
+ * to the controller, which learns the sender and installs a new path. The remaining leftovers are
+ * deleted last.
  */
 public final class FlowReconciler {
   /** Time between two comparisons of a switch that answers fast. */
@@ -61,12 +62,15 @@ public final class FlowReconciler {
   /** The approximate number of rules that a replica reads per interval, from all its switches. */
   public static final int RULES_PER_INTERVAL = 50_000;
 
-  /** Open vSwitch waits up to 8 s between attempts to connect. */
+  /**
+   * The time that all switches get to connect. Open vSwitch waits up to 8 s between attempts to
+   * connect.
+   */
   private static final int ALL_CONNECTED_SECONDS = 10;
 
-  private static final long BETWEEN_REFILLS_MILLIS = 500;
+  private static final long MIN_REINSTALL_INTERVAL_MILLIS = 500;
 
-  private static final String UNLISTED =
+  private static final String NOT_LISTED_REASON =
       "it is confirmed, but missing from the switch's statistics";
 
   private final SwitchContext context;
@@ -75,21 +79,24 @@ public final class FlowReconciler {
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
   private final RepairBackoff repairBackoff;
-  private final MemoryLimit.Share foundMemory;
+  private final MemoryLimit.Allocation listedRulesMemory;
 
   /** The rules last found on the switch while this replica is its master. */
-  private volatile Optional<List<FlowCounters>> found = Optional.empty();
+  private volatile Optional<List<FlowCounters>> lastListedRules = Optional.empty();
 
-  private boolean refillDue;
-  private long refilledAtMillis = -BETWEEN_REFILLS_MILLIS;
+  private boolean reinstallScheduled;
+  private long reinstalledAtMillis = -MIN_REINSTALL_INTERVAL_MILLIS;
+
+  /** Grows with each change of mastership, so that late replies can be ignored. */
   private int epoch;
-  private long compared;
-  private int servedSeconds;
-  private int networkServedSeconds;
-  private Predicate<FlowKey> mayRemove = key -> false;
+
+  private long sequenceAtLastComparison;
+  private int secondsWithMaster;
+  private int secondsWithAllMasters;
+  private Predicate<FlowKey> mayRemoveLeftover = key -> false;
   private boolean keepsLeftovers;
-  private boolean busy;
-  private boolean again;
+  private boolean comparing;
+  private boolean repeatRequested;
   private int intervalsToSkip;
 
   /** The switch is compared once in this many intervals. */
@@ -98,7 +105,7 @@ public final class FlowReconciler {
   private long intervals;
 
   public FlowReconciler(SwitchContext context, FlowProgrammer programmer, MemoryLimit memory) {
-    this.foundMemory = memory.share(() -> found = Optional.empty());
+    this.listedRulesMemory = memory.newAllocation(() -> lastListedRules = Optional.empty());
     this.context = context;
     this.dpid = context.dpid();
     this.view = context.network().view();
@@ -113,7 +120,7 @@ public final class FlowReconciler {
    *
    * @param rules the number of rules that this replica last read from all its switches
    */
-  public void share(long rules) {
+  public void adjustInterval(long rules) {
     intervalsPerComparison = (int) (1 + rules / RULES_PER_INTERVAL);
   }
 
@@ -122,7 +129,7 @@ public final class FlowReconciler {
    * that the switch has time for other work.
    */
   private void onInterval() {
-    if (busy) {
+    if (comparing) {
       intervalsToSkip++;
     } else if (intervalsToSkip > 0) {
       intervalsToSkip--;
@@ -137,15 +144,16 @@ public final class FlowReconciler {
   /**
    * Counts how long the switch and the network have had masters. Call it every second.
    *
-   * @param served whether the switch has a master
-   * @param networkServed whether every partition has a leader, and every known switch has a master
+   * @param hasMaster whether the switch has a master
+   * @param allHaveMasters whether every partition has a leader, and every known switch has a master
    */
-  public void tick(boolean served, boolean networkServed) {
-    if (served) {
-      servedSeconds++;
+  public void tick(boolean hasMaster, boolean allHaveMasters) {
+    if (hasMaster) {
+      secondsWithMaster++;
     }
-    if (networkServed && ++networkServedSeconds % ALL_CONNECTED_SECONDS == 0) {
-      mayRemove = networkServedSeconds == ALL_CONNECTED_SECONDS ? this::isIngressRule : key -> true;
+    if (allHaveMasters && ++secondsWithAllMasters % ALL_CONNECTED_SECONDS == 0) {
+      mayRemoveLeftover =
+          secondsWithAllMasters == ALL_CONNECTED_SECONDS ? this::isIngressRule : key -> true;
       if (keepsLeftovers) {
         reconcile();
       }
@@ -162,27 +170,27 @@ public final class FlowReconciler {
         .isPresent();
   }
 
-  /** Starts a mastership. */
+  /** Called when this replica becomes the master. */
   public void start() {
     epoch++;
-    busy = false;
+    comparing = false;
     // Intervals to skip may have been counted while another replica was the master.
     intervalsToSkip = 0;
-    compared = ledger.sequence();
+    sequenceAtLastComparison = ledger.sequence();
     programmer.start();
-    // The previous master may have been rewriting rules for the egress, which the replicated state
-    // does not show.
-    if (servedSeconds < COMPARED_SECONDS || ledger.hasEgress()) {
+    // The previous master may have been rewriting rules after a change of the switch's Egress. The
+    // replicated state does not show whether it finished.
+    if (secondsWithMaster < COMPARED_SECONDS || ledger.hasEgress()) {
       reconcile();
     }
   }
 
-  /** Ends a mastership. */
+  /** Called when this replica stops being the master. */
   public void stop() {
     epoch++;
     programmer.stop();
-    found = Optional.empty();
-    foundMemory.set(0);
+    lastListedRules = Optional.empty();
+    listedRulesMemory.setBytes(0);
   }
 
   /** Returns the approximate memory that a listed rule takes. */
@@ -194,8 +202,8 @@ public final class FlowReconciler {
   }
 
   /** Returns the rules last read from the switch, if this replica is its master. Thread-safe. */
-  public Optional<List<FlowCounters>> found() {
-    return found;
+  public Optional<List<FlowCounters>> lastListedRules() {
+    return lastListedRules;
   }
 
   /** Handles a flow-removed message. */
@@ -205,8 +213,8 @@ public final class FlowReconciler {
     }
     FlowKey key = removed.key();
     Optional<FlowEntry> entry = view.flow(key);
-    boolean isQuiet = ledger.isUnchangedSince(key, ledger.sequence());
-    if (entry.isEmpty() || !isQuiet || !isCurrentRule(removed, entry.get(), key)) {
+    boolean isUnchanged = ledger.isUnchangedSince(key, ledger.sequence());
+    if (entry.isEmpty() || !isUnchanged || !isCurrentRule(removed, entry.get(), key)) {
       return;
     }
     FlowRule rule = entry.get().rule();
@@ -220,16 +228,16 @@ public final class FlowReconciler {
       programmer.expired(entry.get());
     } else if (rule.owner().equals(BaseRules.OWNER)
         && removed.reason() == FlowRemoved.Reason.DELETE) {
-      refill();
+      reinstallAllRules();
     } else if (removed.reason() == FlowRemoved.Reason.GROUP_DELETE
         && !repairBackoff.isBackingOff(key)) {
       // Somebody else has deleted the group, and its rules with it.
       reconcile();
     } else {
-      programmer.missed(
+      programmer.reportMissing(
           key, entry.get(), "it is removed again and again (" + removed.reason() + ")");
       if (repairBackoff.allows(key)) {
-        // If the back-off delays the repair, a later comparison makes it.
+        // If the back-off does not allow the repair yet, a later comparison repairs the rule.
         ledger.repair(key);
         programmer.wake();
       }
@@ -239,19 +247,20 @@ public final class FlowReconciler {
   /**
    * Writes all rules again after somebody has emptied a table, for example with {@code ovs-ofctl
    * del-flows}. The back-off of single rules does not apply, because a switch is useless without
-   * its base rules, and unsafe without its access list. Instead, refills have a minimum interval.
+   * its base rules, and unsafe without its access list. Instead, this is done at most twice a
+   * second.
    */
-  private void refill() {
-    if (refillDue) {
+  private void reinstallAllRules() {
+    if (reinstallScheduled) {
       return;
     }
-    refillDue = true;
-    long sinceLast = Math.abs(context.clock().millis() - refilledAtMillis);
+    reinstallScheduled = true;
+    long sinceLast = Math.abs(context.clock().millis() - reinstalledAtMillis);
     context.after(
-        Duration.ofMillis(Math.max(0, BETWEEN_REFILLS_MILLIS - sinceLast)),
+        Duration.ofMillis(Math.max(0, MIN_REINSTALL_INTERVAL_MILLIS - sinceLast)),
         () -> {
-          refillDue = false;
-          refilledAtMillis = context.clock().millis();
+          reinstallScheduled = false;
+          reinstalledAtMillis = context.clock().millis();
           repairBackoff.clear();
           reconcile();
         });
@@ -273,20 +282,23 @@ public final class FlowReconciler {
     if (!context.isMaster()) {
       return;
     }
-    if (busy) {
-      again = true;
+    if (comparing) {
+      repeatRequested = true;
       return;
     }
-    busy = true;
-    again = false;
+    comparing = true;
+    repeatRequested = false;
     // Entries that are written from now on are left out of the comparison.
     long since = ledger.sequence();
-    compareIds(true, since, () -> compareIds(false, since, () -> compareRules(since)));
+    compareIds(
+        /* groups= */ true,
+        since,
+        () -> compareIds(/* groups= */ false, since, () -> compareRules(since)));
   }
 
   /**
-   * Compares the groups or the meters, and then continues. If the switch refuses to list them, its
-   * rules are still compared.
+   * Compares the IDs of the groups (or of the meters, if {@code groups} is false), and then runs
+   * {@code then}. If the switch refuses to list them, its rules are still compared.
    */
   private void compareIds(boolean groups, long since, Runnable then) {
     SwitchChannel channel = context.channel();
@@ -317,20 +329,20 @@ public final class FlowReconciler {
       boolean isAsDesired = exists && each.entry().state() == FlowState.ADDED;
       if (key.isGroup() == groups && !isAsDesired && ledger.isUnchangedSince(key, since)) {
         if (FlowProgrammer.isPending(each.entry())) {
-          programmer.finish(key);
+          programmer.resendIfUnreported(key);
         } else if (exists && repairBackoff.isLost(key)) {
-          programmer.found(key, each.entry());
+          programmer.reportFound(key, each.entry());
         } else {
           repair(each, exists);
         }
       }
     }
-    programmer.proceed();
+    programmer.sendPending();
   }
 
   private void repair(Resource resource, boolean exists) {
     if (FlowProgrammer.isConfirmed(resource.entry())) {
-      programmer.missed(resource.key(), resource.entry(), UNLISTED);
+      programmer.reportMissing(resource.key(), resource.entry(), NOT_LISTED_REASON);
     }
     if (repairBackoff.allows(resource.key())) {
       ledger.settle(resource.key(), exists ? FlowLedger.PRESENT : FlowLedger.DELETED);
@@ -339,7 +351,10 @@ public final class FlowReconciler {
   }
 
   private void compareRules(long since) {
-    read(context.channel().flowStatistics(), listed -> compareRules(listed, since), this::finish);
+    read(
+        context.channel().flowStatistics(),
+        listed -> compareRules(listed, since),
+        this::finishComparison);
   }
 
   /**
@@ -350,15 +365,16 @@ public final class FlowReconciler {
    * @param since the value of {@link FlowLedger#sequence} when the statistics were requested
    */
   private void compareRules(List<FlowCounters> listed, long since) {
-    found = Optional.of(listed);
-    foundMemory.set(listed.stream().mapToLong(FlowReconciler::bytes).sum());
+    lastListedRules = Optional.of(listed);
+    listedRulesMemory.setBytes(listed.stream().mapToLong(FlowReconciler::bytes).sum());
     Map<FlowKey, FlowRule> onSwitch = new HashMap<>(listed.size() * 4 / 3 + 1);
     boolean switchIsEmpty = true;
     for (FlowCounters flow : Iterables.filter(listed, FlowCounters::isComplete)) {
       FlowKey key = flow.rule().key();
       onSwitch.put(key, flow.rule());
       switchIsEmpty &=
-          !Cookies.isReplicated(flow.rule().cookie()) || !ledger.isUnchangedSince(key, compared);
+          !Cookies.isReplicated(flow.rule().cookie())
+              || !ledger.isUnchangedSince(key, sequenceAtLastComparison);
     }
     programmer.barriers.listed(onSwitch);
     ledger.prune(since);
@@ -373,11 +389,11 @@ public final class FlowReconciler {
         if (installed == null
             && FlowProgrammer.isConfirmed(entry)
             && ledger.isUnchangedSince(key, since)) {
-          // The rule has not just been found to be expired.
+          // The ledger is checked again, because compareRule may have marked the rule as expired.
           missing.add(entry);
         }
-      } else if (isDone(entry, installed) && ledger.skip(key, since)) {
-        programmer.found(key, entry);
+      } else if (isAlreadyInstalled(entry, installed) && ledger.skip(key, since)) {
+        programmer.reportFound(key, entry);
       }
     }
     onSwitch.forEach(
@@ -388,14 +404,15 @@ public final class FlowReconciler {
         });
     // An unwanted rule may be a missing rule that the switch has stored in a different form.
     if (unwanted.isEmpty()) {
-      missing.forEach(entry -> programmer.missed(entry.rule().key(), entry, UNLISTED));
+      missing.forEach(
+          entry -> programmer.reportMissing(entry.rule().key(), entry, NOT_LISTED_REASON));
     }
-    keepsLeftovers = unwanted.removeIf(mayRemove.negate());
+    keepsLeftovers = unwanted.removeIf(mayRemoveLeftover.negate());
     unwanted.removeIf(key -> !repairBackoff.allows(key));
     wrong.removeIf(key -> !repairBackoff.allows(key) && unwanted.isEmpty());
     programmer.repair(wrong, unwanted);
     repairBackoff.decay(key -> ledger.isUnchangedSince(key, since));
-    compared = ledger.sequence();
+    sequenceAtLastComparison = ledger.sequence();
   }
 
   /**
@@ -421,13 +438,13 @@ public final class FlowReconciler {
     FlowRule rule = entry.rule();
     FlowKey key = rule.key();
     if (FlowProgrammer.isPending(entry)) {
-      programmer.finish(key);
+      programmer.resendIfUnreported(key);
     } else if (isAsDesired(rule, installed)) {
       if (entry.state() == FlowState.ADDED && !repairBackoff.isLost(key)) {
         ledger.seen(key, entry.revision());
       } else {
         // The switch now keeps the rule, or a former master reported a failure late.
-        programmer.found(key, entry);
+        programmer.reportFound(key, entry);
       }
     } else if (FlowProgrammer.isConfirmed(entry)) {
       if (installed == null
@@ -439,10 +456,11 @@ public final class FlowReconciler {
         wrong.add(key);
       }
     } else if (installed != null && Cookies.isReplicated(installed.cookie())) {
-      // The switch still has the version before the rejected one.
+      // The switch rejected the latest version of the rule, and still has the previous one.
       unwanted.add(key);
     } else if (rule.hasTimeout()) {
-      // If the flow still exists, its next packet requests the rule again.
+      // Drop the rejected rule. If the flow still exists, its next packet makes the app add it
+      // again.
       programmer.expired(entry);
     } else if (entry.cause() == FailureCause.REJECTED_TEMPORARILY) {
       wrong.add(key);
@@ -451,14 +469,14 @@ public final class FlowReconciler {
 
   private boolean isAsDesired(FlowRule rule, FlowRule installed) {
     return installed != null
-        && ledger.onSwitch(rule).withoutOwner().equals(installed.withoutOwner());
+        && ledger.asSentToSwitch(rule).withoutOwner().equals(installed.withoutOwner());
   }
 
   /**
    * Returns whether a pending rule is already installed and need not be written. A rule with a
    * timeout is always written, because that restarts the timeout.
    */
-  private boolean isDone(FlowEntry entry, FlowRule installed) {
+  private boolean isAlreadyInstalled(FlowEntry entry, FlowRule installed) {
     FlowRule rule = entry.rule();
     return entry.state() == FlowState.PENDING_ADD
         && !rule.hasTimeout()
@@ -487,9 +505,9 @@ public final class FlowReconciler {
         });
   }
 
-  private void finish() {
-    busy = false;
-    if (again) {
+  private void finishComparison() {
+    comparing = false;
+    if (repeatRequested) {
       reconcile();
     }
   }

@@ -3,9 +3,9 @@ package io.vantage.openflow.flow;
 import java.time.Clock;
 
 /**
- * Limits the number of changes in flight to a switch to what the switch installs in about half a
- * second. That is about 25 for hardware, and 1,000 for Open vSwitch. This way, confirmations arrive
- * in time, and other requests do not wait long.
+ * Limits the number of unconfirmed changes for one switch. The limit is as many as the switch
+ * installs in about half a second. That is about 25 for hardware, and 1,000 for Open vSwitch. This
+ * way, confirmations arrive in time, and other requests do not wait long.
  *
  * <p>Like a TCP congestion window, the limit grows while confirmations are fast, and shrinks when
  * they are slow. Confined to the switch's event loop.
@@ -37,7 +37,7 @@ final class FlowWindow {
   /** The time at which the switch started to work on the current burst. */
   private long burstSince;
 
-  private int burst;
+  private int rulesInBurst;
 
   FlowWindow(Clock clock) {
     this.clock = clock;
@@ -66,16 +66,16 @@ final class FlowWindow {
   void confirmed(int rules, long sentAt) {
     inFlight -= rules;
     long now = clock.millis();
-    boolean together = now - confirmedAt < BURST_MILLIS;
-    burstSince = together ? burstSince : Math.max(sentAt, confirmedAt);
-    burst = together ? burst + rules : rules;
+    boolean isSameBurst = now - confirmedAt < BURST_MILLIS;
+    burstSince = isSameBurst ? burstSince : Math.max(sentAt, confirmedAt);
+    rulesInBurst = isSameBurst ? rulesInBurst + rules : rules;
     confirmedAt = now;
-    long fits = (long) TARGET_MILLIS * burst / Math.max(1, now - burstSince);
-    if (fits > limit) {
-      limit = (int) Math.min(Math.min(fits, MAX_SIZE), 2L * limit);
+    long sizeForTargetTime = (long) TARGET_MILLIS * rulesInBurst / Math.max(1, now - burstSince);
+    if (sizeForTargetTime > limit) {
+      limit = (int) Math.min(Math.min(sizeForTargetTime, MAX_SIZE), 2L * limit);
     } else if (rules >= limit / BATCHES) {
       // A smaller batch says nothing about the switch's speed.
-      limit = (int) Math.max(MIN_SIZE, (limit + fits) / 2);
+      limit = (int) Math.max(MIN_SIZE, (limit + sizeForTargetTime) / 2);
     }
   }
 

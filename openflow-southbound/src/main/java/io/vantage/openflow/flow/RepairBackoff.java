@@ -16,7 +16,7 @@ final class RepairBackoff {
   private static final long MAX_MILLIS = 300_000;
   private static final int MAX_STEPS = 7;
 
-  /** A comparison within this time after a fault does not prove that the repair has lasted. */
+  /** How long an entry must stay correct before its back-off is shortened. */
   private static final long STABLE_MILLIS = 4_000;
 
   private final Clock clock;
@@ -31,6 +31,7 @@ final class RepairBackoff {
     long pauseMillis() {
       return steps < IMMEDIATE_REPAIRS
           ? 0
+          // One second, multiplied by four with each step.
           : Math.min(1000L << 2 * (steps - IMMEDIATE_REPAIRS), MAX_MILLIS);
     }
   }
@@ -51,7 +52,7 @@ final class RepairBackoff {
     return true;
   }
 
-  /** Returns whether the immediate repairs of a key are used up. */
+  /** Returns whether a key was repaired so often that further repairs must wait. */
   boolean isBackingOff(DesiredKey key) {
     return repairs.containsKey(key) && repairs.get(key).steps >= IMMEDIATE_REPAIRS;
   }
@@ -103,7 +104,7 @@ final class RepairBackoff {
   }
 
   /** Returns the absolute difference, so that a clock that was set back does not delay repairs. */
-  private long millisSince(long then) {
-    return Math.abs(clock.millis() - then);
+  private long millisSince(long startMillis) {
+    return Math.abs(clock.millis() - startMillis);
   }
 }

@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits the reports on rules, groups and meters to the replicated state. It keeps only the newest
- * report for each key, so its size is limited by the number of keys. Reports are sent in batches,
- * one batch at a time, and retried until they are committed. Confined to the switch's event loop.
+ * Commits reports to the replicated state. A report says whether the switch has added, removed or
+ * refused a rule, group or meter. It keeps only the newest report for each key, so its size is
+ * limited by the number of keys. Reports are sent in batches, one batch at a time, and retried
+ * until they are committed. Confined to the switch's event loop.
  */
 final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
 
-  private static final int BATCH = 500;
+  private static final int MAX_BATCH_SIZE = 500;
   private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(250);
 
   private final SwitchContext context;
@@ -84,7 +85,7 @@ final class ReportOutbox {
       return;
     }
     busy = true;
-    List<Report<DesiredKey>> batch = waiting.values().stream().limit(BATCH).toList();
+    List<Report<DesiredKey>> batch = waiting.values().stream().limit(MAX_BATCH_SIZE).toList();
     urgent &= waiting.size() > batch.size();
     context.whenDone(
         Async.allOf(commands(batch).stream().map(context.network()::submit).toList()),
@@ -99,9 +100,9 @@ final class ReportOutbox {
     List<Report<Integer>> meters = new ArrayList<>();
     for (Report<DesiredKey> report : reports) {
       if (report.key() instanceof Resource.Key key) {
-        (key.isGroup() ? groups : meters).add(report(report, key.id()));
+        (key.isGroup() ? groups : meters).add(withKey(report, key.id()));
       } else {
-        rules.add(report(report, (FlowKey) report.key()));
+        rules.add(withKey(report, (FlowKey) report.key()));
       }
     }
     List<NetworkCommand> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
@@ -114,8 +115,9 @@ final class ReportOutbox {
     return commands;
   }
 
-  private static <K> Report<K> report(Report<?> same, K key) {
-    return new Report<>(key, same.revision(), same.state(), same.cause(), same.reason());
+  private static <K> Report<K> withKey(Report<?> original, K key) {
+    return new Report<>(
+        key, original.revision(), original.state(), original.cause(), original.reason());
   }
 
   /** Drops the waiting reports, because the new master sends its own. */
@@ -128,7 +130,7 @@ final class ReportOutbox {
     busy = false;
     for (Report<DesiredKey> report : batch) {
       // Compare by identity, because a newer report may be equal to the committed one.
-      waiting.computeIfPresent(report.key(), (key, now) -> now == report ? null : now);
+      waiting.computeIfPresent(report.key(), (key, latest) -> latest == report ? null : latest);
     }
     if (urgent || !throttling) {
       send();

@@ -1,6 +1,6 @@
 package io.vantage.openflow.protocol;
 
-import static io.vantage.openflow.protocol.InexpressibleException.tolerate;
+import static io.vantage.openflow.protocol.InexpressibleException.skipIfUnsupported;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Action;
@@ -26,6 +26,9 @@ final class Actions {
   /** An action type of OpenFlow 1.0. */
   private static final int STRIP_VLAN = 3;
 
+  /** The action type of a field that no action of OpenFlow 1.0 can set. */
+  private static final int NO_ACTION = 0;
+
   private static final int GOTO_TABLE = 1;
   private static final int APPLY_ACTIONS = 4;
   private static final int METER = 6;
@@ -37,7 +40,7 @@ final class Actions {
   /** Appends a rule's instructions, or its actions in OpenFlow 1.0. */
   static void writeInstructions(FlowRule rule, boolean v10, ByteBuf out) {
     if (v10) {
-      write(rule.actions(), true, out);
+      write(rule.actions(), /* v10= */ true, out);
       return;
     }
     if (rule.meter().isPresent()) {
@@ -46,10 +49,11 @@ final class Actions {
     if (!rule.actions().isEmpty()) {
       int start = out.writerIndex();
       out.writeShort(APPLY_ACTIONS).writeShort(0).writeInt(0);
-      write(rule.actions(), false, out);
+      write(rule.actions(), /* v10= */ false, out);
       out.setShort(start + 2, out.writerIndex() - start);
     }
     if (rule.gotoTable().isPresent()) {
+      // The table ID is one byte, followed by three bytes of padding.
       out.writeShort(GOTO_TABLE).writeShort(8).writeInt(rule.gotoTable().getAsInt() << 24);
     }
   }
@@ -57,7 +61,8 @@ final class Actions {
   /**
    * Reads what {@link #writeInstructions} writes, up to the end of {@code in}.
    *
-   * @param match the rule's match. OpenFlow 1.0 needs it to tell TCP ports from UDP ports.
+   * @param match the rule's match. OpenFlow 1.0 has the same actions for TCP and UDP ports, so only
+   *     the match shows which are meant.
    * @param skipped receives the reason for each instruction or action that Vantage cannot express
    */
   static void readInstructions(
@@ -67,7 +72,7 @@ final class Actions {
       FlowRule.Builder rule,
       Consumer<RuntimeException> skipped) {
     if (v10) {
-      rule.actions(read(in, true, match.fields().contains(MatchField.UDP), skipped));
+      rule.actions(read(in, /* v10= */ true, match.fields().contains(MatchField.UDP), skipped));
       return;
     }
     while (in.isReadable()) {
@@ -76,13 +81,14 @@ final class Actions {
       switch (type) {
         case GOTO_TABLE -> rule.gotoTable(body.readUnsignedByte());
         case METER -> rule.meter(body.readInt());
-        case APPLY_ACTIONS -> rule.actions(read(body.skipBytes(4), false, false, skipped));
-        default -> skipped.accept(new InexpressibleException(name("instruction", type)));
+        case APPLY_ACTIONS ->
+            rule.actions(read(body.skipBytes(4), /* v10= */ false, /* udp= */ false, skipped));
+        default -> skipped.accept(new InexpressibleException(describe("instruction", type)));
       }
     }
   }
 
-  private static String name(String what, int type) {
+  private static String describe(String what, int type) {
     return type == EXPERIMENTER ? "experimenter " + what : what + " " + type;
   }
 
@@ -102,7 +108,7 @@ final class Actions {
         ActionType<?> type = ActionType.of(actions.get(i));
         int number = type.numberOf(actions.get(i));
         // A 16-bit argument goes into the upper half, followed by padding.
-        out.writeShort(type.code()).writeShort(8).writeInt(number << -type.bits());
+        out.writeShort(type.code()).writeShort(8).writeInt(number << (Integer.SIZE - type.bits()));
       } else if (actions.get(i) instanceof Action.PopVlan) {
         out.writeShort(STRIP_VLAN).writeShort(8).writeInt(0);
       } else {
@@ -126,7 +132,7 @@ final class Actions {
       throw new UnsupportedOperationException("a set-field action cannot set " + set);
     }
     int type = v10 ? set.field().layout10().setter() : SET_FIELD;
-    if (type == 0) {
+    if (type == NO_ACTION) {
       throw new UnsupportedOperationException("OpenFlow 1.0 cannot set " + set);
     }
     int start = out.writerIndex();
@@ -136,7 +142,7 @@ final class Actions {
     } else {
       Oxm.write(set, out);
     }
-    out.writeZero(-(out.writerIndex() - start) & 7);
+    out.writeZero(Oxm.padding(out.writerIndex() - start));
     out.setShort(start + 2, out.writerIndex() - start);
   }
 
@@ -151,7 +157,8 @@ final class Actions {
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
       ByteBuf body = readBody("action", type, in);
-      tolerate(skipped, () -> actions.add(v10 ? read10(type, body, udp) : read13(type, body)));
+      skipIfUnsupported(
+          skipped, () -> actions.add(v10 ? read10(type, body, udp) : read13(type, body)));
     }
     return actions;
   }
@@ -173,10 +180,10 @@ final class Actions {
     }
     for (ActionType<?> each : ActionType.ALL) {
       if (each.code() == type) {
-        return each.maker().apply(in.readInt() >>> -each.bits());
+        return each.maker().apply(in.readInt() >>> (Integer.SIZE - each.bits()));
       }
     }
-    throw new InexpressibleException(name("action", type));
+    throw new InexpressibleException(describe("action", type));
   }
 
   private static Action read10(int type, ByteBuf in, boolean udp) {
@@ -192,6 +199,6 @@ final class Actions {
         return new Action.SetField(Match10.readValue(field, 0, in));
       }
     }
-    throw new InexpressibleException(name("action", type));
+    throw new InexpressibleException(describe("action", type));
   }
 }

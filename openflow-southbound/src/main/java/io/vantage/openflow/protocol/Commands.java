@@ -84,9 +84,9 @@ public final class Commands {
     }
   }
 
-  private static void check(boolean expressible, String otherwise) {
+  private static void check(boolean expressible, String errorMessage) {
     if (!expressible) {
-      throw new UnsupportedOperationException(otherwise);
+      throw new UnsupportedOperationException(errorMessage);
     }
   }
 
@@ -122,7 +122,7 @@ public final class Commands {
       check(mod.rule().meter().isEmpty(), "OpenFlow 1.0 has no meters");
     }
     int command = mod.rule().table() << 8 | (add ? ADD : DELETE_STRICT);
-    write(mod.rule(), 0, command, mod.notifyRemoval(), v10, out);
+    write(mod.rule(), /* mask= */ 0, command, mod.notifyRemoval(), v10, out);
     if (add) {
       Actions.writeInstructions(mod.rule(), v10, out);
     }
@@ -131,7 +131,7 @@ public final class Commands {
   /** Writes the deletion of all rules whose cookie matches. */
   private static void write(ClearCookies clear, boolean v10, ByteBuf out) {
     FlowRule any = ANY_RULE.withCookie(clear.cookie());
-    write(any, clear.mask(), ALL_TABLES << 8 | DELETE, false, v10, out);
+    write(any, clear.mask(), ALL_TABLES << 8 | DELETE, /* notify= */ false, v10, out);
   }
 
   /**
@@ -207,7 +207,7 @@ public final class Commands {
     int inPort = v10 ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
     int length = in.readUnsignedShort();
     in.skipBytes(v10 ? 0 : 6);
-    List<Action> actions = Actions.read(in.readSlice(length), v10, false, STRICT);
+    List<Action> actions = Actions.read(in.readSlice(length), v10, /* udp= */ false, STRICT);
     return new PacketOut(buffer, inPort, actions, ByteBufUtil.getBytes(in));
   }
 
@@ -224,7 +224,7 @@ public final class Commands {
       int start = out.writerIndex();
       out.writeShort(0).writeShort(bucket.weight()).writeInt(bucket.watchPort());
       out.writeInt(PortNumbers.ANY).writeInt(0);
-      Actions.write(bucket.actions(), false, out);
+      Actions.write(bucket.actions(), /* v10= */ false, out);
       out.setShort(start, out.writerIndex() - start);
     }
   }
@@ -238,7 +238,8 @@ public final class Commands {
       ByteBuf bucket = in.readSlice(in.getUnsignedShort(in.readerIndex())).skipBytes(2);
       int weight = bucket.readUnsignedShort();
       int watchPort = bucket.readInt();
-      List<Action> actions = Actions.read(bucket.skipBytes(8), false, false, STRICT);
+      List<Action> actions =
+          Actions.read(bucket.skipBytes(8), /* v10= */ false, /* udp= */ false, STRICT);
       buckets.add(new Group.Bucket(weight, watchPort, actions));
     }
     return new GroupMod(command, new Group(dpid, id, type, buckets, ""));

@@ -101,8 +101,8 @@ public final class Errors {
   }
 
   /**
-   * Appends the error for a refused message. The error quotes nothing of a hello, all of a
-   * packet-out, and the beginning of any other message.
+   * Appends the error for a refused message. The error contains a copy of the beginning of that
+   * message. A packet-out is copied in full, and a hello is not copied at all.
    */
   public static void write(SwitchError error, ByteBuf request, ByteBuf out) {
     int limit =

@@ -16,9 +16,9 @@ import io.vantage.southbound.SwitchListener.FlowRemoved;
  */
 public final class Events {
   /** Offset of the data in OpenFlow 1.0, and of the match in 1.3. */
-  private static final int DATA_10 = 18;
+  private static final int DATA_OFFSET_10 = 18;
 
-  private static final int MATCH_13 = 24;
+  private static final int MATCH_OFFSET_13 = 24;
 
   private Events() {}
 
@@ -44,12 +44,12 @@ public final class Events {
     if (MessageType.isVersion10(frame)) {
       int inPort = PortNumbers10.fromWire(frame.getUnsignedShort(start + 14));
       int reason = frame.getUnsignedByte(start + 16);
-      byte[] data = data(frame, start + DATA_10);
+      byte[] data = data(frame, start + DATA_OFFSET_10);
       return new PacketIn(dpid, inPort, frame.getInt(start + 8), reason, 0, -1, data);
     }
-    int match = start + MATCH_13;
+    int match = start + MATCH_OFFSET_13;
     int length = Oxm.length(frame, match);
-    byte[] data = data(frame, match + (length + 7 & ~7) + 2);
+    byte[] data = data(frame, match + length + Oxm.padding(length) + 2);
     return new PacketIn(
         dpid,
         Oxm.inPort(frame, match + 4, match + length),

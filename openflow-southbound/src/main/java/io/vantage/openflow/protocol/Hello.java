@@ -21,8 +21,8 @@ public final class Hello {
    */
   public static Optional<OpenFlowVersion> negotiate(ByteBuf frame) {
     int bitmap = bitmap(frame);
-    int older = Math.min(MessageType.version(frame), OpenFlowVersion.OF_1_3.wire());
-    int offered = bitmap != 0 ? bitmap : 1 << older;
+    int lowerVersion = Math.min(MessageType.version(frame), OpenFlowVersion.OF_1_3.wire());
+    int offered = bitmap != 0 ? bitmap : 1 << lowerVersion;
     return Stream.of(OpenFlowVersion.OF_1_3, OpenFlowVersion.OF_1_0)
         .filter(version -> (offered & bit(version)) != 0)
         .findFirst();
@@ -46,7 +46,7 @@ public final class Hello {
       if (type == BITMAP && length >= 8 && at + 8 <= end) {
         return frame.getInt(at + 4);
       }
-      at += (length + 7) & ~7;
+      at += length + Oxm.padding(length);
     }
     return 0;
   }

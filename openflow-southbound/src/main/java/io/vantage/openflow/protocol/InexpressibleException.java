@@ -7,16 +7,20 @@ import java.util.function.Consumer;
  * extensions. It has no stack trace, so that it is cheap to throw.
  */
 public final class InexpressibleException extends RuntimeException {
-  /** The handler of skipped parts for readers that must not skip anything. */
+  /**
+   * Rethrows the exception. Pass it as {@code skipped} if an unsupported part must fail the whole
+   * message.
+   */
   static final Consumer<RuntimeException> STRICT =
       part -> {
         throw part;
       };
 
   /**
-   * Reads a part of a message. If the part cannot be expressed, the reason goes to {@code skipped}.
+   * Reads a part of a message. If Vantage cannot express the part, it is skipped, and the reason is
+   * passed to {@code skipped}.
    */
-  static void tolerate(Consumer<RuntimeException> skipped, Runnable reading) {
+  static void skipIfUnsupported(Consumer<RuntimeException> skipped, Runnable reading) {
     try {
       reading.run();
     } catch (InexpressibleException | IllegalArgumentException e) {

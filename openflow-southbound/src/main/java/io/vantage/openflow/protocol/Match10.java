@@ -17,7 +17,7 @@ final class Match10 {
   private static final int BYTES = 40;
 
   /** The wildcards that match everything. A fully wildcarded address is written as 32, not 63. */
-  private static final int ALL = 0x3820ff;
+  private static final int ALL_WILDCARDS = 0x3820ff;
 
   private static final int NO_VLAN = 0xffff;
   private static final Field[] FIELDS = Field.values();
@@ -31,35 +31,40 @@ final class Match10 {
    */
   static void write(Match match, ByteBuf out) {
     int start = out.writerIndex();
-    int wildcards = ALL;
+    int wildcards = ALL_WILDCARDS;
     out.writeZero(BYTES);
     for (MatchField field : match.fields()) {
-      Layout10 place = field.field().layout10();
-      boolean address = place.bytes() == Integer.BYTES;
-      if (place.bytes() == 0
-          || !(field.isExact() || address)
-          || isOfIpv6(field.field(), match.fields())
-          || isOfNoTag(field.field(), match.fields())) {
+      Layout10 layout = field.field().layout10();
+      boolean isIpAddress = layout.bytes() == Integer.BYTES;
+      if (layout.bytes() == 0
+          || !(field.isExact() || isIpAddress)
+          || isInsideIpv6(field.field(), match.fields())
+          || isPriorityOfUntagged(field.field(), match.fields())) {
         throw new UnsupportedOperationException("OpenFlow 1.0 cannot match " + field);
       }
-      out.writerIndex(start + place.offset());
+      out.writerIndex(start + layout.offset());
       writeValue(field, out);
-      int ignored = address ? Long.SIZE - Long.bitCount(field.mask()) : 0;
-      wildcards = wildcards & ~(wildcard(place) << place.wildcard()) | ignored << place.wildcard();
+      int wildcardValue = isIpAddress ? Long.SIZE - Long.bitCount(field.mask()) : 0;
+      wildcards =
+          wildcards & ~(wildcardMask(layout) << layout.wildcard())
+              | wildcardValue << layout.wildcard();
     }
     out.setInt(start, wildcards).writerIndex(start + BYTES);
   }
 
-  /** Returns the bits of a wildcard, unshifted. */
-  private static int wildcard(Layout10 place) {
-    return place.bytes() == Integer.BYTES ? 63 : 1;
+  /**
+   * Returns the mask of a field's wildcard, before it is shifted into position. An IP address has
+   * six bits, which count its wildcarded low bits. Any other field has one bit.
+   */
+  private static int wildcardMask(Layout10 layout) {
+    return layout.bytes() == Integer.BYTES ? 63 : 1;
   }
 
   /**
    * Returns whether the field is the VLAN priority of untagged packets. Switches ignore it, and
    * Open vSwitch reports it as 0.
    */
-  private static boolean isOfNoTag(Field field, List<MatchField> fields) {
+  private static boolean isPriorityOfUntagged(Field field, List<MatchField> fields) {
     return field == Field.VLAN_PCP && fields.contains(MatchField.UNTAGGED);
   }
 
@@ -67,7 +72,7 @@ final class Match10 {
    * Returns whether the field is inside an IPv6 packet. OpenFlow 1.0 can match only the Ethernet
    * type of such packets.
    */
-  private static boolean isOfIpv6(Field field, List<MatchField> fields) {
+  private static boolean isInsideIpv6(Field field, List<MatchField> fields) {
     return field.protocol().number() != 0 && fields.contains(MatchField.IPV6);
   }
 
@@ -81,6 +86,7 @@ final class Match10 {
         switch (field.field()) {
           case IN_PORT -> PortNumbers10.toWire(field.number());
           case VLAN_VID -> field.value() == 0 ? NO_VLAN : field.number();
+          // OpenFlow 1.0 uses the whole ToS byte, whose upper six bits are the DSCP.
           case IP_DSCP -> field.value() << 2;
           default -> field.value();
         };
@@ -94,18 +100,19 @@ final class Match10 {
   /**
    * Reads what {@link #writeValue} has written.
    *
-   * @param free number of low bits that are not significant
+   * @param wildcardedBits number of low bits that are not significant
    */
-  static MatchField readValue(Field field, int free, ByteBuf in) {
+  static MatchField readValue(Field field, int wildcardedBits, ByteBuf in) {
     long value = Oxm.readLong(in, field.layout10().bytes());
     long bits =
         switch (field) {
           case IN_PORT -> Integer.toUnsignedLong(PortNumbers10.fromWire((int) value));
+          // 0x1000 is OFPVID_PRESENT, which marks a tagged frame in OpenFlow 1.3.
           case VLAN_VID -> value == NO_VLAN ? 0 : 0x1000 | value;
           case IP_DSCP -> value >>> 2;
           default -> value;
         };
-    return field.is(bits & (1L << field.width()) - 1, -1L << free);
+    return field.is(bits & (1L << field.width()) - 1, -1L << wildcardedBits);
   }
 
   /**
@@ -118,14 +125,14 @@ final class Match10 {
     int wildcards = all.getInt(0);
     List<MatchField> fields = new ArrayList<>();
     for (Field field : FIELDS) {
-      Layout10 place = field.layout10();
-      int ignored = wildcards >>> place.wildcard() & wildcard(place);
-      boolean matched = ignored < (place.bytes() == Integer.BYTES ? Integer.SIZE : 1);
-      if (place.bytes() == 0 || !matched || isOfIpv6(field, fields)) {
+      Layout10 layout = field.layout10();
+      int wildcardValue = wildcards >>> layout.wildcard() & wildcardMask(layout);
+      boolean matched = wildcardValue < (layout.bytes() == Integer.BYTES ? Integer.SIZE : 1);
+      if (layout.bytes() == 0 || !matched || isInsideIpv6(field, fields)) {
         continue;
       }
-      MatchField read = readValue(field, ignored, all.readerIndex(place.offset()));
-      if (read.missingPrerequisite(fields).isEmpty() && !isOfNoTag(field, fields)) {
+      MatchField read = readValue(field, wildcardValue, all.readerIndex(layout.offset()));
+      if (read.missingPrerequisite(fields).isEmpty() && !isPriorityOfUntagged(field, fields)) {
         fields.add(read);
       }
     }

@@ -44,6 +44,9 @@ public final class MessageType {
   /** Length in bytes of the header that every message starts with. */
   public static final int HEADER_BYTES = 8;
 
+  /** The position of the message type in the header. */
+  public static final int TYPE_INDEX = 1;
+
   /** In OpenFlow 1.0, the types above {@link #PORT_MOD} are lower by this amount. */
   private static final int TYPE_OFFSET_10 = 2;
 
@@ -61,7 +64,7 @@ public final class MessageType {
 
   /** Returns the message type of a frame, with its number in OpenFlow 1.3. */
   public static int of(ByteBuf frame) {
-    int type = frame.getUnsignedByte(frame.readerIndex() + 1);
+    int type = frame.getUnsignedByte(frame.readerIndex() + TYPE_INDEX);
     if (type < GROUP_MOD || !isVersion10(frame)) {
       return type;
     }
@@ -91,9 +94,9 @@ public final class MessageType {
   /** Starts a message and returns its start index. {@link #finish} fills in the length. */
   static int begin(OpenFlowVersion version, int type, int xid, ByteBuf out) {
     int start = out.writerIndex();
-    boolean lower = type > GROUP_MOD && version == OpenFlowVersion.OF_1_0;
+    boolean isRenumbered = type > GROUP_MOD && version == OpenFlowVersion.OF_1_0;
     out.writeByte(version.wire())
-        .writeByte(lower ? Math.max(GROUP_MOD, type - TYPE_OFFSET_10) : type);
+        .writeByte(isRenumbered ? Math.max(GROUP_MOD, type - TYPE_OFFSET_10) : type);
     out.writeShort(0).writeInt(xid);
     return start;
   }

@@ -36,22 +36,25 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   public static final MultipartType<SwitchDescription> DESCRIPTION =
       new MultipartType<>(0, 0, MultipartType::descriptions, MultipartType::write);
   public static final MultipartType<FlowCounters> FLOWS =
-      new MultipartType<>(1, 0, each(MultipartType::flow), MultipartType::write);
+      new MultipartType<>(1, 0, itemByItem(MultipartType::flow), MultipartType::write);
   public static final MultipartType<PortCounters> PORT_COUNTERS =
-      new MultipartType<>(4, PortNumbers.ANY, each(MultipartType::counters), MultipartType::write);
+      new MultipartType<>(
+          4, PortNumbers.ANY, itemByItem(MultipartType::counters), MultipartType::write);
   public static final MultipartType<EntryCounters> GROUPS =
-      new MultipartType<>(6, 0xfffffffc, each(MultipartType::group), MultipartType::writeGroup);
+      new MultipartType<>(
+          6, 0xfffffffc, itemByItem(MultipartType::group), MultipartType::writeGroup);
   public static final MultipartType<EntryCounters> METERS =
-      new MultipartType<>(9, 0xffffffff, each(MultipartType::meter), MultipartType::writeMeter);
+      new MultipartType<>(
+          9, 0xffffffff, itemByItem(MultipartType::meter), MultipartType::writeMeter);
   public static final MultipartType<Port> PORTS =
       new MultipartType<>(13, 0, MultipartType::ports, Setup::write);
 
   private static final int ALL_TABLES = 0xff;
 
   /** A part of a reply is full at this length. Its last item may exceed it. */
-  private static final int FULL_BYTES = 60_000;
+  private static final int FULL_PART_BYTES = 60_000;
 
-  /** Flag of a part that is followed by more. */
+  /** The flag that says that more parts of the reply follow. */
   private static final int MORE = 1;
 
   private static final int HEADER_BYTES = 16;
@@ -103,7 +106,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   /** Returns whether OpenFlow 1.0 has this type, too. */
-  public boolean isIn10() {
+  public boolean existsInOpenFlow10() {
     return number <= PORT_COUNTERS.number;
   }
 
@@ -128,7 +131,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return reader.read(frame, dpid);
   }
 
-  private static <T> Reader<T> each(ItemReader<T> reader) {
+  private static <T> Reader<T> itemByItem(ItemReader<T> reader) {
     return (frame, dpid) -> {
       boolean v10 = MessageType.isVersion10(frame);
       ByteBuf in = MessageType.body(frame).skipBytes(v10 ? 4 : 8);
@@ -152,7 +155,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     for (int i = 0; i < items.size() || parts.isEmpty(); ) {
       ByteBuf part = alloc.buffer();
       begin(version, MessageType.MULTIPART_REPLY, MessageType.xid(request), part);
-      while (i < items.size() && part.readableBytes() < FULL_BYTES) {
+      while (i < items.size() && part.readableBytes() < FULL_PART_BYTES) {
         writer.write(items.get(i++), v10, part);
       }
       part.setShort(MessageType.HEADER_BYTES + 2, i < items.size() ? MORE : 0);
@@ -233,12 +236,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     long bytes = in.readLong();
     List<String> fields = new ArrayList<>(0);
     List<String> actions = new ArrayList<>(0);
-    match = v10 ? match : Oxm.readMatch(in, notingIn(fields));
-    Actions.readInstructions(in, v10, match, rule.match(match), notingIn(actions));
+    match = v10 ? match : Oxm.readMatch(in, collectReasonsIn(fields));
+    Actions.readInstructions(in, v10, match, rule.match(match), collectReasonsIn(actions));
     return new FlowCounters(rule.build(), packets, bytes, durationMillis, fields, actions);
   }
 
-  private static Consumer<RuntimeException> notingIn(List<String> unknown) {
+  private static Consumer<RuntimeException> collectReasonsIn(List<String> unknown) {
     return part -> {
       if (unknown.size() < MAX_UNKNOWN && !unknown.contains(part.getMessage())) {
         unknown.add(String.valueOf(part.getMessage()));

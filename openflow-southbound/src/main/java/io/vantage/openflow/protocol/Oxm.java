@@ -1,7 +1,7 @@
 package io.vantage.openflow.protocol;
 
 import static io.vantage.openflow.protocol.InexpressibleException.STRICT;
-import static io.vantage.openflow.protocol.InexpressibleException.tolerate;
+import static io.vantage.openflow.protocol.InexpressibleException.skipIfUnsupported;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Field;
@@ -17,6 +17,8 @@ import java.util.function.Consumer;
  */
 final class Oxm {
   private static final int BASIC_CLASS = 0x8000;
+
+  /** The OXM header of the ingress port: field 0, without a mask. */
   private static final int IN_PORT = BASIC_CLASS << 16 | Integer.BYTES;
 
   private Oxm() {}
@@ -24,6 +26,7 @@ final class Oxm {
   /** Appends an ofp_match with its padding. */
   static void write(Match match, ByteBuf out) {
     int start = out.writerIndex();
+    // The match type 1 (OFPMT_OXM), and a placeholder for the length.
     out.writeInt(1 << 16);
     List<MatchField> fields = match.fields();
     for (int i = 0; i < fields.size(); i++) {
@@ -31,18 +34,25 @@ final class Oxm {
     }
     int length = out.writerIndex() - start;
     out.setShort(start + 2, length);
-    out.writeZero(-length & 7);
+    out.writeZero(padding(length));
+  }
+  /** Returns the number of bytes that pad a length to a multiple of 8. */
+
+  static int padding(int length) {
+    return Math.floorMod(-length, 8);
   }
 
   static void write(MatchField field, ByteBuf out) {
     boolean ipv6 = field.isIpv6();
     int bytes = bytes(field.field(), ipv6);
     boolean exact = field.isExact();
+    // An OXM header has the class (16 bits), the field (7), a "has mask" flag (1) and the length
+    // (8). A mask doubles the length.
     int length = exact ? bytes : 1 << 8 | 2 * bytes;
     out.writeInt(BASIC_CLASS << 16 | field.field().oxm(ipv6) << 9 | length);
     write(bytes, field.high(), field.value(), out);
     if (!exact) {
-      long bits = ipv6 ? -1 : -1L >>> Long.SIZE - field.field().width();
+      long bits = ipv6 ? -1 : -1L >>> (Long.SIZE - field.field().width());
       write(bytes, field.highMask(), field.mask() & bits, out);
     }
   }
@@ -103,13 +113,13 @@ final class Oxm {
     int start = in.readerIndex();
     int length = length(in, start);
     ByteBuf fields = in.slice(start + 4, length - 4);
-    in.skipBytes((length + 7) & ~7);
+    in.skipBytes(length + padding(length));
     if (in.getUnsignedShort(start) != 1) {
       throw new InexpressibleException("a match without OXMs");
     }
     List<MatchField> read = new ArrayList<>();
     while (fields.isReadable()) {
-      tolerate(skipped, () -> read.add(read(fields)));
+      skipIfUnsupported(skipped, () -> read.add(read(fields)));
     }
     return new Match(read);
   }

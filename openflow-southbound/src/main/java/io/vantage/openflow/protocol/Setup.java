@@ -44,8 +44,8 @@ public final class Setup {
   public record PortStatus(boolean removed, Port port) {}
 
   /**
-   * Loads OpenFlowJava in advance. That takes about a second, which the first switch should not
-   * have to wait.
+   * Loads OpenFlowJava in advance. Loading takes about a second, which would otherwise delay the
+   * first switch.
    */
   public static void load() {
     DatapathId dummy = new DatapathId(0);
@@ -73,7 +73,7 @@ public final class Setup {
     int start = MessageType.begin(version, MessageType.FEATURES_REPLY, xid, out);
     out.writeLong(features.dpid().value()).writeInt(0).writeByte(features.tables());
     out.writeByte(features.auxiliary()).writeZero(10);
-    features.ports().forEach(port -> write(port, true, out));
+    features.ports().forEach(port -> write(port, /* v10= */ true, out));
     MessageType.finish(start, out);
   }
 

@@ -34,15 +34,16 @@ public final class DuplicateDpids {
   private static final String ADDRESS = "duplicate-dpid-address";
   private static final String ALARM = "duplicate-dpid-alarm";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration REPEAT = Duration.ofSeconds(3);
+  private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(3);
 
   /** An alarm lasts this long, so that a refused switch has time to reconnect and renew it. */
-  private static final Duration LINGER = Duration.ofSeconds(15);
+  private static final Duration ALARM_LIFETIME = Duration.ofSeconds(15);
 
   /**
-   * A description of the switch that a master serves.
+   * Describes the switch that the master controls under a datapath ID.
    *
-   * @param hasRules whether the switch lists replicated rules, or empty if that is unknown
+   * @param hasRules whether the switch has rules from the cluster's replicated state, or empty if
+   *     that is unknown
    */
   public record ServedSwitch(
       String address, SwitchFingerprint fingerprint, Optional<Boolean> hasRules) {}
@@ -60,7 +61,7 @@ public final class DuplicateDpids {
     volatile long untilMillis;
 
     /** The number of refused connections that this replica keeps open. */
-    final AtomicInteger held = new AtomicInteger();
+    final AtomicInteger openConnections = new AtomicInteger();
   }
 
   private final Cluster cluster;
@@ -100,7 +101,7 @@ public final class DuplicateDpids {
           store(request);
           return completedFuture(request);
         });
-    timers.every(REPEAT, this::repeat);
+    timers.every(REPEAT_INTERVAL, this::repeat);
   }
 
   /** Returns the back-off for how long a refused switch is kept waiting. */
@@ -156,16 +157,17 @@ public final class DuplicateDpids {
   }
 
   /** Raises the alarm on all replicas. It lasts until a while after the second switch is gone. */
-  public void raise(DatapathId dpid, String servedSwitch, String other, CompletableFuture<?> gone) {
+  public void raise(
+      DatapathId dpid, String servedSwitch, String otherAddress, CompletableFuture<?> gone) {
     String text =
         "two switches have this datapath ID: the one at %s is controlled, the one at %s is not"
-            .formatted(servedSwitch, other);
+            .formatted(servedSwitch, otherAddress);
     warnings.warn("Switch {}: {}", dpid, text);
     Alarm alarm = store(new DpidMessage(dpid, text));
-    if (alarm.held.getAndIncrement() == 0) {
+    if (alarm.openConnections.getAndIncrement() == 0) {
       broadcast(dpid, alarm);
     }
-    var unused = gone.whenComplete((done, error) -> alarm.held.decrementAndGet());
+    var unused = gone.whenComplete((done, error) -> alarm.openConnections.decrementAndGet());
   }
 
   private Alarm store(DpidMessage request) {
@@ -179,7 +181,7 @@ public final class DuplicateDpids {
         dpid,
         (id, known) -> {
           Alarm alarm = known == null ? new Alarm() : known;
-          alarm.untilMillis = clock.millis() + LINGER.toMillis();
+          alarm.untilMillis = clock.millis() + ALARM_LIFETIME.toMillis();
           return alarm;
         });
   }
@@ -187,7 +189,7 @@ public final class DuplicateDpids {
   private void repeat() {
     alarms.forEach(
         (dpid, alarm) -> {
-          if (alarm.held.get() > 0) {
+          if (alarm.openConnections.get() > 0) {
             broadcast(dpid, renew(dpid));
           }
         });

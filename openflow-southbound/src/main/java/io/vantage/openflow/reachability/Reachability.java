@@ -27,17 +27,17 @@ import java.util.function.Consumer;
  * Thread-safe, and never blocks.
  *
  * <p>Every replica reports all its connections to the others when they change, but at most once per
- * {@link #MIN_REPORT_INTERVAL}. It also reports every {@link #INTERVAL}, which makes up for lost
- * messages. The response contains the receiver's own connections, so a replica that has just
- * started learns them at once. The last report of a dead replica is kept.
+ * {@link #MIN_REPORT_INTERVAL}. It also reports every {@link #INTERVAL}, in case a report was lost.
+ * The response contains the receiver's own connections, so a replica that has just started learns
+ * them at once. The last report of a dead replica is kept.
  */
 public final class Reachability {
   /** The time between two calls of {@link #broadcast}. */
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
   /**
-   * The minimum time between two reports. It is added again for every 250 switches, because each
-   * report lists all of them.
+   * The minimum time between two reports. The time grows by this amount for every 250 switches,
+   * because each report lists all of them.
    */
   private static final Duration MIN_REPORT_INTERVAL = Duration.ofMillis(50);
 
@@ -61,7 +61,8 @@ public final class Reachability {
     }
 
     /**
-     * Returns the part whose changes are reported at once. The round-trip time changes too often.
+     * Returns this connection without the value of its round-trip time. Only changes of the result
+     * are reported at once, because the round-trip time changes too often.
      */
     ConnectionInfo withoutRtt() {
       return new ConnectionInfo(isMeasured() ? 0 : UNMEASURED, relayed);
@@ -81,9 +82,10 @@ public final class Reachability {
   private final SwitchLoop timers;
   private final Consumer<DatapathId> onChange;
   private final Consumer<DatapathId> connectedElsewhere;
-  private final Map<ReplicaId, Map<DatapathId, ConnectionInfo>> known = new ConcurrentHashMap<>();
-  private final Map<DatapathId, ConnectionInfo> own = new ConcurrentHashMap<>();
-  private final Set<ReplicaId> silent = ConcurrentHashMap.newKeySet();
+  private final Map<ReplicaId, Map<DatapathId, ConnectionInfo>> connectionsByReplica =
+      new ConcurrentHashMap<>();
+  private final Map<DatapathId, ConnectionInfo> localConnections = new ConcurrentHashMap<>();
+  private final Set<ReplicaId> unresponsive = ConcurrentHashMap.newKeySet();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   // Confined to the thread of the timers.
@@ -105,14 +107,14 @@ public final class Reachability {
     this.timers = timers;
     this.onChange = onChange;
     this.connectedElsewhere = connectedElsewhere;
-    known.put(cluster.local(), own);
+    connectionsByReplica.put(cluster.local(), localConnections);
     cluster
         .messaging()
         .handle(
             SUBJECT,
             (from, message) -> {
               received(from, message);
-              return CompletableFuture.completedFuture(CODEC.encode(new Report(own)));
+              return CompletableFuture.completedFuture(CODEC.encode(new Report(localConnections)));
             });
   }
 
@@ -128,42 +130,45 @@ public final class Reachability {
 
   /** Records that a switch has connected to this replica. */
   public void connected(DatapathId dpid) {
-    if (own.putIfAbsent(dpid, new ConnectionInfo(UNMEASURED, false)) == null) {
-      change(dpid);
+    if (localConnections.putIfAbsent(dpid, new ConnectionInfo(UNMEASURED, false)) == null) {
+      onLocalChange(dpid);
     }
   }
 
   /** Records a round-trip time from this replica, which may be over a relayed connection. */
   public void measured(DatapathId dpid, Duration rtt) {
     listeners.forEach(listener -> listener.measured().accept(dpid, rtt));
-    ConnectionInfo before = own.get(dpid);
+    ConnectionInfo before = localConnections.get(dpid);
     if (before != null
-        && own.replace(dpid, before, new ConnectionInfo(rtt.toNanos(), before.relayed()))
+        && localConnections.replace(
+            dpid, before, new ConnectionInfo(rtt.toNanos(), before.relayed()))
         && !before.isMeasured()) {
-      change(dpid);
+      onLocalChange(dpid);
     }
   }
 
   /** Records whether this replica relays a switch's connection to another replica. */
   public void relayed(DatapathId dpid, boolean relayed) {
-    own.computeIfPresent(dpid, (id, connection) -> new ConnectionInfo(connection.nanos(), relayed));
-    change(dpid);
+    localConnections.computeIfPresent(
+        dpid, (id, connection) -> new ConnectionInfo(connection.nanos(), relayed));
+    onLocalChange(dpid);
   }
 
   /**
-   * Records that this replica no longer serves a switch. A connection that it relays stays listed.
+   * Records that this replica no longer has a session with a switch. If this replica now relays the
+   * connection, the connection stays listed.
    */
   public void gone(DatapathId dpid) {
     listeners.forEach(listener -> listener.gone().accept(dpid));
-    ConnectionInfo connection = own.get(dpid);
-    if (connection != null && !connection.relayed() && own.remove(dpid, connection)) {
-      change(dpid);
+    ConnectionInfo connection = localConnections.get(dpid);
+    if (connection != null && !connection.relayed() && localConnections.remove(dpid, connection)) {
+      onLocalChange(dpid);
     }
   }
 
   private SortedMap<ReplicaId, ConnectionInfo> connections(DatapathId dpid) {
     SortedMap<ReplicaId, ConnectionInfo> connections = new TreeMap<>();
-    known.forEach(
+    connectionsByReplica.forEach(
         (replica, switches) ->
             Optional.ofNullable(switches.get(dpid))
                 .ifPresent(connection -> connections.put(replica, connection)));
@@ -203,40 +208,40 @@ public final class Reachability {
 
   /** Returns whether a replica did not answer the last report. */
   public boolean isSilent(ReplicaId replica) {
-    return silent.contains(replica);
+    return unresponsive.contains(replica);
   }
 
   /** Reports all connections to the other replicas. Call it every {@link #INTERVAL}. */
   public void broadcast() {
-    for (ReplicaId id : List.copyOf(known.keySet())) {
+    for (ReplicaId id : List.copyOf(connectionsByReplica.keySet())) {
       if (!cluster.ids().contains(id)) {
         // The replica was removed from the cluster.
-        known.remove(id).keySet().forEach(onChange);
+        connectionsByReplica.remove(id).keySet().forEach(onChange);
       }
     }
-    byte[] message = CODEC.encode(new Report(own));
+    byte[] message = CODEC.encode(new Report(localConnections));
     for (ReplicaId id : cluster.others()) {
       cluster
           .messaging()
           .request(id, SUBJECT, message, INTERVAL)
           .whenComplete(
               (response, error) -> {
-                if (error == null && !known.containsKey(id)) {
+                if (error == null && !connectionsByReplica.containsKey(id)) {
                   // This replica has just started.
                   received(id, response);
                 }
-                heard(id, error == null);
+                setAlive(id, error == null);
               });
     }
   }
 
-  private void heard(ReplicaId replica, boolean alive) {
-    if (alive ? silent.remove(replica) : silent.add(replica)) {
-      known.getOrDefault(replica, Map.of()).keySet().forEach(onChange);
+  private void setAlive(ReplicaId replica, boolean alive) {
+    if (alive ? unresponsive.remove(replica) : unresponsive.add(replica)) {
+      connectionsByReplica.getOrDefault(replica, Map.of()).keySet().forEach(onChange);
     }
   }
 
-  private void change(DatapathId dpid) {
+  private void onLocalChange(DatapathId dpid) {
     timers.run(this::broadcastSoon);
     onChange.accept(dpid);
   }
@@ -246,7 +251,7 @@ public final class Reachability {
     if (!pausing) {
       pausing = true;
       timers.after(
-          MIN_REPORT_INTERVAL.multipliedBy(1 + own.size() / 250),
+          MIN_REPORT_INTERVAL.multipliedBy(1 + localConnections.size() / 250),
           () -> {
             pausing = false;
             if (changed) {
@@ -258,17 +263,19 @@ public final class Reachability {
   }
 
   private void received(ReplicaId from, byte[] message) {
-    Map<DatapathId, ConnectionInfo> now = CODEC.decode(message, Report.class).switches();
+    Map<DatapathId, ConnectionInfo> reported = CODEC.decode(message, Report.class).switches();
     Map<DatapathId, ConnectionInfo> before =
-        Optional.ofNullable(known.put(from, now)).orElse(Map.of());
-    heard(from, true);
-    Sets.union(now.keySet(), before.keySet()).stream()
-        .filter(dpid -> !summary(before, dpid).equals(summary(now, dpid)))
+        Optional.ofNullable(connectionsByReplica.put(from, reported)).orElse(Map.of());
+    setAlive(from, true);
+    Sets.union(reported.keySet(), before.keySet()).stream()
+        .filter(
+            dpid ->
+                !connectionWithoutRtt(before, dpid).equals(connectionWithoutRtt(reported, dpid)))
         .forEach(onChange);
-    Sets.difference(now.keySet(), before.keySet()).forEach(connectedElsewhere);
+    Sets.difference(reported.keySet(), before.keySet()).forEach(connectedElsewhere);
   }
 
-  private static Optional<ConnectionInfo> summary(
+  private static Optional<ConnectionInfo> connectionWithoutRtt(
       Map<DatapathId, ConnectionInfo> switches, DatapathId dpid) {
     return Optional.ofNullable(switches.get(dpid)).map(ConnectionInfo::withoutRtt);
   }

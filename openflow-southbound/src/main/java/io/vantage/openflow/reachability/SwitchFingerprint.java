@@ -35,14 +35,14 @@ public record SwitchFingerprint(String model, List<MacAddress> addresses, int po
         ordinary.size());
   }
 
-  /** Returns whether a switch lists any replicated rule. */
+  /** Returns whether a switch has any rule from the cluster's replicated state. */
   public static boolean hasRules(List<FlowCounters> listed) {
     return listed.stream().anyMatch(each -> Cookies.isReplicated(each.rule().cookie()));
   }
 
   /**
-   * Returns the fingerprint after a port has changed. If the port's address is new, the ports are
-   * no longer part of the fingerprint.
+   * Returns the fingerprint after a port has changed. If the port has an unknown MAC address, the
+   * result ignores all ports, because the stored addresses are out of date.
    */
   public SwitchFingerprint after(Port changed) {
     return addresses.contains(changed.mac()) ? this : new SwitchFingerprint(model, List.of(), 0);
@@ -52,7 +52,7 @@ public record SwitchFingerprint(String model, List<MacAddress> addresses, int po
    * Returns whether two fingerprints must belong to different switches, even if ports were added or
    * removed.
    */
-  public boolean contradict(SwitchFingerprint other) {
+  public boolean contradicts(SwitchFingerprint other) {
     return (!model.isBlank() && !other.model.isBlank() && !model.equals(other.model))
         || (ports > 0 && other.ports > 0 && Collections.disjoint(addresses, other.addresses));
   }

@@ -18,9 +18,9 @@ public interface SwitchRelays {
               new UnsupportedOperationException("relays are not available"));
 
   /**
-   * Asks a replica to relay its connection to a switch. It does so only for the leader of the
-   * switch's partition. If a replica asks itself, it stops relaying the connection and uses it
-   * directly.
+   * Asks a replica to relay its connection to a switch. That replica agrees only if the caller is
+   * the leader of the switch's partition. If a replica asks itself, it stops relaying the
+   * connection and uses it directly.
    *
    * @return a future that completes when the relay ends, and fails if there is no such connection
    */

@@ -18,15 +18,15 @@ public final class SwitchRtt {
   /** The maximum rate of regular echo requests to all switches together. */
   private static final int MAX_PER_SECOND = 1_000;
 
-  /** The number of quick measurements after one that differs. */
+  /** The number of quick measurements after the round-trip time has changed. */
   private static final int CONFIRMATIONS = 2;
 
-  private static final double CONFIRMATION_SHARE = 0.1;
+  private static final double CONFIRMATION_FRACTION = 0.1;
 
-  /** A difference below the greater of these is noise. */
+  /** A change of the round-trip time is ignored as noise if it is below 2 ms or below 20 %. */
   private static final double NOISE_NANOS = 2e6;
 
-  private static final double NOISE_SHARE = 0.2;
+  private static final double NOISE_FRACTION = 0.2;
 
   private final Duration interval;
   private final RandomGenerator random;
@@ -52,22 +52,22 @@ public final class SwitchRtt {
 
   /** Starts to measure a connected switch, until its loop ends. */
   public void watch(SwitchContext sw) {
-    new Path(sw).after(0.5);
+    new Measurement(sw).after(0.5);
   }
 
   /** The measurements of one switch. Confined to its event loop. */
-  private final class Path {
+  private final class Measurement {
     private final SwitchContext context;
-    private double before = Double.NaN;
-    private int toConfirm;
+    private double previousNanos = Double.NaN;
+    private int confirmationsLeft;
 
-    Path(SwitchContext context) {
+    Measurement(SwitchContext context) {
       this.context = context;
     }
 
-    /** Sends the next echo request after this share of the interval. */
-    void after(double share) {
-      context.after(jittered(share), this::sendEcho);
+    /** Sends the next echo request after this fraction of the interval. */
+    void after(double fraction) {
+      context.after(jittered(fraction), this::sendEcho);
     }
 
     private void sendEcho() {
@@ -76,25 +76,26 @@ public final class SwitchRtt {
 
     private void answered(Duration rtt) {
       reachability.measured(context.dpid(), rtt);
-      if (toConfirm > 0) {
-        toConfirm--;
+      if (confirmationsLeft > 0) {
+        confirmationsLeft--;
       } else if (differs(rtt.toNanos())) {
-        toConfirm = CONFIRMATIONS;
+        confirmationsLeft = CONFIRMATIONS;
       }
-      before = rtt.toNanos();
-      after(toConfirm > 0 ? CONFIRMATION_SHARE : 1);
+      previousNanos = rtt.toNanos();
+      after(confirmationsLeft > 0 ? CONFIRMATION_FRACTION : 1);
     }
 
     private boolean differs(double nanos) {
-      return Math.abs(nanos - before) > Math.max(NOISE_NANOS, NOISE_SHARE * before);
+      return Math.abs(nanos - previousNanos)
+          > Math.max(NOISE_NANOS, NOISE_FRACTION * previousNanos);
     }
   }
 
   /**
-   * Returns {@code share} of the interval with 20 % of jitter, or a longer time if the rate limit
-   * requires it.
+   * Returns {@code fraction} of the interval with 20 % of jitter, or a longer time if the rate
+   * limit requires it.
    */
-  private Duration jittered(double share) {
+  private Duration jittered(double fraction) {
     double factor;
     synchronized (random) {
       factor = 0.8 + 0.4 * random.nextDouble();
@@ -102,7 +103,7 @@ public final class SwitchRtt {
     long minNanos = switches.getAsInt() * (1_000_000_000L / MAX_PER_SECOND);
     // At the rate limit there are no quick measurements, because on a busy machine every reply
     // differs from the previous one.
-    double nanos = minNanos > interval.toNanos() ? minNanos : interval.toNanos() * share;
+    double nanos = minNanos > interval.toNanos() ? minNanos : interval.toNanos() * fraction;
     return Duration.ofNanos((long) (nanos * factor));
   }
 }

@@ -32,12 +32,13 @@ import org.slf4j.LoggerFactory;
  *   <li>If no replica has a connection, it reports the switch as disconnected. It waits one second
  *       after losing a connection, or three seconds after becoming leader, because the switch may
  *       be about to connect.
- *   <li>A switch on a relayed connection is moved to a partition whose leader is directly connected
- *       to it, once that has been possible for ten seconds. Only a few switches move at a time.
+ *   <li>If a switch is relayed, and the leader of another partition has been directly connected to
+ *       it for ten seconds, the switch is moved to that partition. Only a few switches move at a
+ *       time.
  * </ul>
  *
- * <p>It counts sweeps instead of reading a clock, so that a replica that was paused does not report
- * all switches as disconnected.
+ * <p>A sweep is one periodic check of all switches. This class counts sweeps instead of reading a
+ * clock, so that a replica that was paused does not report all switches as disconnected.
  */
 public final class ConnectionKeeper {
   /** Time between two calls of {@link #sweep}. */
@@ -49,7 +50,10 @@ public final class ConnectionKeeper {
   private static final int SWEEPS_AFTER_ELECTION = 6;
   private static final int SWEEPS_FOR_HANDSHAKE = 10;
 
-  /** By this time, the next leader has requested the connection if it needs it. */
+  /**
+   * The number of sweeps before a former leader closes its relay. By then, the new leader has
+   * requested the connection if it needs it.
+   */
   private static final int SWEEPS_BEFORE_RELEASE = 4;
 
   /**
@@ -73,10 +77,10 @@ public final class ConnectionKeeper {
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
   private final Supplier<SwitchRelays> relays;
   private final SwitchLoop timers;
-  private final Map<DatapathId, Watch> watches = new HashMap<>();
+  private final Map<DatapathId, SwitchState> states = new HashMap<>();
 
   /** The state of one switch. It is replaced when this replica gains or loses leadership. */
-  private static final class Watch {
+  private static final class SwitchState {
     final boolean leads;
 
     /** The sweeps left until the switch is reported as disconnected, or its relay is closed. */
@@ -85,16 +89,16 @@ public final class ConnectionKeeper {
     /**
      * The number of sweeps in which the switch was connected to another replica, but not this one.
      */
-    int missing;
+    int sweepsConnectedElsewhere;
 
     Attempts attempts = new Attempts();
 
     /** A partition whose leader is directly connected to the switch. */
-    Optional<PartitionId> better = Optional.empty();
+    Optional<PartitionId> betterPartition = Optional.empty();
 
-    int betterFor;
+    int betterForSweeps;
 
-    Watch(boolean leads) {
+    SwitchState(boolean leads) {
       this.leads = leads;
       this.sweepsLeft = leads ? SWEEPS_AFTER_ELECTION : SWEEPS_BEFORE_RELEASE;
     }
@@ -136,39 +140,43 @@ public final class ConnectionKeeper {
    * whenever leadership or reachability changes.
    */
   public void ensureConnected(DatapathId id) {
-    if (channels.apply(id).isEmpty() && mastership.own(id).isPresent()) {
-      openRelay(id, watch(id, true));
+    if (channels.apply(id).isEmpty() && mastership.ownLeadership(id).isPresent()) {
+      openRelay(id, stateOf(id, true));
     }
   }
 
-  private Watch watch(DatapathId id, boolean leads) {
-    return watches.compute(
-        id, (same, watch) -> watch == null || watch.leads != leads ? new Watch(leads) : watch);
+  private SwitchState stateOf(DatapathId id, boolean leads) {
+    return states.compute(
+        id,
+        (same, state) -> state == null || state.leads != leads ? new SwitchState(leads) : state);
   }
 
   private void check(DatapathId id) {
-    boolean leads = mastership.own(id).isPresent();
-    Watch watch = watch(id, leads);
+    boolean leads = mastership.ownLeadership(id).isPresent();
+    SwitchState state = stateOf(id, leads);
     Optional<SwitchChannel> channel = channels.apply(id);
     Optional<SwitchChannel> relayed = channel.filter(SwitchChannel::isRelayed);
     if (!leads) {
-      watch.sweepsLeft = relayed.isPresent() ? watch.sweepsLeft - 1 : SWEEPS_BEFORE_RELEASE;
-      if (watch.sweepsLeft == 0) {
+      state.sweepsLeft = relayed.isPresent() ? state.sweepsLeft - 1 : SWEEPS_BEFORE_RELEASE;
+      if (state.sweepsLeft == 0) {
         relayed.get().close("relay closed: this replica does not lead its partition");
       }
       return;
     }
-    considerMove(id, watch, relayed.flatMap(any -> mastership.near(id)));
-    watch.missing = channel.isPresent() || reachability.live(id).isEmpty() ? 0 : watch.missing + 1;
+    considerMove(id, state, relayed.flatMap(any -> mastership.partitionWithConnectedLeader(id)));
+    state.sweepsConnectedElsewhere =
+        channel.isPresent() || reachability.live(id).isEmpty()
+            ? 0
+            : state.sweepsConnectedElsewhere + 1;
     if (channel.isPresent()) {
-      watch.sweepsLeft = SWEEPS_AFTER_LOSS;
-      if (++watch.attempts.stableSweeps == STABLE_SWEEPS) {
-        watch.attempts.backoff.reset();
+      state.sweepsLeft = SWEEPS_AFTER_LOSS;
+      if (++state.attempts.stableSweeps == STABLE_SWEEPS) {
+        state.attempts.backoff.reset();
       }
-    } else if (openRelay(id, watch) || !network.view().topology().connected().contains(id)) {
-      watch.sweepsLeft = SWEEPS_AFTER_ELECTION;
-    } else if (--watch.sweepsLeft == 0) {
-      watch.sweepsLeft = SWEEPS_AFTER_ELECTION;
+    } else if (openRelay(id, state) || !network.view().topology().connected().contains(id)) {
+      state.sweepsLeft = SWEEPS_AFTER_ELECTION;
+    } else if (--state.sweepsLeft == 0) {
+      state.sweepsLeft = SWEEPS_AFTER_ELECTION;
       List<ReplicaId> lost = reachability.lost(id);
       LOG.warn(
           "Switch {} is not connected to any replica{}",
@@ -183,20 +191,20 @@ public final class ConnectionKeeper {
    *
    * @return false if no replica can relay the switch
    */
-  private boolean openRelay(DatapathId id, Watch watch) {
+  private boolean openRelay(DatapathId id, SwitchState state) {
     Optional<ReplicaId> relay = nearest(id);
     if (relay.isEmpty()) {
-      watch.attempts = new Attempts();
+      state.attempts = new Attempts();
       return false;
     }
-    if (watch.missing < SWEEPS_FOR_HANDSHAKE
+    if (state.sweepsConnectedElsewhere < SWEEPS_FOR_HANDSHAKE
         && relays.get().hasHandshakes()
         && !network.view().topology().connected().contains(id)) {
       // The switch is probably connecting to this replica too, and a relay would double the work of
       // a busy replica.
       return true;
     }
-    Attempts attempts = watch.attempts;
+    Attempts attempts = state.attempts;
     if (!attempts.waiting) {
       attempts.stableSweeps = 0;
       attempts.waiting = true;
@@ -234,18 +242,20 @@ public final class ConnectionKeeper {
                         : roundTrips.getOrDefault(from, UNKNOWN_RTT)));
   }
 
-  private void considerMove(DatapathId id, Watch watch, Optional<PartitionId> better) {
-    watch.betterFor = better.equals(watch.better) ? watch.betterFor + 1 : 1;
-    watch.better = better;
-    if (better.isPresent()
-        && watch.betterFor >= STABLE_SWEEPS
+  private void considerMove(
+      DatapathId id, SwitchState state, Optional<PartitionId> betterPartition) {
+    state.betterForSweeps =
+        betterPartition.equals(state.betterPartition) ? state.betterForSweeps + 1 : 1;
+    state.betterPartition = betterPartition;
+    if (betterPartition.isPresent()
+        && state.betterForSweeps >= STABLE_SWEEPS
         && network.view().moves().size() < MAX_MOVES) {
-      watch.better = Optional.empty();
+      state.betterPartition = Optional.empty();
       LOG.info(
           "Moving switch {} to partition {}, because it is directly connected to that leader",
           id,
-          better.get());
-      submit(new NetworkCommand.BeginMove(id, better.get()));
+          betterPartition.get());
+      submit(new NetworkCommand.BeginMove(id, betterPartition.get()));
     }
   }
 

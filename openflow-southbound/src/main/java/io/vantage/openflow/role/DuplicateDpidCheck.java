@@ -16,12 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Checks whether a switch that is connected to this replica is the same one that the master serves,
- * or another switch with the same datapath ID. A difference must be found twice in a row. Confined
- * to the switch's event loop.
+ * Checks whether a switch that is connected to this replica is the same one that the master
+ * controls, or another switch with the same datapath ID. A difference must be found twice in a row.
+ * Confined to the switch's event loop.
  *
- * <p>If the only difference is that the switch has none of the rules, the alarm is raised, but the
- * switch is not refused. Some simulators keep a separate flow table for each connection.
+ * <p>If the only difference is that this switch has none of the flow rules that the master's switch
+ * has, the alarm is raised, but the switch is not refused. The reason is that some switch
+ * simulators keep a separate flow table for each connection.
  */
 public final class DuplicateDpidCheck {
   /**
@@ -45,7 +46,7 @@ public final class DuplicateDpidCheck {
     SAME,
     UNKNOWN,
     SUSPECT,
-    OTHER
+    DIFFERENT
   }
 
   private final SwitchContext context;
@@ -58,7 +59,7 @@ public final class DuplicateDpidCheck {
   private Optional<String> suspected = Optional.empty();
 
   /** Completing this future ends the alarm about a switch that is not refused. */
-  private CompletableFuture<?> cleared = new CompletableFuture<>();
+  private CompletableFuture<?> alarmEnded = new CompletableFuture<>();
 
   private boolean alarmed;
 
@@ -119,14 +120,14 @@ public final class DuplicateDpidCheck {
   private void refuse(String served) {
     DatapathId dpid = channel.dpid();
     String address = channel.address();
-    Duration hold = duplicates.nextHold(dpid);
+    Duration holdTime = duplicates.nextHold(dpid);
     duplicates.raise(
-        dpid, served, address, channel.refuse("another switch has its datapath id", hold));
+        dpid, served, address, channel.refuse("another switch has its datapath id", holdTime));
   }
 
   /** Ends the alarm. Call it when the connection ends. */
   public void end() {
-    cleared.complete(null);
+    alarmEnded.complete(null);
   }
 
   /**
@@ -147,7 +148,7 @@ public final class DuplicateDpidCheck {
     Optional<String> relayed = duplicates.relayedAddress(channel.dpid());
     Optional<ReplicaId> leader = leader();
     if (relayed.isPresent()) {
-      conclude(Verdict.OTHER, relayed.get());
+      conclude(Verdict.DIFFERENT, relayed.get());
     } else if (context.isMaster()) {
       conclude(Verdict.SAME, "");
     } else if (leader.isEmpty() || leader.get().equals(mastership.cluster().local())) {
@@ -161,8 +162,8 @@ public final class DuplicateDpidCheck {
   }
 
   private void compare(ServedSwitch served) {
-    if (fingerprint.get().contradict(served.fingerprint())) {
-      conclude(Verdict.OTHER, served.address());
+    if (fingerprint.get().contradicts(served.fingerprint())) {
+      conclude(Verdict.DIFFERENT, served.address());
     } else if (hasRules || mastership.view().flowCount(channel.dpid()) > MAX_RULES) {
       conclude(Verdict.SAME, "");
     } else if (!mastership.cluster().isOperational()) {
@@ -175,17 +176,17 @@ public final class DuplicateDpidCheck {
           channel.flowStatistics(),
           listed -> {
             hasRules = SwitchFingerprint.hasRules(listed);
-            conclude(hasRules ? Verdict.SAME : withoutRules(served), served.address());
+            conclude(hasRules ? Verdict.SAME : verdictIfRulesAreMissing(served), served.address());
           },
           error -> conclude(Verdict.UNKNOWN, ""));
     }
   }
 
-  private Verdict withoutRules(ServedSwitch served) {
-    boolean alike =
+  private Verdict verdictIfRulesAreMissing(ServedSwitch served) {
+    boolean looksIdentical =
         fingerprint.get().equals(served.fingerprint())
             && host(served.address()).equals(host(channel.address()));
-    return alike ? Verdict.SUSPECT : Verdict.OTHER;
+    return looksIdentical ? Verdict.SUSPECT : Verdict.DIFFERENT;
   }
 
   private static String host(String address) {
@@ -193,21 +194,21 @@ public final class DuplicateDpidCheck {
   }
 
   private void conclude(Verdict verdict, String served) {
-    boolean differs = verdict == Verdict.SUSPECT || verdict == Verdict.OTHER;
-    boolean twice = differs && suspected.equals(Optional.of(served));
+    boolean differs = verdict == Verdict.SUSPECT || verdict == Verdict.DIFFERENT;
+    boolean foundTwice = differs && suspected.equals(Optional.of(served));
     suspected = differs ? Optional.of(served) : Optional.empty();
     DatapathId dpid = channel.dpid();
-    if (twice && verdict == Verdict.OTHER) {
+    if (foundTwice && verdict == Verdict.DIFFERENT) {
       refuse(served);
       return;
     }
-    if (twice && !alarmed) {
-      duplicates.raise(dpid, served, channel.address(), cleared);
-    } else if (!twice && alarmed) {
+    if (foundTwice && !alarmed) {
+      duplicates.raise(dpid, served, channel.address(), alarmEnded);
+    } else if (!foundTwice && alarmed) {
       end();
-      cleared = new CompletableFuture<>();
+      alarmEnded = new CompletableFuture<>();
     }
-    alarmed = twice;
+    alarmed = foundTwice;
     checksLeft = differs ? MAX_CHECKS : verdict == Verdict.SAME ? 0 : checksLeft - 1;
     if (checksLeft > 0) {
       context.after(alarmed ? CHECK_INTERVAL.multipliedBy(5) : CHECK_INTERVAL, this::check);

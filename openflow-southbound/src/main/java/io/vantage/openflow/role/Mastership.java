@@ -25,13 +25,14 @@ public record Mastership(
   }
 
   /**
-   * Returns the leadership of the switch's partition if this replica is its settled leader, and so
-   * must be the master. It is empty if the partition has released the switch in a move.
+   * Returns the leadership of the switch's partition if this replica leads that partition and is
+   * ready to act as its leader. This replica must then be the master. The result is empty if the
+   * switch is being moved, and the partition has already given it up.
    */
-  Optional<Leadership> own(DatapathId dpid) {
+  Optional<Leadership> ownLeadership(DatapathId dpid) {
     return leadership(dpid)
-        .filter(now -> now.isLedBy(cluster.local()) && !view.isReleased(dpid))
-        .filter(now -> cluster.partition(now.partition()).leadsIn(now.term()));
+        .filter(current -> current.isLedBy(cluster.local()) && !view.isReleased(dpid))
+        .filter(current -> cluster.partition(current.partition()).leadsIn(current.term()));
   }
 
   /**
@@ -41,7 +42,9 @@ public record Mastership(
   PartitionId choose(DatapathId dpid) {
 
     Optional<PartitionId> near =
-        reachability.of(dpid).containsAll(cluster.ids()) ? Optional.empty() : near(dpid);
+        reachability.of(dpid).containsAll(cluster.ids())
+            ? Optional.empty()
+            : partitionWithConnectedLeader(dpid);
     return near.orElseGet(() -> choose(dpid, cluster.ids(), view.dataPartitions()));
   }
 
@@ -49,7 +52,7 @@ public record Mastership(
    * Returns the best partition whose leader is directly connected to the switch. It is empty if the
    * switch is assigned statically.
    */
-  Optional<PartitionId> near(DatapathId dpid) {
+  Optional<PartitionId> partitionWithConnectedLeader(DatapathId dpid) {
     Map<PartitionId, ReplicaId> near = new LinkedHashMap<>();
     for (PartitionId id : view.dataPartitions()) {
       Optional<ReplicaId> leader = cluster.partition(id).leadership().leader();

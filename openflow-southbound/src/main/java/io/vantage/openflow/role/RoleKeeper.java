@@ -25,16 +25,17 @@ import org.slf4j.LoggerFactory;
  * partition (OpenFlow 1.3, section 6.3.4). Confined to the switch's event loop.
  *
  * <pre>{@code
- * settled leader               switch               other replicas
+ * active leader                switch               other replicas
  *       |------ NO_CHANGE ------->|<------ NO_CHANGE -------|
  *       |<----- last ID seen -----|------ last ID seen ---->|
  *       |-- MASTER, base + term ->|<-- SLAVE, last ID seen -|
  * }</pre>
  *
- * <p>Only the settled leader requests MASTER, with a generation ID that grows with the Raft term.
- * The switch may have seen a newer ID, for example because the cluster's data was wiped. The leader
- * then raises the base with a committed command. It continues only if it still leads in the same
- * term after that commit, which a deposed leader never does.
+ * <p>Only the active leader requests MASTER. Its generation ID is the Raft term plus a base, which
+ * is a number that the replicated state stores for each switch. The switch may have seen a higher
+ * ID, for example because the cluster's data was wiped. The leader then commits a command that
+ * raises the base. It continues only if it still leads in the same term after that commit. So a
+ * deposed leader never uses the higher ID.
  *
  * <p>All other replicas request SLAVE with the ID that the switch reports, so a slave never makes
  * the master's ID stale. A former master delays this request a little, so that packets still reach
@@ -51,13 +52,14 @@ public final class RoleKeeper {
 
   private static final int MAX_FAILURES = 8;
   private static final int MAX_RAISES = 3;
-  private static final Duration VERIFICATION = Duration.ofSeconds(5);
+  private static final Duration VERIFICATION_INTERVAL = Duration.ofSeconds(5);
 
   /** How long a former master waits for the next one before it requests SLAVE. */
   private static final Duration DEMOTION_DELAY = Duration.ofSeconds(1);
 
   /**
-   * The dispute back-off is reset after this many successful verifications, which take two minutes.
+   * The back-off in {@link #disputes} is reset after this many successful verifications, which take
+   * two minutes.
    */
   private static final int STABLE_VERIFICATIONS = 24;
 
@@ -65,8 +67,8 @@ public final class RoleKeeper {
   private final DatapathId dpid;
   private final Mastership mastership;
   private final SwitchAssigner assigner;
-  private final Consumer<Leadership> mastered;
-  private final Runnable unmastered;
+  private final Consumer<Leadership> onMastershipStarted;
+  private final Runnable onMastershipEnded;
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
 
   /**
@@ -76,18 +78,18 @@ public final class RoleKeeper {
   private final Backoff disputes = new Backoff(Duration.ofMillis(50), Duration.ofMinutes(1));
 
   /** The leadership in which the switch has confirmed this replica as its master. */
-  private Optional<Leadership> master = Optional.empty();
+  private Optional<Leadership> confirmedMastership = Optional.empty();
 
   /**
    * The leadership in which this replica must be the master. If it is empty, it must be a slave.
    */
-  private Optional<Leadership> goal = Optional.empty();
+  private Optional<Leadership> desiredMastership = Optional.empty();
 
-  private Role held = Role.EQUAL;
+  private Role currentRole = Role.EQUAL;
   private int confirmations;
   private boolean answersRoles;
-  private boolean roleless;
-  private boolean slaveless;
+  private boolean lacksRoles;
+  private boolean ignoresSlaveRequests;
   private boolean busy;
   private boolean demoting;
   private boolean pausing;
@@ -97,49 +99,49 @@ public final class RoleKeeper {
   /**
    * Creates the role keeper of one switch.
    *
-   * @param mastered receives the leadership for which the switch has confirmed this replica as
-   *     master
-   * @param unmastered called when mastership ends, also if this replica becomes master again in a
-   *     new term
+   * @param onMastershipStarted receives the leadership for which the switch has confirmed this
+   *     replica as master
+   * @param onMastershipEnded called when mastership ends, also if this replica becomes master again
+   *     in a new term
    */
   public RoleKeeper(
       SwitchContext context,
       Mastership mastership,
-      Consumer<Leadership> mastered,
-      Runnable unmastered) {
+      Consumer<Leadership> onMastershipStarted,
+      Runnable onMastershipEnded) {
     this.context = context;
     this.dpid = context.dpid();
     this.mastership = mastership;
     this.assigner = new SwitchAssigner(context, mastership);
-    this.mastered = mastered;
-    this.unmastered = unmastered;
-    this.roleless = context.channel().version() == OpenFlowVersion.OF_1_0;
-    context.every(VERIFICATION, this::verify);
+    this.onMastershipStarted = onMastershipStarted;
+    this.onMastershipEnded = onMastershipEnded;
+    this.lacksRoles = context.channel().version() == OpenFlowVersion.OF_1_0;
+    context.every(VERIFICATION_INTERVAL, this::verify);
   }
 
   /**
    * Updates the role. Call it after connecting, and whenever leadership or assignment has changed.
    */
   public void reconsider() {
-    Optional<Leadership> now = mastership.own(dpid);
-    if (!now.equals(master)) {
+    Optional<Leadership> current = mastership.ownLeadership(dpid);
+    if (!current.equals(confirmedMastership)) {
       end();
     }
-    if (busy || (pausing && now.equals(goal))) {
+    if (busy || (pausing && current.equals(desiredMastership))) {
       return;
     }
-    if (!now.equals(goal)) {
-      goal = now;
+    if (!current.equals(desiredMastership)) {
+      desiredMastership = current;
       pausing = false;
       raises = 0;
       backoff.reset();
     }
     if (context.network().view().partitionOf(dpid).isEmpty()) {
       assigner.assign();
-    } else if (now.isEmpty()) {
-      seekSlave();
-    } else if (master.isEmpty()) {
-      seekMaster(now.get());
+    } else if (current.isEmpty()) {
+      ensureSlave();
+    } else if (confirmedMastership.isEmpty()) {
+      ensureMaster(current.get());
     }
   }
 
@@ -147,9 +149,9 @@ public final class RoleKeeper {
    * Requests the role again, since the switch has treated this replica as a slave. Backs off if
    * that happens repeatedly.
    */
-  public void challenge() {
-    if (held == Role.MASTER && !busy) {
-      held = Role.EQUAL;
+  public void reclaimMasterRole() {
+    if (currentRole == Role.MASTER && !busy) {
+      currentRole = Role.EQUAL;
       end();
       Duration pause = disputes.next();
       LOG.info("Switch {} has another master. Requesting the role again in {}", dpid, pause);
@@ -161,12 +163,12 @@ public final class RoleKeeper {
    * Checks the role, because a switch does not notify a master when another controller takes over.
    */
   private void verify() {
-    if (master.isPresent() && !roleless && !busy) {
+    if (confirmedMastership.isPresent() && !lacksRoles && !busy) {
       context.whenDone(
           context.channel().requestRole(Role.NO_CHANGE, 0),
           reply -> {
             if (reply.role() == Role.SLAVE) {
-              challenge();
+              reclaimMasterRole();
             } else if (++confirmations == STABLE_VERIFICATIONS) {
               disputes.reset();
             }
@@ -176,20 +178,20 @@ public final class RoleKeeper {
   }
 
   /** Returns whether the switch lacks the slave role, and so sends its packets to all replicas. */
-  public boolean isWithoutSlaves() {
-    return roleless || slaveless;
+  public boolean lacksSlaveRole() {
+    return lacksRoles || ignoresSlaveRequests;
   }
 
   /** Returns whether the switch sends its packets to this replica alone, as its master. */
   public boolean isSoleReceiver() {
-    return master.isPresent() && !isWithoutSlaves();
+    return confirmedMastership.isPresent() && !lacksSlaveRole();
   }
 
   /** Ends the mastership, if there is one. Call it when the connection ends. */
   public void end() {
-    if (master.isPresent()) {
-      master = Optional.empty();
-      unmastered.run();
+    if (confirmedMastership.isPresent()) {
+      confirmedMastership = Optional.empty();
+      onMastershipEnded.run();
     }
   }
 
@@ -201,8 +203,8 @@ public final class RoleKeeper {
       context.whenDone(reply, then, this::failed);
       return;
     }
-    // Find out whether the switch ignores role requests. A switch that is only slow does not answer
-    // the barrier after the request either.
+    // Find out whether the switch ignores role requests. Such a switch answers a later barrier, but
+    // not the role request. A slow switch answers neither.
     CompletableFuture<?> barrier = context.channel().sendAndConfirm(List.of());
     CompletableFuture<Boolean> ignored =
         reply.handle(
@@ -212,8 +214,8 @@ public final class RoleKeeper {
                     && !barrier.isCompletedExceptionally());
     context.whenDone(
         ignored,
-        yes -> {
-          if (yes) {
+        isIgnored -> {
+          if (isIgnored) {
             continueWithoutRoles();
           } else {
             context.whenDone(reply, then, this::failed);
@@ -224,39 +226,39 @@ public final class RoleKeeper {
 
   private void continueWithoutRoles() {
     LOG.info("Switch {} does not support roles, so only the leader will send to it", dpid);
-    roleless = true;
+    lacksRoles = true;
     done();
   }
 
-  private void seekMaster(Leadership own) {
-    if (roleless) {
-      becomeMaster(own);
+  private void ensureMaster(Leadership ownLeadership) {
+    if (lacksRoles) {
+      becomeMaster(ownLeadership);
     } else {
-      request(Role.NO_CHANGE, 0, reply -> claim(own, reply.generation()));
+      request(Role.NO_CHANGE, 0, reply -> claim(ownLeadership, reply.generation()));
     }
   }
 
-  private void claim(Leadership own, long reported) {
-    long generation = generation(own);
-    if (!isCurrent(own)) {
+  private void claim(Leadership ownLeadership, long reported) {
+    long generation = generation(ownLeadership);
+    if (!isCurrent(ownLeadership)) {
       done();
     } else if (reported != UNDEFINED && reported - generation > 0) {
       // The signed difference allows the IDs to wrap around.
-      raise(reported);
+      raiseGenerationBase(reported);
     } else {
-      request(Role.MASTER, generation, reply -> claimed(own, reply));
+      request(Role.MASTER, generation, reply -> onMasterReply(ownLeadership, reply));
     }
   }
 
-  private void claimed(Leadership own, RoleReply reply) {
+  private void onMasterReply(Leadership ownLeadership, RoleReply reply) {
     if (reply.role() != Role.MASTER) {
       failed(new IllegalStateException("asked for MASTER, the switch answered " + reply.role()));
       return;
     }
-    held = Role.MASTER;
+    currentRole = Role.MASTER;
     busy = false;
-    if (isCurrent(own)) {
-      becomeMaster(own);
+    if (isCurrent(ownLeadership)) {
+      becomeMaster(ownLeadership);
     } else {
       reconsider();
     }
@@ -266,7 +268,7 @@ public final class RoleKeeper {
    * Raises the generation base above the switch's ID. This needs a commit by a majority, so a
    * deposed leader notices that it is deposed before it uses the new ID.
    */
-  private void raise(long reported) {
+  private void raiseGenerationBase(long reported) {
     String id = Long.toUnsignedString(reported);
     if (++raises > MAX_RAISES) {
       raises = 0;
@@ -280,11 +282,11 @@ public final class RoleKeeper {
         this::failed);
   }
 
-  private void seekSlave() {
-    if (roleless || held == Role.SLAVE) {
+  private void ensureSlave() {
+    if (lacksRoles || currentRole == Role.SLAVE) {
       return;
     }
-    if (held != Role.MASTER) {
+    if (currentRole != Role.MASTER) {
       requestSlave();
     } else if (!demoting) {
       demoting = true;
@@ -294,7 +296,7 @@ public final class RoleKeeper {
 
   private void demote() {
     demoting = false;
-    if (held == Role.MASTER && !busy && mastership.own(dpid).isEmpty()) {
+    if (currentRole == Role.MASTER && !busy && mastership.ownLeadership(dpid).isEmpty()) {
       requestSlave();
     }
   }
@@ -305,7 +307,7 @@ public final class RoleKeeper {
 
   private void stepDown(long reported) {
     Optional<Leadership> leadership = mastership.leadership(dpid);
-    if (leadership.isEmpty() || mastership.own(dpid).isPresent()) {
+    if (leadership.isEmpty() || mastership.ownLeadership(dpid).isPresent()) {
       done();
       return;
     }
@@ -313,33 +315,35 @@ public final class RoleKeeper {
         Role.SLAVE,
         reported == UNDEFINED ? generation(leadership.get()) : reported,
         reply -> {
-          // This holds even if a switch without a slave role answers with another role.
-          held = Role.SLAVE;
-          slaveless = reply.role() != Role.SLAVE;
+          // Record SLAVE even if the switch lacks that role and answers with another one, so that
+          // the request is not repeated.
+          currentRole = Role.SLAVE;
+          ignoresSlaveRequests = reply.role() != Role.SLAVE;
           backoff.reset();
           done();
         });
   }
 
-  private void becomeMaster(Leadership own) {
-    LOG.info("Master of switch {} ({}, term {})", dpid, own.partition(), own.term());
-    master = Optional.of(own);
+  private void becomeMaster(Leadership ownLeadership) {
+    LOG.info(
+        "Master of switch {} ({}, term {})", dpid, ownLeadership.partition(), ownLeadership.term());
+    confirmedMastership = Optional.of(ownLeadership);
     confirmations = 0;
     raises = 0;
     backoff.reset();
-    mastered.accept(own);
+    onMastershipStarted.accept(ownLeadership);
   }
 
   /**
-   * Returns the generation ID for a term. The base lifts it above the IDs that the switch has seen
-   * before.
+   * Returns the generation ID for a term. The base is added so that the ID is higher than any that
+   * the switch has seen before.
    */
   private long generation(Leadership leadership) {
     return context.network().view().generationBase(dpid) + leadership.term();
   }
 
-  private boolean isCurrent(Leadership own) {
-    return mastership.own(dpid).equals(Optional.of(own));
+  private boolean isCurrent(Leadership ownLeadership) {
+    return mastership.ownLeadership(dpid).equals(Optional.of(ownLeadership));
   }
 
   private void done() {

@@ -25,12 +25,13 @@ final class SwitchAssigner {
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   /**
-   * By this time, all replicas that are at least as near as this one have connected and measured. A
-   * more distant replica would not change the choice.
+   * The minimum time to wait for the measurements of other replicas. By then, every replica that is
+   * at least as near to the switch as this one has connected and measured. A more distant replica
+   * would not change the choice.
    */
   private static final Duration MIN_WAIT = Duration.ofMillis(300);
 
-  private static final int ROUND_TRIPS = 20;
+  private static final int WAIT_IN_ROUND_TRIPS = 20;
 
   private static final int ECHOES = 5;
 
@@ -86,7 +87,7 @@ final class SwitchAssigner {
   private void measure() {
     if (!measuring) {
       measuring = true;
-      context.after(MAX_WAIT, () -> await(any -> false));
+      context.after(MAX_WAIT, () -> waitOnlyFor(any -> false));
       echo(ECHOES, Duration.ofDays(1));
     }
   }
@@ -105,13 +106,13 @@ final class SwitchAssigner {
       return;
     }
     context.after(
-        Collections.max(List.of(shortest.multipliedBy(ROUND_TRIPS), MIN_WAIT)),
-        () -> await(id -> mastership.reachability().of(dpid).contains(id)));
+        Collections.max(List.of(shortest.multipliedBy(WAIT_IN_ROUND_TRIPS), MIN_WAIT)),
+        () -> waitOnlyFor(id -> mastership.reachability().of(dpid).contains(id)));
     mastership.reachability().measured(dpid, shortest);
   }
 
   /** Keeps waiting only for the given replicas. */
-  private void await(Predicate<ReplicaId> left) {
+  private void waitOnlyFor(Predicate<ReplicaId> left) {
     awaited = awaited.and(left);
     assign();
   }

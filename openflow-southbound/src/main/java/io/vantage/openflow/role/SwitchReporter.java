@@ -22,12 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a switch, its ports and its base rules to the replicated state while this replica is the
- * master. Otherwise it only remembers the ports, so that it can report them when it becomes the
- * master. Confined to the switch's event loop.
+ * Reports a switch, its ports and its {@link BaseRules} to the replicated state while this replica
+ * is the master. Otherwise it only remembers the ports, so that it can report them when it becomes
+ * the master. Confined to the switch's event loop.
  *
  * <p>It compares what it knows with the local view, and proposes the difference until both agree.
- * So the next {@link #check} corrects a lost proposal or an outdated DisconnectSwitch.
+ * So the next {@link #check} corrects a lost proposal or an outdated command that marked the switch
+ * as disconnected.
  */
 public final class SwitchReporter {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchReporter.class);
@@ -38,7 +39,7 @@ public final class SwitchReporter {
   /** Maximum number of proposals in flight. */
   private static final int MAX_IN_FLIGHT = 100;
 
-  private static final int LARGE_AT_ONCE = 4;
+  private static final int MAX_PORT_UPDATES_IN_FLIGHT = 4;
 
   private final SwitchContext context;
   private final SwitchInfo sw;
@@ -49,7 +50,7 @@ public final class SwitchReporter {
 
   private boolean reportAll;
   private boolean busy;
-  private boolean due;
+  private boolean checkScheduled;
 
   public SwitchReporter(
       SwitchContext context, SwitchInfo sw, List<Port> ports, List<FlowRule> baseRules) {
@@ -60,7 +61,7 @@ public final class SwitchReporter {
     ports.forEach(port -> this.ports.put(port.number(), port));
   }
 
-  /** Starts a mastership, and reports the switch with all its ports. */
+  /** Reports the switch with all its ports. Call it when this replica becomes the master. */
   public void start() {
     reportAll = true;
     check();
@@ -90,11 +91,11 @@ public final class SwitchReporter {
    * Schedules one check for all port changes that arrive together, because a check scans all ports.
    */
   private void checkSoon() {
-    if (!due) {
-      due = true;
+    if (!checkScheduled) {
+      checkScheduled = true;
       context.run(
           () -> {
-            due = false;
+            checkScheduled = false;
             check();
           });
     }
@@ -119,7 +120,10 @@ public final class SwitchReporter {
     context.whenDone(
         Async.allOf(
             changes.stream()
-                .limit(changes.get(0) instanceof UpdatePorts ? LARGE_AT_ONCE : MAX_IN_FLIGHT)
+                .limit(
+                    changes.get(0) instanceof UpdatePorts
+                        ? MAX_PORT_UPDATES_IN_FLIGHT
+                        : MAX_IN_FLIGHT)
                 .map(context::commit)
                 .toList()),
         applied -> {
@@ -142,11 +146,11 @@ public final class SwitchReporter {
     DatapathId id = sw.id();
     List<NetworkCommand> changes = new ArrayList<>();
     boolean known = sw.equals(topology.switches().get(id));
-    boolean large = ports.size() > PORTS_PER_COMMAND;
-    if (!known || (reportAll && !large)) {
+    boolean hasManyPorts = ports.size() > PORTS_PER_COMMAND;
+    if (!known || (reportAll && !hasManyPorts)) {
       // A list of ports replaces all ports. An empty list keeps the old ports, which are then
       // updated in parts.
-      changes.add(new NetworkCommand.ConnectSwitch(sw, large ? List.of() : ports()));
+      changes.add(new NetworkCommand.ConnectSwitch(sw, hasManyPorts ? List.of() : ports()));
     }
     List<FlowRule> missing = BaseRules.missing(context.network().view(), baseRules);
     if (!missing.isEmpty()) {

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Limits the memory that a replica holds for all switches together. When the limit is exceeded, the
- * largest share is evicted, so that one switch cannot take the memory of the others. Thread-safe.
+ * Limits the memory that a replica holds for all switches together. Each user of memory, such as a
+ * queue, records its size in an {@link Allocation}. When the limit is exceeded, the largest
+ * allocation is evicted, so that one switch cannot take the memory of the others. Thread-safe.
  */
 public final class MemoryLimit {
   private final long limitBytes;
-  private final Set<Share> holders = new LinkedHashSet<>();
+  private final Set<Allocation> allocations = new LinkedHashSet<>();
   private long usedBytes;
 
   public MemoryLimit(long limitBytes) {
@@ -25,49 +26,51 @@ public final class MemoryLimit {
   }
 
   /**
-   * Returns an empty share.
+   * Returns an empty allocation.
    *
-   * @param evicted called on any thread when the share is evicted. It must free the memory soon.
+   * @param onEvicted called on any thread when the allocation is evicted. It must free the memory
+   *     soon.
    */
-  public Share share(Runnable evicted) {
-    return new Share(evicted);
+  public Allocation newAllocation(Runnable onEvicted) {
+    return new Allocation(onEvicted);
   }
 
-  private synchronized List<Share> resize(Share share, long bytes) {
-    usedBytes += bytes - share.bytes;
-    share.bytes = bytes;
+  private synchronized List<Allocation> resize(Allocation allocation, long bytes) {
+    usedBytes += bytes - allocation.bytes;
+    allocation.bytes = bytes;
     if (bytes == 0) {
-      holders.remove(share);
+      allocations.remove(allocation);
     } else {
-      holders.add(share);
+      allocations.add(allocation);
     }
-    List<Share> evictedShares = new ArrayList<>();
+    List<Allocation> evictedAllocations = new ArrayList<>();
     while (usedBytes > limitBytes) {
-      Share largest = Collections.max(holders, Comparator.comparingLong(each -> each.bytes));
-      holders.remove(largest);
+      Allocation largest =
+          Collections.max(allocations, Comparator.comparingLong(each -> each.bytes));
+      allocations.remove(largest);
       usedBytes -= largest.bytes;
       largest.bytes = 0;
-      evictedShares.add(largest);
+      evictedAllocations.add(largest);
     }
-    return evictedShares;
+    return evictedAllocations;
   }
 
   /** The memory that one reply, queue or list holds. */
-  public final class Share {
-    private final Runnable evicted;
+  public final class Allocation {
+    private final Runnable onEvicted;
     private volatile long bytes;
 
-    private Share(Runnable evicted) {
-      this.evicted = evicted;
+    private Allocation(Runnable onEvicted) {
+      this.onEvicted = onEvicted;
     }
 
     /**
      * Records the current size. The owner must set it to 0 when it is done. No lock is taken if the
      * size is unchanged.
      */
-    public void set(long now) {
-      if (now != bytes) {
-        resize(this, now).forEach(each -> each.evicted.run());
+    public void setBytes(long newBytes) {
+      if (newBytes != bytes) {
+        resize(this, newBytes).forEach(each -> each.onEvicted.run());
       }
     }
   }

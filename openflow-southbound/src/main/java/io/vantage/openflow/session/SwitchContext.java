@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * network. It ends with the connection.
  */
 public final class SwitchContext extends SwitchLoop {
-  private static final Duration AWAIT_LIMIT = Duration.ofSeconds(2);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private final SwitchChannel channel;
   private final Network network;
@@ -44,8 +44,8 @@ public final class SwitchContext extends SwitchLoop {
   }
 
   /** Records whether this replica is the switch's master from now on. */
-  public void setMaster(boolean now) {
-    master = now;
+  public void setMaster(boolean isMaster) {
+    master = isMaster;
   }
 
   /** Returns whether this replica is the switch's master. */
@@ -55,6 +55,6 @@ public final class SwitchContext extends SwitchLoop {
 
   /** Commits a command. The future completes when the local view shows its effect. */
   public CompletableFuture<Void> commit(NetworkCommand command) {
-    return network.submit(command).thenCompose(receipt -> network.await(receipt, AWAIT_LIMIT));
+    return network.submit(command).thenCompose(receipt -> network.await(receipt, APPLY_TIMEOUT));
   }
 }

@@ -57,12 +57,13 @@ public class SwitchLoop {
    * many switches over the interval.
    */
   public void every(DatapathId dpid, Duration interval, Runnable task) {
+    // Multiplying by this constant (Fibonacci hashing) scatters consecutive datapath IDs.
     long offset = Math.floorMod(dpid.value() * 0x9e3779b97f4a7c15L, interval.toMillis());
     after(Duration.ofMillis(offset), () -> repeat(interval, task));
   }
 
   /**
-   * Passes the result of a stage to a callback on the thread. A failure is passed as its root
+   * Passes the result of a future to a callback on the thread. A failure is passed as its root
    * cause.
    */
   public <T> void whenDone(

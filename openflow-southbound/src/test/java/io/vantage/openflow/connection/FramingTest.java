@@ -85,7 +85,7 @@ class FramingTest extends ServerTest {
 
   @Test
   void shouldRefuseConnectionsBeyondTheLimitAndTakeOthersAfterwards() throws Exception {
-    restart(settings(settings().deadlines(), 2, 4 << 20, Optional.empty()));
+    restart(settings(settings().timeouts(), 2, 4 << 20, Optional.empty()));
     try (RawSwitch first = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
       try (RawSwitch second = new RawSwitch(address()).handshake13(2)) {

@@ -106,7 +106,7 @@ class OutboundQueueTest extends ServerTest {
   @Test
   void shouldRefuseWhenFullTellTheCallerAndRecover() throws Exception {
     watchFewBuffers();
-    restart(settings(settings().deadlines(), 100, 256 * 1024, Optional.empty()));
+    restart(settings(settings().timeouts(), 100, 256 * 1024, Optional.empty()));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel channel = listener.connected();
       long before = PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ResourceLeakDetector;
-import io.vantage.openflow.connection.OpenFlowSettings.Deadlines;
+import io.vantage.openflow.connection.OpenFlowSettings.Timeouts;
 import io.vantage.openflow.session.MemoryLimit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,30 +38,30 @@ abstract class ServerTest {
 
   /** Patient with a slow machine: no echo request comes between what a test expects to read. */
   static OpenFlowSettings settings() {
-    return settings(new Deadlines(NEVER, NEVER, NEVER, NEVER));
+    return settings(new Timeouts(NEVER, NEVER, NEVER, NEVER));
   }
 
-  private static OpenFlowSettings settings(Deadlines deadlines) {
-    return settings(deadlines, 100, 4 << 20, Optional.empty());
+  private static OpenFlowSettings settings(Timeouts timeouts) {
+    return settings(timeouts, 100, 4 << 20, Optional.empty());
   }
 
   static OpenFlowSettings settings(
-      Deadlines deadlines, int maxConnections, int queueBytes, Optional<SslContext> tls) {
+      Timeouts timeouts, int maxConnections, int queueBytes, Optional<SslContext> tls) {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     return new OpenFlowSettings(
-        any, deadlines, maxConnections, queueBytes, 2, tls.map(it -> () -> it));
+        any, timeouts, maxConnections, queueBytes, 2, tls.map(it -> () -> it));
   }
 
   static OpenFlowSettings handshakeWithin(Duration timeout) {
-    return settings(new Deadlines(timeout, NEVER, NEVER, NEVER));
+    return settings(new Timeouts(timeout, NEVER, NEVER, NEVER));
   }
 
   static OpenFlowSettings requestsWithin(Duration timeout) {
-    return settings(new Deadlines(NEVER, NEVER, NEVER, timeout));
+    return settings(new Timeouts(NEVER, NEVER, NEVER, timeout));
   }
 
   static OpenFlowSettings echoAfter(Duration idle, Duration timeout) {
-    return settings(new Deadlines(NEVER, idle, timeout, NEVER));
+    return settings(new Timeouts(NEVER, idle, timeout, NEVER));
   }
 
   @BeforeEach

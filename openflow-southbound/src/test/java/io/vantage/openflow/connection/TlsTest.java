@@ -69,7 +69,7 @@ class TlsTest extends ServerTest {
     SslContext tls = SslContextBuilder.forServer(keys).clientAuth(ClientAuth.OPTIONAL).build();
     restart(
         settings(
-            handshakeWithin(Duration.ofSeconds(10)).deadlines(), 100, 4 << 20, Optional.of(tls)));
+            handshakeWithin(Duration.ofSeconds(10)).timeouts(), 100, 4 << 20, Optional.of(tls)));
   }
 
   @Test

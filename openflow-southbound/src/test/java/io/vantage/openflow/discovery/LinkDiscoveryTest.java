@@ -15,12 +15,12 @@ class LinkDiscoveryTest {
     SimulatedSwitch sw = scenario.settledSwitch(1, 2);
     LinkDiscovery discovery = scenario.replica(2).discovery;
     scenario.pass(Duration.ofSeconds(2));
-    assertThat(discovery.isLongKnown(sw.at(1))).isTrue();
+    assertThat(discovery.hasBeenUpLongEnough(sw.at(1))).isTrue();
 
     discovery.onEvent(new NetworkEvent.PartitionRestored(scenario.partitionOf(sw)));
 
-    assertThat(discovery.isLongKnown(sw.at(1))).isFalse();
+    assertThat(discovery.hasBeenUpLongEnough(sw.at(1))).isFalse();
     scenario.pass(Duration.ofSeconds(2));
-    assertThat(discovery.isLongKnown(sw.at(1))).isTrue();
+    assertThat(discovery.hasBeenUpLongEnough(sw.at(1))).isTrue();
   }
 }

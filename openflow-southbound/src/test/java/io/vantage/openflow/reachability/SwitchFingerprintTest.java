@@ -23,7 +23,7 @@ class SwitchFingerprintTest {
     SwitchFingerprint before = with(port(1, 0xa1));
     SwitchFingerprint now = with(port(2, 0xb2));
 
-    assertThat(before.after(port(1, 0xa1)).contradict(now)).isTrue();
-    assertThat(before.after(port(2, 0xb2)).contradict(now)).isFalse();
+    assertThat(before.after(port(1, 0xa1)).contradicts(now)).isTrue();
+    assertThat(before.after(port(2, 0xb2)).contradicts(now)).isFalse();
   }
 }

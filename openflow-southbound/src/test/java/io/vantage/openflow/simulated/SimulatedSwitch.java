@@ -56,7 +56,7 @@ public final class SimulatedSwitch extends PlainSwitch {
   }
 
   @Override
-  void inTurn(int changes, Runnable request) {
+  void runAfterEarlierChanges(int changes, Runnable request) {
     if (perMessage.isZero()) {
       request.run();
       return;

@@ -9,7 +9,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.AppApi.AppLogResponse;
-import io.vantage.server.api.LogEntry;
+import io.vantage.server.api.AppLogMessage;
 import io.vantage.server.apps.AppLog;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class AppLogs {
   /** Asks for the messages after a position, which differs for each replica. */
   private record LogQuery(String app, Map<String, Long> after) {}
 
-  private record LogPart(List<LogEntry> entries) {}
+  private record LogPart(List<AppLogMessage> entries) {}
 
   private final Cluster cluster;
   private final ReplicaQuery<LogQuery, LogPart> query;
@@ -47,7 +47,7 @@ public final class AppLogs {
   public AppLogResponse read(String app, Optional<String> after) {
     Map<String, Long> positions = after.map(AppLogs::parsePositions).orElseGet(TreeMap::new);
     Map<ReplicaId, LogPart> parts = query.askAll(new LogQuery(app, positions), TIMEOUT);
-    Map<String, List<LogEntry>> entries = new TreeMap<>();
+    Map<String, List<AppLogMessage>> entries = new TreeMap<>();
     for (ReplicaId id : cluster.ids()) {
       entries.put(id.name(), parts.getOrDefault(id, new LogPart(List.of())).entries);
       positions.putIfAbsent(id.name(), 0L);

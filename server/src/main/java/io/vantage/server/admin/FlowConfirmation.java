@@ -18,9 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until switches have confirmed rules, or refused one of them; for one request. Events are
- * handled on the thread that applies commits, so each one checks only its own rule; all rules are
- * checked only at the start and after a snapshot has replaced the state.
+ * Waits until the switches have confirmed some flow rules, or have refused one of them. Create one
+ * instance per REST request.
+ *
+ * <p>Events are handled on the thread that applies commits, which must not be delayed. So for each
+ * event, only the changed rule is checked. All rules are checked only at the start, and after a
+ * snapshot has replaced the state.
  */
 final class FlowConfirmation {
   private final NetworkView view;
@@ -29,7 +32,9 @@ final class FlowConfirmation {
   private final CompletableFuture<Optional<FlowEntry>> outcome = new CompletableFuture<>();
 
   /**
-   * @param keys the rules, each once; at least one
+   * Creates a confirmation.
+   *
+   * @param keys the keys of at least one rule, without duplicates
    */
   FlowConfirmation(NetworkView view, List<FlowKey> keys) {
     this.view = view;
@@ -38,7 +43,7 @@ final class FlowConfirmation {
   }
 
   /**
-   * Blocks until every rule has been confirmed. Fails with a {@link ApiException} if a switch
+   * Blocks until every rule has been confirmed. Fails with an {@link ApiException} if a switch
    * refuses a rule or time runs out.
    *
    * @param commits the last commit of the rules in each partition
@@ -50,9 +55,10 @@ final class FlowConfirmation {
             .map(commit -> state.applied(commit, timeout))
             .toArray(CompletableFuture<?>[]::new);
     awaitOrExplain(CompletableFuture.allOf(applied), timeout, timeout);
-    Duration left = timeout.minusNanos(System.nanoTime() - start);
-    Duration rest = left.isNegative() ? Duration.ZERO : left;
-    Optional<FlowEntry> refused = awaitOrExplain(added(rest), rest.plusSeconds(1), timeout);
+    Duration remaining =
+        Duration.ofNanos(Math.max(0, timeout.toNanos() - (System.nanoTime() - start)));
+    Optional<FlowEntry> refused =
+        awaitOrExplain(added(remaining), remaining.plusSeconds(1), timeout);
     refused.ifPresent(
         entry -> {
           FlowRule rule = entry.rule();
@@ -62,7 +68,7 @@ final class FlowConfirmation {
                       rule.dpid(),
                       rule.priority(),
                       MatchText.text(rule.match()),
-                      new MissingTargets(view).reason(entry),
+                      new MissingReferences(view).reason(entry),
                       rule.hasTimeout() ? "" : "; " + remedy(rule)));
         });
   }
@@ -76,12 +82,13 @@ final class FlowConfirmation {
             MatchText.text(rule.match()));
   }
 
-  private <T> T awaitOrExplain(CompletableFuture<T> future, Duration deadline, Duration timeout) {
+  private <T> T awaitOrExplain(
+      CompletableFuture<T> future, Duration maxWait, Duration timeoutToReport) {
     try {
-      return Await.result(future, deadline, "");
+      return Await.result(future, maxWait, "");
     } catch (ApiException problem) {
       throw problem.status() == ApiException.TIMEOUT
-          ? ApiException.timeout(timeoutMessage(timeout))
+          ? ApiException.timeout(timeoutMessage(timeoutToReport))
           : problem;
     }
   }
@@ -100,14 +107,14 @@ final class FlowConfirmation {
 
   /**
    * Completes with an empty result once all rules are {@code ADDED}, or with the first one that
-   * failed. Fails at the deadline.
+   * failed. Fails after the timeout.
    */
-  CompletableFuture<Optional<FlowEntry>> added(Duration deadline) {
+  CompletableFuture<Optional<FlowEntry>> added(Duration timeout) {
     NetworkView.Subscription subscription =
         view.subscribe((partition, index, event) -> onEvent(event));
     outstanding.forEach(this::check);
     return outcome
-        .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete((result, failure) -> subscription.close());
   }
 

@@ -65,7 +65,7 @@ public record FlowRules(
             unmanaged
                 ? Set.copyOf(switches)
                 : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet()));
-    MissingTargets missing = new MissingTargets(view);
+    MissingReferences missing = new MissingReferences(view);
     List<FlowResponse> managed =
         Lists.transform(
             entries,

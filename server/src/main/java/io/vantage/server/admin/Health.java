@@ -13,18 +13,20 @@ import java.util.Optional;
  */
 public record Health(List<String> reasons) {
   /**
-   * Checks the health. A replica is ready if it knows every leader, listens for switches, has
-   * applied everything committed before it joined and keeps up, so that it can take over from
-   * another.
+   * Checks the health. A replica is ready if it could take over from another one. For that, it must
+   * know the leader of every partition, listen for switches, have applied everything that was
+   * committed before it joined, and not lag behind.
    */
   public static Health of(Cluster cluster, boolean listens) {
-    Optional<String> exclusion = cluster.exclusion();
-    if (exclusion.isPresent()) {
-      return new Health(List.of(exclusion.get()));
+    // A replica is excluded from the cluster if, for example, it was removed as a member.
+    Optional<String> whyExcluded = cluster.exclusion();
+    if (whyExcluded.isPresent()) {
+      return new Health(List.of(whyExcluded.get()));
     }
     List<String> reasons = new ArrayList<>();
     for (PartitionLog log : cluster.partitions().values()) {
-      // One that was just added would make all replicas unready at once.
+      // A partition that was just added has no leader yet. Ignore that, because otherwise all
+      // replicas would be unready at once.
       boolean isNew = cluster.isOperational() && log.appliedIndex() == 0;
       if (log.leadership().leader().isEmpty() && !isNew) {
         reasons.add("partition " + log.id() + " has no known leader");

@@ -119,12 +119,12 @@ public record ReplicatedState(Cluster cluster, Network network) {
    * exist. Before it warns, this replica catches up, because the client may just have added them.
    */
   public List<String> warnings(
-      List<Commit> commits, Function<MissingTargets, List<String>> finder) {
-    if (finder.apply(new MissingTargets(view())).isEmpty()) {
+      List<Commit> commits, Function<MissingReferences, List<String>> finder) {
+    if (finder.apply(new MissingReferences(view())).isEmpty()) {
       return List.of();
     }
     commits.forEach(commit -> applied(commit, CATCH_UP_TIMEOUT).exceptionally(e -> null).join());
-    return finder.apply(new MissingTargets(view()));
+    return finder.apply(new MissingReferences(view()));
   }
 
   /** Removes a switch, and the links to it, which belong to the partitions of its neighbours. */

@@ -57,7 +57,7 @@ public interface AppApi {
   @Description("A part of an app's log.")
   record AppLogResponse(
       @Description("Messages by replica name, oldest first. An unreachable replica has none.")
-          Map<String, List<LogEntry>> replicas,
+          Map<String, List<AppLogMessage>> replicas,
       @Description("The value of the parameter after that continues the log.") String next) {}
 
   @Route("GET apps")

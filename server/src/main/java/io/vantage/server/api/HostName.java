@@ -8,7 +8,8 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * Names a host in a request, by its MAC address, by one of its IP addresses, or as in Mininet.
+ * Names a host in a request, by its MAC address, by one of its IP addresses, or by a Mininet name
+ * such as {@code h1}.
  *
  * @param text the name as it was given
  */

@@ -7,7 +7,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import com.google.common.base.Ascii;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Lists;
-import io.vantage.server.api.LogEntry;
+import io.vantage.server.api.AppLogMessage;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private final Queue<AppEntry> entries = EvictingQueue.create(MAX_ENTRIES);
   private long newest;
 
-  private record AppEntry(String app, LogEntry entry) {}
+  private record AppEntry(String app, AppLogMessage entry) {}
 
   private AppLog() {}
 
@@ -67,8 +67,8 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   }
 
   /** Returns the next messages of an app after the one with this number, oldest first. */
-  public static List<LogEntry> read(String app, long after) {
-    List<LogEntry> found = new ArrayList<>();
+  public static List<AppLogMessage> read(String app, long after) {
+    List<AppLogMessage> found = new ArrayList<>();
     int remaining = CHARACTERS_PER_READ;
     synchronized (INSTANCE.entries) {
       for (AppEntry each : INSTANCE.entries) {
@@ -98,7 +98,7 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     synchronized (entries) {
       newest = Math.max(newest + 1, event.getTimeStamp() * 1_000);
       entries.add(
-          new AppEntry(app, new LogEntry(newest, when, event.getLevel().toString(), message)));
+          new AppEntry(app, new AppLogMessage(newest, when, event.getLevel().toString(), message)));
     }
   }
 

@@ -30,7 +30,7 @@ public class SimulatedNetwork<A> implements AutoCloseable {
   }
 
   /** Approximate size of the headers, in bytes. */
-  private static final int OVERHEAD = 100;
+  private static final int HEADER_BYTES = 100;
 
   private record Pair<A>(A from, A to) {}
 
@@ -118,7 +118,7 @@ public class SimulatedNetwork<A> implements AutoCloseable {
     filter = newFilter;
   }
 
-  /** Ends all cuts; delays and losses remain. */
+  /** Restores all links that were cut. Delays and losses remain. */
   public void heal() {
     links.values().forEach(link -> link.cut = false);
   }
@@ -157,7 +157,7 @@ public class SimulatedNetwork<A> implements AutoCloseable {
         clock.schedule(arrival, 2 * micros + 1000, TimeUnit.MICROSECONDS);
       }
     } catch (RejectedExecutionException closed) {
-      // The simulation is over; one more message is lost.
+      // The simulation is over, so the message is dropped.
     }
   }
 
@@ -167,7 +167,7 @@ public class SimulatedNetwork<A> implements AutoCloseable {
     private final Handler<A> receiver;
 
     /** When each limited link will have sent everything in its queue, by this node's clock. */
-    private final Map<A, Long> free = new ConcurrentHashMap<>();
+    private final Map<A, Long> busyUntilNanos = new ConcurrentHashMap<>();
 
     private Node(A id, Handler<A> receiver) {
       this.id = id;
@@ -178,18 +178,21 @@ public class SimulatedNetwork<A> implements AutoCloseable {
       return nodes.get(id) == this;
     }
 
-    /** Returns the microseconds until a message sent now has left. */
-    private long queue(A to, byte[] payload) {
+    /**
+     * Queues a message on its link, and returns the microseconds until it has been sent completely.
+     */
+    private long reserveBandwidth(A to, byte[] payload) {
       double bytesPerSecond = link(id, to).bytesPerSecond;
       if (bytesPerSecond == Double.POSITIVE_INFINITY) {
-        free.remove(to);
+        busyUntilNanos.remove(to);
         return 0;
       }
       long now = System.nanoTime();
-      long takes = (long) ((payload.length + OVERHEAD) / bytesPerSecond * 1e9);
-      long left =
-          free.compute(to, (link, busy) -> takes + (busy == null ? now : Math.max(busy, now)));
-      return TimeUnit.NANOSECONDS.toMicros(left - now);
+      long sendNanos = (long) ((payload.length + HEADER_BYTES) / bytesPerSecond * 1e9);
+      long sentAtNanos =
+          busyUntilNanos.compute(
+              to, (link, busy) -> sendNanos + (busy == null ? now : Math.max(busy, now)));
+      return TimeUnit.NANOSECONDS.toMicros(sentAtNanos - now);
     }
 
     /** Sends a request, and returns the response. Fails at the timeout. */
@@ -201,18 +204,29 @@ public class SimulatedNetwork<A> implements AutoCloseable {
       CompletableFuture<byte[]> response =
           new CompletableFuture<byte[]>().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
       if (filter.passes(id, to, subject, false, payload)) {
-        Node known = nodes.get(to);
+        Node nodeAtSendTime = nodes.get(to);
         deliver(
-            id, to, true, queue(to, payload), () -> arrive(known, to, subject, payload, response));
+            id,
+            to,
+            true,
+            reserveBandwidth(to, payload),
+            () -> arrive(nodeAtSendTime, to, subject, payload, response));
       }
       return response;
     }
 
-    /** Delivers a request; one sent to a process that has ended does not reach its successor. */
+    /**
+     * Delivers a request. It fails if the receiver has stopped or restarted since the request was
+     * sent.
+     */
     private void arrive(
-        Node known, A to, String subject, byte[] payload, CompletableFuture<byte[]> response) {
+        Node nodeAtSendTime,
+        A to,
+        String subject,
+        byte[] payload,
+        CompletableFuture<byte[]> response) {
       Node node = nodes.get(to);
-      if (node == null || (known != null && node != known)) {
+      if (node == null || (nodeAtSendTime != null && node != nodeAtSendTime)) {
         fail(to, response, new ConnectException(to + " is not on the network"));
         return;
       }
@@ -223,7 +237,12 @@ public class SimulatedNetwork<A> implements AutoCloseable {
                 if (error != null) {
                   fail(to, response, error);
                 } else if (node.isUp() && filter.passes(to, id, subject, true, result)) {
-                  deliver(to, id, false, node.queue(id, result), () -> response.complete(result));
+                  deliver(
+                      to,
+                      id,
+                      false,
+                      node.reserveBandwidth(id, result),
+                      () -> response.complete(result));
                 }
               });
     }

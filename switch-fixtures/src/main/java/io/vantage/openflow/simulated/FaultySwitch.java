@@ -36,15 +36,16 @@ import java.util.random.RandomGenerator;
  * from a former master may be processed last.
  */
 public class FaultySwitch extends PlainSwitch {
-  private static final Duration PER_CHANGE = Duration.ofMillis(20);
+  private static final Duration TIME_PER_CHANGE = Duration.ofMillis(20);
   private static final Duration BARRIER_DELAY = Duration.ofSeconds(3);
-  private static final Duration RULE_LIFE = Duration.ofMillis(30);
-  private static final Duration ROLE_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration RULE_LIFETIME = Duration.ofMillis(30);
+  private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(5);
 
   /** A fault that the switch can have. */
   public enum Defect {
     /** Makes 50 changes a second. All other messages wait behind them. */
     SLOW,
+    /** Answers barriers three seconds late. */
     LATE_BARRIERS,
     /** Reads nothing, but still sends. */
     DEAF,
@@ -55,11 +56,13 @@ public class FaultySwitch extends PlainSwitch {
     FORGETFUL
   }
 
-  /** Watches who controls the switch. */
+  /**
+   * Observes role requests and changes, so that a test can check which replica controls the switch.
+   */
   public interface Witness {
     /**
-     * Called on a replica's thread when it requests MASTER. The result runs if the request is
-     * granted.
+     * Called on a replica's thread when it requests MASTER. The returned task is run if the request
+     * is granted.
      */
     Runnable claims(SwitchListener replica);
 
@@ -69,11 +72,11 @@ public class FaultySwitch extends PlainSwitch {
 
   private record Request(boolean isChange, Runnable task) {}
 
-  private final Duration distance;
+  private final Duration oneWayDelay;
   private final RandomGenerator random;
   private final Witness witness;
   private final Set<Defect> defects = EnumSet.noneOf(Defect.class);
-  private final Set<Integer> silent = new HashSet<>();
+  private final Set<Integer> silentPorts = new HashSet<>();
 
   /** Connections that have something to read. */
   private final List<FaultyChannel> readable = new ArrayList<>();
@@ -83,33 +86,33 @@ public class FaultySwitch extends PlainSwitch {
   /**
    * Creates a switch without faults.
    *
-   * @param distance the one-way delay to every replica
+   * @param oneWayDelay the one-way delay to every replica
    */
   public FaultySwitch(
       ScheduledExecutorService time,
       long id,
       int ports,
-      Duration distance,
+      Duration oneWayDelay,
       RandomGenerator random,
       Witness witness) {
     super(time, id, ports);
-    this.distance = distance;
+    this.oneWayDelay = oneWayDelay;
     this.random = random;
     this.witness = witness;
   }
 
-  public void set(Defect defect, boolean present) {
-    var unused = present ? defects.add(defect) : defects.remove(defect);
+  public void set(Defect defect, boolean enabled) {
+    var unused = enabled ? defects.add(defect) : defects.remove(defect);
     time.execute(this::processRequests);
   }
 
   /** Sets whether a port receives nothing although it is up. */
   public void silence(int port, boolean isSilent) {
-    var unused = isSilent ? silent.add(port) : silent.remove(port);
+    var unused = isSilent ? silentPorts.add(port) : silentPorts.remove(port);
   }
 
   /** Returns the connected replicas that are not slaves. */
-  public Map<SwitchListener, Role> controlledBy() {
+  public Map<SwitchListener, Role> controllingReplicas() {
     Map<SwitchListener, Role> controlling = new LinkedHashMap<>();
     listening().forEach(c -> controlling.put(c.listener, roles.get(c)));
     return controlling;
@@ -127,8 +130,9 @@ public class FaultySwitch extends PlainSwitch {
 
   @Override
   public void receive(int port, byte[] frame) {
-    Action up = new Action.Output(PortNumbers.CONTROLLER);
-    if (!silent.contains(port) && flows.values().stream().anyMatch(r -> r.actions().contains(up))) {
+    Action toController = new Action.Output(PortNumbers.CONTROLLER);
+    if (!silentPorts.contains(port)
+        && flows.values().stream().anyMatch(r -> r.actions().contains(toController))) {
       super.receive(port, frame);
     }
   }
@@ -139,7 +143,7 @@ public class FaultySwitch extends PlainSwitch {
     if (error.isEmpty() && isChange(message)) {
       witness.changes(from.listener, roles.get(from), message);
       if (defects.contains(Defect.FORGETFUL)) {
-        after(RULE_LIFE, () -> forget(message));
+        after(RULE_LIFETIME, () -> forget(message));
       }
     }
     return error;
@@ -172,7 +176,7 @@ public class FaultySwitch extends PlainSwitch {
       next.task().run();
       if (next.isChange() && defects.contains(Defect.SLOW)) {
         busy = true;
-        after(PER_CHANGE, this::resume);
+        after(TIME_PER_CHANGE, this::resume);
       }
     }
   }
@@ -192,7 +196,7 @@ public class FaultySwitch extends PlainSwitch {
 
     FaultyChannel(SwitchListener listener, ScheduledExecutorService loop) {
       super(FaultySwitch.this, listener, loop);
-      oneWayNanos = distance.toNanos();
+      oneWayNanos = oneWayDelay.toNanos();
     }
 
     @Override
@@ -202,7 +206,7 @@ public class FaultySwitch extends PlainSwitch {
 
     private void write(boolean isChange, Runnable task) {
       after(
-          distance,
+          oneWayDelay,
           () -> {
             if (inbox.isEmpty()) {
               readable.add(this);
@@ -236,8 +240,8 @@ public class FaultySwitch extends PlainSwitch {
         List<SwitchMessage> messages) {
       Map<Integer, SwitchError> errors = new HashMap<>();
       for (int i = 0; i < messages.size(); i++) {
-        int place = i;
-        write(messages.get(i), error -> errors.put(place, error));
+        int index = i;
+        write(messages.get(i), error -> errors.put(index, error));
       }
       CompletableFuture<Void> due = new CompletableFuture<>();
       if (defects.contains(Defect.LATE_BARRIERS)) {
@@ -250,19 +254,19 @@ public class FaultySwitch extends PlainSwitch {
     }
 
     @Override
-    public CompletableFuture<RoleReply> requestRole(Role wanted, long generation) {
-      Runnable granted = wanted == Role.MASTER ? witness.claims(listener) : () -> {};
+    public CompletableFuture<RoleReply> requestRole(Role requested, long generation) {
+      Runnable granted = requested == Role.MASTER ? witness.claims(listener) : () -> {};
       CompletableFuture<RoleReply> answer =
           ask(
               0,
               () -> {
-                RoleReply reply = changeRole(this, new RoleReply(wanted, generation));
+                RoleReply reply = changeRole(this, new RoleReply(requested, generation));
                 granted.run();
                 return reply;
               });
       loop.schedule(
           () -> answer.completeExceptionally(new TimeoutException()),
-          ROLE_DEADLINE.toNanos(),
+          ROLE_TIMEOUT.toNanos(),
           TimeUnit.NANOSECONDS);
       return answer;
     }

@@ -59,7 +59,10 @@ class PlainChannel implements SwitchChannel {
    */
   <T> CompletableFuture<T> ask(int changes, Supplier<T> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    sw.time.schedule(() -> sw.inTurn(changes, () -> atSwitch(request, answer)), oneWayNanos, NANOS);
+    sw.time.schedule(
+        () -> sw.runAfterEarlierChanges(changes, () -> atSwitch(request, answer)),
+        oneWayNanos,
+        NANOS);
     return answer;
   }
 
@@ -113,15 +116,15 @@ class PlainChannel implements SwitchChannel {
   Map<Integer, SwitchError> execute(List<SwitchMessage> messages) {
     Map<Integer, SwitchError> errors = new HashMap<>();
     for (int i = 0; i < messages.size(); i++) {
-      int place = i;
-      sw.execute(this, messages.get(i)).ifPresent(error -> errors.put(place, error));
+      int index = i;
+      sw.execute(this, messages.get(i)).ifPresent(error -> errors.put(index, error));
     }
     return errors;
   }
 
   @Override
-  public CompletableFuture<RoleReply> requestRole(Role wanted, long generation) {
-    return ask(0, () -> sw.changeRole(this, new RoleReply(wanted, generation)));
+  public CompletableFuture<RoleReply> requestRole(Role requested, long generation) {
+    return ask(0, () -> sw.changeRole(this, new RoleReply(requested, generation)));
   }
 
   @Override

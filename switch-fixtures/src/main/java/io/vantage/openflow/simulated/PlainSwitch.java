@@ -102,7 +102,7 @@ public class PlainSwitch {
     return new Port(id, number, "eth" + number, mac, up, 1_000_000);
   }
 
-  /** Connects two ports by a cable; frames take a millisecond. */
+  /** Connects two ports with a cable that has a delay of one millisecond. */
   public void wire(int port, PlainSwitch peer, int peerPort) {
     cables.put(port, new Cable(peer, peerPort));
     peer.cables.put(peerPort, new Cable(this, port));
@@ -158,20 +158,21 @@ public class PlainSwitch {
   // ---- requests
 
   /**
-   * Runs a request after the switch has made its changes and all earlier ones. This class runs it
-   * at once.
+   * Runs a request. A subclass can delay it to simulate a slow switch. This class runs it at once.
+   *
+   * @param changes the number of messages in the request that change the switch
    */
-  void inTurn(int changes, Runnable request) {
+  void runAfterEarlierChanges(int changes, Runnable request) {
     request.run();
   }
 
-  RoleReply changeRole(PlainChannel from, RoleReply wanted) {
-    Role role = wanted.role();
+  RoleReply changeRole(PlainChannel from, RoleReply requested) {
+    Role role = requested.role();
     if (role == Role.MASTER || role == Role.SLAVE) {
-      if (generation != -1 && wanted.generation() - generation < 0) {
+      if (generation != -1 && requested.generation() - generation < 0) {
         throw new SwitchRefusedException(SwitchErrors.STALE);
       }
-      generation = wanted.generation();
+      generation = requested.generation();
     }
     if (role == Role.MASTER) {
       roles.replaceAll((other, before) -> before == Role.MASTER ? Role.SLAVE : before);

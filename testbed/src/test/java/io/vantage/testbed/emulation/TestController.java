@@ -8,7 +8,7 @@ import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
-import io.vantage.openflow.connection.OpenFlowSettings.Deadlines;
+import io.vantage.openflow.connection.OpenFlowSettings.Timeouts;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
@@ -36,7 +36,7 @@ final class TestController implements SwitchListener, AutoCloseable {
         new OpenFlowServer(
             new OpenFlowSettings(
                 new InetSocketAddress(here, 0),
-                new Deadlines(patient, patient, patient, patient),
+                new Timeouts(patient, patient, patient, patient),
                 10_000,
                 4 << 20,
                 2,

@@ -6,8 +6,8 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.vantage.server.api.AppApi;
 import io.vantage.server.api.AppApi.AppLogResponse;
+import io.vantage.server.api.AppLogMessage;
 import io.vantage.server.api.Json;
-import io.vantage.server.api.LogEntry;
 import io.vantage.server.cli.base.ApiOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,12 +65,12 @@ final class AppLogPrinter {
   }
 
   /** Sorts the messages by time. A message that several replicas have logged appears once. */
-  private static List<Line> merge(Map<String, List<LogEntry>> byReplica) {
+  private static List<Line> merge(Map<String, List<AppLogMessage>> byReplica) {
     Map<List<?>, Line> lines = new LinkedHashMap<>();
     byReplica.forEach(
         (replica, entries) -> {
           Multiset<String> occurrences = HashMultiset.create();
-          for (LogEntry entry : entries) {
+          for (AppLogMessage entry : entries) {
             List<?> key = List.of(entry.message(), occurrences.add(entry.message(), 1));
             lines
                 .computeIfAbsent(

@@ -25,11 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds ports, groups, meters and tables that flow rules and groups name although their switch does
- * not have them, and rules that keep ARP from the controller. Switches accept rules for missing
- * ports, and drop the packets. For one request.
+ * Finds references in flow rules and groups to ports, groups, meters and tables that their switch
+ * does not have. This is useful because a switch accepts a rule for a missing port, and then drops
+ * the packets. It also finds rules that prevent ARP packets from reaching the controller. Create
+ * one instance per REST request.
  */
-public final class MissingTargets {
+public final class MissingReferences {
   /** Conditions that ARP requests of a host can meet. */
   private static final Set<Field> OF_ANY_FRAME =
       Set.of(Field.IN_PORT, Field.ETH_SRC, Field.VLAN_VID, Field.VLAN_PCP);
@@ -43,7 +44,7 @@ public final class MissingTargets {
   /** Groups and meters of a switch, as warnings name them. */
   private final Map<DatapathId, Set<String>> present = new HashMap<>();
 
-  MissingTargets(NetworkView view) {
+  MissingReferences(NetworkView view) {
     this.view = view;
     this.topology = view.topology();
   }
@@ -97,7 +98,7 @@ public final class MissingTargets {
     Optional<ConnectPoint> from =
         match.get(Field.IN_PORT).map(in -> new ConnectPoint(rule.dpid(), in.number()));
     return rule.gotoTable().isEmpty()
-        && actions.stream().anyMatch(MissingTargets::isForwarding)
+        && actions.stream().anyMatch(MissingReferences::isForwarding)
         && !actions.contains(new Action.Output(PortNumbers.CONTROLLER))
         && match.fields().stream().map(MatchField::field).allMatch(OF_ANY_FRAME::contains)
         && topology.links().stream().noneMatch(link -> from.equals(Optional.of(link.from())));

@@ -17,32 +17,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Detects a switch that does not answer barriers. That is assumed if a barrier times out, or if the
- * switch already lists the last change of a batch that it has not confirmed. Batches are then
- * confirmed by another request. If that fails too, the connection is closed. Confined to the
- * switch's event loop.
+ * Detects a switch that does not answer barriers. There are two signs of that: a barrier times out,
+ * or the switch's flow statistics already show the last change of an unconfirmed batch. From then
+ * on, batches are confirmed by get-config requests. If that fails too, the connection is closed.
+ * Confined to the switch's event loop.
  */
-final class Barriers {
+final class BarrierMonitor {
   /** The time allowed for a confirmation that may already be on its way. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
   private final SwitchContext context;
 
   /** The last message of each unconfirmed batch, by batch number. */
   private final NavigableMap<Long, SwitchMessage> unconfirmed = new TreeMap<>();
 
-  private long sent;
+  private long sentBatches;
 
   /** The number of the first batch sent after a timeout. It is reset by a confirmation. */
   private long firstBatchAfterTimeout = Long.MAX_VALUE;
 
-  Barriers(SwitchContext context) {
+  BarrierMonitor(SwitchContext context) {
     this.context = context;
   }
 
   /** Sends a batch, as {@link SwitchChannel#sendAndConfirm} does. */
   CompletableFuture<Map<Integer, SwitchError>> send(List<SwitchMessage> batch) {
-    long number = sent++;
+    long number = sentBatches++;
     unconfirmed.put(number, Iterables.getLast(batch));
     CompletableFuture<Map<Integer, SwitchError>> result = context.channel().sendAndConfirm(batch);
     context.whenDone(
@@ -64,7 +64,7 @@ final class Barriers {
     if (number >= firstBatchAfterTimeout) {
       context.channel().close("the switch confirms no changes");
     } else {
-      firstBatchAfterTimeout = Math.min(firstBatchAfterTimeout, sent);
+      firstBatchAfterTimeout = Math.min(firstBatchAfterTimeout, sentBatches);
       context.channel().distrustBarriers();
     }
   }
@@ -74,7 +74,7 @@ final class Barriers {
     unconfirmed.forEach(
         (number, last) -> {
           if (last instanceof FlowMod mod && isInEffect(mod, rules.get(mod.rule().key()))) {
-            context.after(GRACE, () -> distrustIfUnconfirmed(number));
+            context.after(GRACE_PERIOD, () -> distrustIfUnconfirmed(number));
           }
         });
   }
