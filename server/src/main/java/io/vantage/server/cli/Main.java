@@ -50,7 +50,8 @@ public final class Main implements Runnable {
   public static void main(String[] args) {
     if (args.length == 0
         || (args.length == 1 && Set.of("--help", "-h", "help").contains(args[0]))) {
-      System.out.print(Commands.help()); // This needs no parser, and so is five times as fast.
+      System.out.print(
+          CommandCatalog.help()); // This needs no parser, and so is five times as fast.
       return;
     }
     System.exit(commandLine(args).execute(args));
@@ -60,7 +61,7 @@ public final class Main implements Runnable {
   public static CommandLine commandLine(String[] words) {
     return Stream.of(words)
         .findFirst()
-        .flatMap(Commands::find)
+        .flatMap(CommandCatalog::find)
         .map(command -> with(List.of(command)))
         .orElseGet(Main::commandLine);
   }
@@ -70,7 +71,8 @@ public final class Main implements Runnable {
     return with(
         Lists.newArrayList(
             Iterables.concat(
-                Commands.all(), List.of(CompletionCommand.class, CommandLine.HelpCommand.class))));
+                CommandCatalog.all(),
+                List.of(CompletionCommand.class, CommandLine.HelpCommand.class))));
   }
 
   private static CommandLine with(List<Class<?>> commands) {
@@ -81,7 +83,7 @@ public final class Main implements Runnable {
     line.getCommandSpec()
         .usageMessage()
         .sectionKeys(List.of("all"))
-        .sectionMap(Map.of("all", help -> Commands.help()));
+        .sectionMap(Map.of("all", help -> CommandCatalog.help()));
     return line.registerConverter(DatapathId.class, DatapathId::parse)
         .registerConverter(PartitionId.class, Json::partition)
         .registerConverter(ReplicaId.class, Json::replica)
@@ -104,7 +106,7 @@ public final class Main implements Runnable {
     if (!words.isEmpty()) {
       String first = words.pop();
       Optional<String> next = words.isEmpty() ? Optional.empty() : Optional.of(words.peek());
-      Lists.reverse(Commands.expand(first, next)).forEach(words::push);
+      Lists.reverse(CommandCatalog.expand(first, next)).forEach(words::push);
     }
     return false;
   }

@@ -100,12 +100,12 @@ public final class Router {
   public <T> void addPerRequest(String tag, Class<T> api, Function<Context, T> resource) {
     document.tag(tag, api.getAnnotation(Description.class).value());
     for (Operation operation : document.add(tag, api)) {
-      Endpoint endpoint = new Endpoint(operation, resource);
+      RequestBinder binder = new RequestBinder(operation, resource);
       boolean reads = operation.method.equals("GET");
       if (reads && operation.route.replicated()) {
         operation.with(Freshness.class);
       }
-      Handler handler = context -> receive(endpoint, context);
+      Handler handler = context -> receive(binder, context);
       var role = new Authenticator.MinimumRole(operation.role);
       // Users of ONOS know switches as devices.
       for (String path :
@@ -119,11 +119,11 @@ public final class Router {
   }
 
   /** Serves a request once its body has arrived. A large request waits in a queue first. */
-  private void receive(Endpoint endpoint, Context context) throws IOException {
-    Route route = endpoint.operation.route;
-    Consumer<byte[]> serve = body -> serveAudited(endpoint, context, body);
+  private void receive(RequestBinder binder, Context context) throws IOException {
+    Route route = binder.operation.route;
+    Consumer<byte[]> serve = body -> serveAudited(binder, context, body);
     Optional<byte[]> arrived =
-        endpoint.operation.hasBody() ? Transfers.arrived(context) : Optional.of(new byte[0]);
+        binder.operation.hasBody() ? Transfers.arrived(context) : Optional.of(new byte[0]);
     boolean large = route.large() && hasLargeResponse(context);
     if (arrived.isPresent() && !large) {
       serve.accept(arrived.get());
@@ -155,8 +155,8 @@ public final class Router {
     }
   }
 
-  private void serveAudited(Endpoint endpoint, Context context, byte[] body) {
-    Operation operation = endpoint.operation;
+  private void serveAudited(RequestBinder binder, Context context, byte[] body) {
+    Operation operation = binder.operation;
     boolean changes = !operation.method.equals("GET");
     boolean audited = changes ? operation.role.includes(Role.OPERATOR) : operation.route.audited();
     boolean isSlow =
@@ -172,7 +172,7 @@ public final class Router {
       if (isSlow || changes) {
         permits.add(waiting.acquire(Optional.empty()));
       }
-      serve(endpoint, context, endpoint.bind(context, body));
+      serve(binder, context, binder.bind(context, body));
     } catch (Exception e) {
       HttpServer.fail(context, e);
     } finally {
@@ -182,9 +182,9 @@ public final class Router {
   }
 
   /** Without a majority of the replicas, a change fails at once, before anything is submitted. */
-  private void serve(Endpoint endpoint, Context context, Object[] arguments) throws Exception {
-    boolean replicated = endpoint.operation.route.replicated();
-    boolean changes = replicated && !endpoint.operation.method.equals("GET");
+  private void serve(RequestBinder binder, Context context, Object[] arguments) throws Exception {
+    boolean replicated = binder.operation.route.replicated();
+    boolean changes = replicated && !binder.operation.method.equals("GET");
     Optional<String> outage = changes ? health.outage() : Optional.empty();
     if (outage.isPresent()) {
       throw ApiException.unavailable("nothing was changed: " + outage.get());
@@ -196,7 +196,7 @@ public final class Router {
       Stream.of(arguments).forEach(state::requireKnown);
     }
     try {
-      endpoint.call(context, arguments);
+      binder.call(context, arguments);
     } catch (ApiException e) {
       boolean timedOut = changes && e.status() == ApiException.TIMEOUT;
       Optional<String> cause = timedOut ? health.outage() : Optional.empty();

@@ -5,8 +5,8 @@ import static io.vantage.model.InvalidFieldException.checkField;
 import io.javalin.config.RoutesConfig;
 import io.vantage.model.DatapathId;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.http.Endpoint;
 import io.vantage.server.http.HttpServer;
+import io.vantage.server.http.RequestBinder;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.RelayAddresses;
 import io.vantage.testbed.topology.Coordinates;
@@ -74,7 +74,7 @@ public final class WanEmulator implements WanApi, AutoCloseable {
   }
 
   private void register(RoutesConfig routes) {
-    Endpoint.serveAll(routes, WanApi.class, this);
+    RequestBinder.serveAll(routes, WanApi.class, this);
     routes.options( // A browser asks this before it sends a change to another origin.
         "/*",
         request ->

@@ -43,7 +43,7 @@ import picocli.CommandLine.Command;
  * Lists the top-level commands and their aliases. It reads only annotations, because building the
  * parsers of all commands takes longer than most commands run.
  */
-final class Commands {
+final class CommandCatalog {
   /** Other spellings that help does not show: plurals, older names, and the terms of ONOS. */
   private static final Map<String, String> ALIASES =
       Map.ofEntries(
@@ -70,7 +70,7 @@ final class Commands {
           Map.entry("tokens", "token list"),
           Map.entry("upgrade", "cluster upgrade"));
 
-  private Commands() {}
+  private CommandCatalog() {}
 
   private static List<Class<?>> builtIn(CommandGroup group) {
     return switch (group) {

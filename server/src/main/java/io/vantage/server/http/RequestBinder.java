@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Binds an HTTP request to the arguments of an operation, and its result to the response. */
-public final class Endpoint {
+public final class RequestBinder {
   /** The estimated memory for each item of a list until it has been sent. */
   private static final int ITEM_BYTES = 256;
 
@@ -48,11 +48,11 @@ public final class Endpoint {
   private final Function<Context, ?> resource;
 
   /**
-   * Creates the endpoint of an operation.
+   * Creates the binder of an operation.
    *
    * @param resource returns the object that implements the operation for a request
    */
-  Endpoint(Operation operation, Function<Context, ?> resource) {
+  RequestBinder(Operation operation, Function<Context, ?> resource) {
     this.operation = operation;
     this.resource = resource;
     operation.list().ifPresent(name -> operation.with(Page.class));
@@ -62,11 +62,11 @@ public final class Endpoint {
   public static <T> void serveAll(RoutesConfig routes, Class<T> api, T resource) {
     for (Operation operation :
         new Document("", "", Json.TYPES, ProblemDetails.class).add("", api)) {
-      Endpoint endpoint = new Endpoint(operation, context -> resource);
+      RequestBinder binder = new RequestBinder(operation, context -> resource);
       routes.addHttpHandler(
           HandlerType.findOrCreate(operation.method),
           operation.path,
-          context -> endpoint.call(context, endpoint.bind(context, context.bodyAsBytes())));
+          context -> binder.call(context, binder.bind(context, context.bodyAsBytes())));
     }
   }
 
